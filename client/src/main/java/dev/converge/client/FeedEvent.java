@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param decision {@code applied}, {@code discarded}, {@code replaced} or {@code escalated}; {@code
  *     erased} if the entity was erased, in which case consumers must delete their copies of its
  *     data; or {@code unreadable} if the node cannot deliver the event, in which case consumers
- *     should load the entity's state
+ *     should load the entity's state; or {@code state} for a {@linkplain FeedEntry first state}
  * @param isDuplicate whether the event duplicates an earlier request and therefore has no effect
  * @param hasEffect whether the event was applied to the entity's state. For an escalated event that
  *     is still unresolved, this depends on the type's conflict rules

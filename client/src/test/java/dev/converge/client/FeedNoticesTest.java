@@ -40,6 +40,41 @@ class FeedNoticesTest {
   }
 
   @Test
+  void aQueryNamesItsOptionsAndItsEntriesHaveStates() throws Exception {
+    String stream =
+        """
+        id: s1.a
+        data: {"cursor":"s1.a","type":"bill","id":"b","event":null,"decision":"state","state":1}
+
+        id: c2
+        data: {"cursor":"c2","type":"bill","id":"b","event":1,"decision":"applied","state":2}
+
+        """;
+    FeedQuery query = FeedQuery.from("states").type("bill").partition(1).withStates();
+    try (FakeNode node = new FakeNode(FakeNode.says(200, "{}"));
+        ConvergeClient client = ConvergeClient.builder().nodes(List.of(node.url())).build()) {
+      client.feedPage(query, 5).toCompletableFuture().join();
+      assertThat(node.asked)
+          .contains("GET /v1/feed?from=states&type=bill&partition=1&states=true&limit=5");
+
+      node.script = FakeNode.streams(stream);
+      BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+      client.feed(
+          query,
+          entry ->
+              heard.add(
+                  entry.isFirstState()
+                      + " "
+                      + entry.event().hasEffect()
+                      + " "
+                      + entry.state().orElseThrow()),
+          () -> {});
+      assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("true false 1");
+      assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo("false true 2");
+    }
+  }
+
+  @Test
   void aFollowerAndAPageOfOnePartitionNameIt() throws Exception {
     try (FakeNode node = new FakeNode(FakeNode.says(200, "{}"));
         ConvergeClient client = ConvergeClient.builder().nodes(List.of(node.url())).build()) {

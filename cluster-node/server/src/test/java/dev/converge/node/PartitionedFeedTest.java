@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.client.ConvergeClient;
+import dev.converge.client.FeedQuery;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
@@ -211,6 +212,63 @@ class PartitionedFeedTest {
         eventually(() -> assertThat(heard).filteredOn(one -> one.equals(id)).hasSize(count));
       }
     }
+  }
+
+  @Test
+  void first_states_of_all_partitions_resume_at_any_node_and_are_followed_by_later_events()
+      throws Exception {
+    String from = end("");
+    List<String> ids = IntStream.range(0, 4).mapToObj(number -> id("state", number)).toList();
+    ids.forEach(id -> tick(1, id, 2));
+    for (int node : List.of(1, 2)) {
+      eventually(() -> assertThat(events(page(node, "from=" + from), "state")).hasSize(8));
+    }
+    assertThat(lines(page(2, "type=ticks&partition=3&from=states")))
+        .containsExactly(ids.get(3) + " state 2");
+
+    String query = "type=ticks&states=true&limit=2&from=";
+    JsonNode first = page(1, query + "states");
+    ids.forEach(id -> tick(1, id, 1));
+    List<String> read = new ArrayList<>(lines(first));
+    String[] cursor = {next(first)};
+    int[] pages = {0};
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              JsonNode page = page(1 + pages[0]++ % 2, query + cursor[0]);
+              read.addAll(lines(page));
+              cursor[0] = next(page);
+              return read.size() >= 8;
+            });
+    assertThat(read.subList(0, 4)).isEqualTo(ids.stream().map(id -> id + " state 2").toList());
+    assertThat(read.subList(4, read.size()))
+        .containsExactlyInAnyOrderElementsOf(ids.stream().map(id -> id + " applied 3").toList());
+    assertThat(get(1, "feed?partition=0&from=" + next(first)).statusCode()).isEqualTo(400);
+
+    List<String> heard = new CopyOnWriteArrayList<>();
+    try (ConvergeClient client = ConvergeClient.builder().nodes(List.of(url(2))).build()) {
+      client.feed(
+          FeedQuery.from(next(first)).type("ticks").withStates(),
+          entry -> heard.add(entry.event().id() + " " + entry.state().orElseThrow()),
+          () -> heard.add("truncated"));
+      eventually(
+          () -> assertThat(heard).containsSubsequence(ids.get(3) + " 2", ids.get(3) + " 3"));
+    }
+    assertThat(heard).doesNotContain("truncated");
+  }
+
+  private static List<String> lines(JsonNode page) {
+    return events(page, "state").stream()
+        .map(
+            entry ->
+                String.join(
+                    " ",
+                    entry.path("id").asText(),
+                    entry.path("decision").asText(),
+                    entry.path("state").asText()))
+        .toList();
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalFeed;
+import dev.converge.pekko.FirstStates;
 import dev.converge.pekko.feed.FeedCursor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -12,6 +13,13 @@ import java.util.function.Predicate;
 /** The routes' view of the feed: in a node, {@link FinalFeed}. */
 interface FeedHost {
   CompletionStage<FinalFeed.Result> read(FeedCursor from, int limit, Predicate<EntityKey> wanted);
+
+  CompletionStage<FinalFeed.ResultWithStates> readWithStates(
+      FeedCursor from, int limit, Predicate<EntityKey> wanted);
+
+  /** See {@link FinalFeed#firstStates}. */
+  CompletionStage<FirstStates> firstStates(
+      String from, int limit, String type, Predicate<EntityKey> wanted);
 
   CompletionStage<FeedCursor> end();
 
@@ -51,6 +59,18 @@ interface FeedHost {
       public CompletionStage<FinalFeed.Result> read(
           FeedCursor from, int limit, Predicate<EntityKey> wanted) {
         return feed.read(from, limit, wanted);
+      }
+
+      @Override
+      public CompletionStage<FinalFeed.ResultWithStates> readWithStates(
+          FeedCursor from, int limit, Predicate<EntityKey> wanted) {
+        return feed.readWithStates(from, limit, wanted);
+      }
+
+      @Override
+      public CompletionStage<FirstStates> firstStates(
+          String from, int limit, String type, Predicate<EntityKey> wanted) {
+        return feed.firstStates(from, limit, type, wanted);
       }
 
       @Override

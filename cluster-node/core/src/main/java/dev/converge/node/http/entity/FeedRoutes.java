@@ -11,16 +11,17 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.entity.FeedPages.Page;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.FinalFeed.Page;
-import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.FirstStates;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Failures;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/feed}: all final events of all entities, in one order that never changes; page by
  * page, or, for {@code Accept: text/event-stream}, as they become final.
  *
- * <p>{@code from} is a cursor: that of an event, {@code start}, or {@code end} for what is final
- * from now on. An event's id in the stream is its cursor, so {@code Last-Event-ID} resumes it.
+ * <p>{@code from} is a cursor: that of an entry, {@code start}, {@code end} for what is final from
+ * now on, or {@code states} for each entity's state and then the later events. An event's id in the
+ * stream is its cursor, so {@code Last-Event-ID} resumes it.
  * {@code partition} selects the feed of one partition, which has its own cursors.
  */
 final class FeedRoutes {
@@ -64,7 +66,7 @@ final class FeedRoutes {
   }
 
   private CompletionStage<HttpResponse> get(Call call) {
-    call.onlyQuery("from", "limit", "type", "partition");
+    call.onlyQuery("from", "limit", "type", "partition", "states");
     int partition = call.number("partition", ALL, 0, PartitionLayout.MAX_COUNT - 1);
     return (partition == ALL ? this : of(partition)).serve(call);
   }
@@ -87,15 +89,25 @@ final class FeedRoutes {
             type.map(entity.type()::equals).orElse(true)
                 && (types.find(entity.type()).isPresent() || !feed.isHosted(entity.type()))
                 && scopes.hasEntity(entity.type(), entity.id());
-    CompletionStage<FeedCursor> begin = begin(call);
+    FeedPages pages = new FeedPages(feed, entries, type.orElse(""), wanted, withStates(call));
+    CompletionStage<String> begin = begin(call);
     return type.map(this::requireKnown)
         .orElse(READY)
         .thenCompose(known -> begin)
         .thenCompose(
             from ->
                 EventStream.isWanted(call)
-                    ? checked(from).thenApply(there -> stream(call, from, wanted))
-                    : feed.read(from, limit, wanted).thenCompose(this::page));
+                    ? checked(pages, from).thenApply(there -> stream(call, from, pages))
+                    : pages.read(from, limit).thenCompose(this::page));
+  }
+
+  private static boolean withStates(Call call) {
+    String states = call.query("states", "false");
+    if (!states.equals("true") && !states.equals("false")) {
+      throw Problem.badParameter(
+          "states", "query parameter 'states' must be true or false, not '" + states + "'");
+    }
+    return states.equals("true");
   }
 
   private CompletionStage<Void> requireKnown(String type) {
@@ -115,8 +127,9 @@ final class FeedRoutes {
    * Fails the request up front if the cursor's events are gone, because after an error in the
    * stream a browser would retry for ever, or if a partition is unavailable.
    */
-  private CompletionStage<?> checked(FeedCursor from) {
-    return feed.read(from, 1, entity -> false)
+  private static CompletionStage<?> checked(FeedPages pages, String from) {
+    return pages
+        .probe(from)
         .handle(
             (page, error) -> {
               if (error != null
@@ -128,31 +141,31 @@ final class FeedRoutes {
             });
   }
 
-  private CompletionStage<FeedCursor> begin(Call call) {
+  private CompletionStage<String> begin(Call call) {
     String last = EventStream.lastSeen(call);
     String from = last.isEmpty() ? call.query("from", "start") : last;
     if (from.equals("end")) {
-      return feed.end();
+      return feed.end().thenApply(FeedCursor::text);
     }
     try {
-      return CompletableFuture.completedFuture(feed.cursor(from));
+      return CompletableFuture.completedFuture(
+          FirstStates.isCursor(from) ? from : feed.cursor(from).text());
     } catch (IllegalArgumentException e) {
-      throw Problem.badParameter(
-          "from", "'from' must be start, end, or a cursor from this feed: " + e.getMessage());
+      throw FeedPages.badCursor(e);
     }
   }
 
-  private CompletionStage<HttpResponse> page(Result result) {
-    Page page = result.page();
+  private CompletionStage<HttpResponse> page(Page page) {
     ObjectNode node = Json.object();
     ArrayNode events = node.putArray("events");
-    entries.of(result).forEach(entry -> events.add(entry.json()));
-    node.put("next", page.next().text()).put("end", page.atEnd());
+    page.entries().forEach(entry -> events.add(entry.json()));
+    node.put("next", page.next()).put("end", page.atEnd());
     if (page.truncated()) {
       node.put("truncated", true);
     }
-    if (result.blocked() != null) {
-      node.setAll(blocked(result.blocked()));
+    String blocked = page.blocked();
+    if (blocked != null) {
+      node.setAll(blocked(blocked));
     } else if (page.atEnd()) {
       return feed.heldBackBy()
           .thenApply(
@@ -175,16 +188,16 @@ final class FeedRoutes {
    * @param truncated and {@code blocked} are those of the last page, so that notices do not repeat
    */
   private record Place(
-      FeedCursor cursor, CompletionStage<Void> more, boolean truncated, @Nullable String blocked) {}
+      String cursor, CompletionStage<Void> more, boolean truncated, @Nullable String blocked) {}
 
-  private HttpResponse stream(Call call, FeedCursor from, Predicate<EntityKey> wanted) {
+  private HttpResponse stream(Call call, String from, FeedPages pages) {
     Source<Supplier<EventStream.Event>, NotUsed> events =
         Source.unfoldAsync(
                 new Place(from, READY, false, null),
                 place ->
                     place
                         .more()
-                        .thenCompose(more -> call.allowance().scan(() -> next(place, wanted))))
+                        .thenCompose(more -> call.allowance().scan(() -> next(place, pages))))
             .mapConcat(page -> page)
             .map(event -> () -> event);
     // Or else a connection that breaks before the first event begins at another end.
@@ -193,25 +206,22 @@ final class FeedRoutes {
         call.query("from", "").equals("end")
             ? events.prepend(
                 Source.<Supplier<EventStream.Event>>single(
-                    () -> EventStream.Event.place(from.text())))
+                    () -> EventStream.Event.place(from)))
             : events);
   }
 
   /** Fetches the next page, only after the client has consumed the previous one. */
   private CompletionStage<Optional<Pair<Place, List<EventStream.Event>>>> next(
-      Place place, Predicate<EntityKey> wanted) {
+      Place place, FeedPages pages) {
     CompletionStage<Void> moved = feed.moved();
-    return feed.read(place.cursor(), STREAM_PAGE, wanted)
+    return pages
+        .read(place.cursor(), STREAM_PAGE)
         .thenApply(
-            result -> {
-              Page page = result.page();
+            page -> {
               Place next =
                   new Place(
-                      page.next(),
-                      page.atEnd() ? moved : READY,
-                      page.truncated(),
-                      result.blocked());
-              return Optional.of(Pair.create(next, streamed(place, result)));
+                      page.next(), page.atEnd() ? moved : READY, page.truncated(), page.blocked());
+              return Optional.of(Pair.create(next, streamed(place, page)));
             });
   }
 
@@ -219,18 +229,18 @@ final class FeedRoutes {
    * Returns a page's entries and notices, and its end position even if it has no entry, so that a
    * reconnect resumes there.
    */
-  private List<EventStream.Event> streamed(Place from, Result result) {
-    List<EventStream.Event> shown = entries.of(result);
-    String begin = from.cursor().text();
+  private List<EventStream.Event> streamed(Place from, Page page) {
+    List<EventStream.Event> shown = new ArrayList<>(page.entries());
+    String begin = from.cursor();
     String last = shown.isEmpty() ? begin : shown.get(shown.size() - 1).id();
-    String next = result.page().next().text();
+    String next = page.next();
     if (!next.equals(last)) {
       shown.add(EventStream.Event.place(next));
     }
-    if (result.page().truncated() && !from.truncated()) {
+    if (page.truncated() && !from.truncated()) {
       shown.add(0, new EventStream.Event(begin, Json.object()).named("truncated"));
     }
-    String blocked = result.blocked();
+    String blocked = page.blocked();
     if (blocked != null && !blocked.equals(from.blocked())) {
       shown.add(new EventStream.Event(next, blocked(blocked)).named("blocked"));
     }

@@ -21,11 +21,14 @@ import dev.converge.pekko.FinalEvent;
 import dev.converge.pekko.FinalFeed.FeedEvent;
 import dev.converge.pekko.FinalFeed.Page;
 import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.FinalFeed.ResultWithStates;
+import dev.converge.pekko.FirstStates;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.FeedPlace;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +42,8 @@ import org.junit.jupiter.api.Test;
 
 /** The feed's routes over a feed of counters that grow by one. */
 class FeedRoutesTest implements FeedHost {
+  private static final BigInteger STATE = BigInteger.TEN;
+
   private final Router router = new Router();
   private final Requests requests = new Requests(router);
   private final List<FeedEvent> events = new ArrayList<>();
@@ -107,6 +112,34 @@ class FeedRoutesTest implements FeedHost {
   }
 
   @Override
+  public CompletionStage<ResultWithStates> readWithStates(
+      FeedCursor from, int limit, Predicate<EntityKey> wanted) {
+    return read(from, limit, wanted)
+        .thenApply(
+            result ->
+                new ResultWithStates(
+                    result, Collections.<Object>nCopies(result.page().events().size(), STATE)));
+  }
+
+  /** Has one state, and one entity whose code fails, before the first event. */
+  @Override
+  public CompletionStage<FirstStates> firstStates(
+      String from, int limit, String type, Predicate<EntityKey> wanted) {
+    if (!from.equals(FirstStates.START)) {
+      throw new IllegalArgumentException("invalid feed cursor");
+    }
+    HybridTimestamp time = new HybridTimestamp(900, 0);
+    VersionVector version = VersionVector.empty().with(FakeEntities.R1, 4);
+    List<FirstStates.Entry> entries =
+        List.of(
+            new FirstStates.Entry(
+                "s1.a", new EntityKey("counter", "a"), time, version, STATE, null),
+            new FirstStates.Entry(
+                "s1.b", new EntityKey("counter", "b"), time, version, null, "onEvent threw"));
+    return CompletableFuture.completedFuture(new FirstStates(entries, "start", false, null));
+  }
+
+  @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
     return CompletableFuture.completedFuture(down);
   }
@@ -148,6 +181,27 @@ class FeedRoutesTest implements FeedHost {
   @Override
   public synchronized CompletionStage<Void> moved() {
     return moved;
+  }
+
+  @Test
+  void firstStatesAreEntriesAndEventsHaveAStateOnlyOnRequest() throws Exception {
+    add("counter");
+    Answer states = requests.call("GET", "/v1/feed?from=states", "");
+    assertThat(states.body().at("/events/0"))
+        .hasToString(
+            "{\"cursor\":\"s1.a\",\"type\":\"counter\",\"id\":\"a\",\"time\":\"900.0\","
+                + "\"event\":null,\"hasEffect\":false,\"state\":{\"value\":10},"
+                + "\"version\":{\"node-1\":4},\"decision\":\"state\",\"reason\":null}");
+    assertThat(states.body().at("/events/1/decision").asText()).isEqualTo("unreadable");
+    assertThat(states.body().at("/events/1/reason").asText()).isEqualTo("onEvent threw");
+    assertThat(states.body().get("end").booleanValue()).isFalse();
+
+    String next = "/v1/feed?from=" + states.body().get("next").asText();
+    assertThat(requests.call("GET", next, "").body().at("/events/0").has("state")).isFalse();
+    assertThat(requests.call("GET", next + "&states=true", "").body().at("/events/0/state"))
+        .hasToString("{\"value\":10}");
+    assertThat(requests.call("GET", next + "&states=yes", "").status()).isEqualTo(400);
+    assertThat(requests.call("GET", "/v1/feed?from=s1.x", "").status()).isEqualTo(400);
   }
 
   @Test

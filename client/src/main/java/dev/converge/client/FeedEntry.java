@@ -1,0 +1,39 @@
+package dev.converge.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+
+/** An entry of the feed with its state: an event, or one of the first states. */
+public final class FeedEntry {
+  private final JsonNode json;
+
+  FeedEntry(JsonNode json) {
+    this.json = json;
+  }
+
+  /**
+   * Returns the entry's cursor, entity and event. A first state has the decision {@code state}, no
+   * effect, a JSON null as its event, and no replica or sequence number.
+   */
+  public FeedEvent event() {
+    return FeedEvent.of(json);
+  }
+
+  /** Returns whether this is the state with which a reader from {@code states} begins an entity. */
+  public boolean isFirstState() {
+    return json.path("decision").asText().equals("state");
+  }
+
+  /**
+   * Returns a first state, or the state after the event if the query {@linkplain
+   * FeedQuery#withStates asks for it}. Erasures and unreadable entries have none.
+   */
+  public Optional<JsonNode> state() {
+    return Optional.ofNullable(json.get("state"));
+  }
+
+  /** Returns the entry as the node sent it. */
+  public JsonNode json() {
+    return json;
+  }
+}
