@@ -29,6 +29,7 @@
     <module>cluster-node/core</module>
     <module>cluster-node/embedding-tests</module>
     <module>cluster-node/mqtt</module>
+    <module>cluster-node/projection</module>
     <module>cluster-node/server</module>
     <module>cluster-node/spring-boot-starter</module>
     <module>examples</module>
@@ -62,6 +63,7 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
+    <pekko-projection.version>1.0.0</pekko-projection.version>
     <pekko-multi-node-testkit.version>1.4.0</pekko-multi-node-testkit.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
     <jackson.version>2.22.4</jackson.version>
@@ -163,6 +165,16 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-persistence-jdbc_${scala.binary}</artifactId>
         <version>${pekko-persistence-jdbc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-projection-core_${scala.binary}</artifactId>
+        <version>${pekko-projection.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-projection-jdbc_${scala.binary}</artifactId>
+        <version>${pekko-projection.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

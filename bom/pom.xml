@@ -48,6 +48,11 @@
       </dependency>
       <dependency>
         <groupId>dev.converge</groupId>
+        <artifactId>converge-projection</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
         <artifactId>converge-cluster-node</artifactId>
         <version>${project.version}</version>
       </dependency>

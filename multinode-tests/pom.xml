@@ -71,6 +71,11 @@
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
+      <artifactId>converge-projection</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
       <artifactId>converge-distributed-data</artifactId>
       <scope>test</scope>
     </dependency>

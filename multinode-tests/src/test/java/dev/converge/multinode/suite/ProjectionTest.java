@@ -1,0 +1,268 @@
+package dev.converge.multinode.suite;
+
+import static dev.converge.multinode.suite.ProjectionTestNode.EARLY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.multinode.MultiNode;
+import dev.converge.multinode.MultiNodeTest;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A projection into PostgreSQL has each event once, through the faults of a cluster's life. */
+@Tag("integration")
+@Tag("any-partitions")
+@MultiNodeTest(
+    nodes = {"node-1", "node-2", "node-3"},
+    node = ProjectionTestNode.class,
+    config = "converge.entities.retention = 1h")
+class ProjectionTest extends Scenario {
+  private static final String LATE = "late";
+  private static final String HOT = "hot";
+  private static final int COUNTERS = 8;
+
+  /** An entity with so many new events writes a snapshot when its node stops. */
+  private static final int SNAPSHOT_EVENTS = 110;
+
+  /** More than the retention. */
+  private static final Duration AGE = Duration.ofMinutes(61);
+
+  private static final int ROUNDS = Boolean.getBoolean("tests.full") ? 5 : 1;
+
+  /** The value of each counter, by the acknowledged writes. Each write adds another amount. */
+  private final Map<String, Long> written = new TreeMap<>();
+
+  private long writes;
+  private String url = "";
+
+  ProjectionTest(MultiNode group) {
+    super(group);
+  }
+
+  @Test
+  void eachEventIsAppliedOnce() throws IOException, SQLException {
+    try (EmbeddedPostgres server = PostgresServer.start(EmbeddedPostgres.builder())) {
+      url = server.getJdbcUrl("postgres", "postgres");
+      try (Connection connection = DriverManager.getConnection(url);
+          Statement create = connection.createStatement()) {
+        create.execute(ProjectionTestNode.TABLE);
+      }
+      ProjectionTestNode.useDatabase(group, url);
+      awaitWritable(all);
+      awaitActors(1);
+      // This write may arrive as a state or as an event. All later ones are events.
+      add(1, "first");
+      awaitApplied("at the beginning", EARLY);
+
+      for (int round = 1; round <= ROUNDS; round++) {
+        killTheRunnerInATransaction();
+        runTwoRunnersInANetworkPartition();
+        deployOneByOne();
+        compact(round);
+      }
+      addAProjection();
+      retireTheRunner();
+
+      assertThat(
+              rows(
+                  "SELECT count(*) || ' ' || count(DISTINCT amount) FROM applied"
+                      + " WHERE projection = 'early' AND is_event AND id <> 'first'"))
+          .containsExactly((writes - 1) + " " + (writes - 1));
+      assertThat(
+              rows(
+                  "SELECT projection || ' ' || id || ' ' || state FROM (SELECT *, sum(amount) OVER"
+                      + " (PARTITION BY projection, id ORDER BY n) AS total FROM applied) AS sums"
+                      + " WHERE total <> state"))
+          .as("changes whose state is not the sum of the changes up to them")
+          .isEmpty();
+    }
+  }
+
+  private void killTheRunnerInATransaction() throws SQLException {
+    int runner = runner();
+    try (Connection blocker = DriverManager.getConnection(url);
+        Statement lock = blocker.createStatement()) {
+      blocker.setAutoCommit(false);
+      lock.execute("LOCK TABLE applied IN SHARE MODE");
+      write(others(runner));
+      nodes.await(
+          "the runner has stored an offset and waits in its handler",
+          () -> !rows("SELECT pid FROM pg_locks WHERE NOT granted").isEmpty());
+      cluster.node(runner).kill();
+      blocker.rollback();
+    }
+    write(others(runner));
+    restart(runner);
+    awaitApplied("after kill -9", EARLY);
+  }
+
+  private void runTwoRunnersInANetworkPartition() throws SQLException {
+    int minority = others(runner())[0];
+    String tokens = "SELECT runner FROM converge_projection_runner";
+    List<String> before = rows(tokens);
+    nodes.cut(minority, others(minority));
+    group.runOn("node-" + minority, node -> node.node(ProjectionTestNode.class).addRival());
+    nodes.await("the second runner has claimed the projection", () -> !rows(tokens).equals(before));
+    write(all);
+    nodes.heal();
+    awaitApplied("after the network partition", EARLY);
+    write(all);
+    awaitApplied("with two runners", EARLY);
+  }
+
+  private void deployOneByOne() {
+    for (int i = 0; i < SNAPSHOT_EVENTS; i++) {
+      add(1 + i % all.length, HOT);
+    }
+    awaitApplied("before the deploy", EARLY);
+    for (int node : all) {
+      nodes.await("node-" + node + " can write a snapshot", () -> isSettled(node));
+      write(others(node));
+      cluster.node(node).terminate();
+      write(others(node));
+      restart(node);
+    }
+    awaitApplied("after the rolling deploy", EARLY);
+  }
+
+  private boolean isSettled(int number) {
+    // The read loads the entity, and makes it look at the frontier.
+    return entity(number, "counter/" + HOT).path("final").asBoolean()
+        && group.<Boolean>callOn(
+            "node-" + number, node -> node.node(ProjectionTestNode.class).isSettled());
+  }
+
+  private void compact(int round) {
+    group.names().forEach(name -> group.setClock(name, AGE.multipliedBy(round)));
+    for (int node : all) {
+      nodes.await("node-" + node + " has compacted the hot counter", () -> isCompacted(node));
+    }
+    awaitWritable(all);
+    write(all);
+    awaitApplied("after compaction", EARLY);
+  }
+
+  private boolean isCompacted(int node) {
+    JsonNode page = cluster.node(node).http().get("/v1/feed?limit=5000").expectSuccess().body();
+    return page.path("truncated").asBoolean()
+        && page.path("end").asBoolean()
+        && Collections.frequency(page.findValuesAsText("id"), HOT) < SNAPSHOT_EVENTS;
+  }
+
+  private void addAProjection() throws SQLException {
+    group.runOnAll(node -> node.node(ProjectionTestNode.class).addSingleton(LATE));
+    write(all);
+    awaitApplied("a projection that starts after compaction", LATE);
+    assertThat(rows("SELECT is_event::text FROM applied WHERE projection = 'late' AND id = 'hot'"))
+        .containsExactly("false");
+    awaitApplied("beside the new projection", EARLY);
+  }
+
+  private void retireTheRunner() throws SQLException {
+    int runner = runner();
+    int[] rest = others(runner);
+    cluster.node(runner).kill();
+    write(rest);
+    Map<String, ?> request = Map.of("replicas", List.of("node-" + runner));
+    nodes.await(
+        "node-" + runner + " is retired",
+        () -> cluster.node(rest[0]).http().post("/v1/replicas/retire", request).status() < 300);
+    awaitWritable(rest);
+    write(rest);
+    awaitApplied("after the retirement", EARLY);
+    awaitApplied("after the retirement", LATE);
+  }
+
+  /** Returns the node that has applied the latest change. */
+  private int runner() throws SQLException {
+    String name =
+        rows("SELECT node FROM applied WHERE projection = 'early' ORDER BY n DESC LIMIT 1").get(0);
+    return Integer.parseInt(name.substring("node-".length()));
+  }
+
+  private int[] others(int node) {
+    return IntStream.of(all).filter(other -> other != node).toArray();
+  }
+
+  private void restart(int node) {
+    cluster.node(node).start();
+    awaitWritable(node);
+    awaitActors(node);
+  }
+
+  private void awaitActors(int node) {
+    nodes.await(
+        "three members of the Pekko cluster are up",
+        () ->
+            cluster
+                .node(node)
+                .http()
+                .get("/v1/cluster")
+                .body()
+                .path("actors")
+                .findValuesAsText("status")
+                .equals(List.of("Up", "Up", "Up")));
+  }
+
+  private void awaitWritable(int... at) {
+    for (int node : at) {
+      nodes.await(
+          "node-" + node + " accepts writes in all partitions",
+          () -> {
+            JsonHttp.Answer ready = cluster.node(node).http().get("/health/ready");
+            return ready.status() == 200 && ready.body().path("unavailablePartitions").isEmpty();
+          });
+    }
+  }
+
+  /** Writes to every counter at each of these nodes. */
+  private void write(int... at) {
+    for (int node : at) {
+      IntStream.range(0, COUNTERS).forEach(counter -> add(node, "c" + counter));
+    }
+  }
+
+  private void add(int node, String id) {
+    writes++;
+    nodes.count(node, id, writes);
+    written.merge(id, writes, Long::sum);
+  }
+
+  private void awaitApplied(String when, String projection) {
+    List<String> expected = new ArrayList<>();
+    written.forEach((id, value) -> expected.add(id + " " + value));
+    String sums =
+        "SELECT id || ' ' || sum(amount) FROM applied WHERE projection = '"
+            + projection
+            + "' GROUP BY id ORDER BY id COLLATE \"C\"";
+    nodes.await(
+        when + ": the projection '" + projection + "' has " + expected,
+        () -> rows(sums).equals(expected));
+  }
+
+  private List<String> rows(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement query = connection.createStatement();
+        ResultSet found = query.executeQuery(sql)) {
+      List<String> rows = new ArrayList<>();
+      while (found.next()) {
+        rows.add(found.getString(1));
+      }
+      return rows;
+    }
+  }
+}
