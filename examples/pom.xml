@@ -20,6 +20,10 @@
       <artifactId>converge-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-projection</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
     </dependency>

@@ -12,11 +12,13 @@ class ExamplesTest {
   /** The examples that start their own nodes. */
   private static final Set<String> WITH_NODES =
       Set.of(
+          "auction",
           "edge-notes",
           "order-numbers",
           "parcels",
           "pekko-cluster",
           "plug-in",
+          "read-model",
           "replicated-counter",
           "take-over",
           "edge-telemetry");
@@ -28,6 +30,7 @@ class ExamplesTest {
     assertThat(examples)
         .extracting(example -> new CommandLine(example).getCommandName())
         .contains(
+            "auction",
             "edge-fleet",
             "edge-notes",
             "order-numbers",

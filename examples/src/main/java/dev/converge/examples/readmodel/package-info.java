@@ -1,8 +1,4 @@
-/**
- * Projects the feed of final events into SQL tables. The projection can be killed at any time
- * without losing or duplicating an event, because its feed cursor is stored in the same database
- * and updated in the same transaction.
- */
+/** Projects carts into an SQL table with Apache Pekko Projections. */
 @NullMarked
 package dev.converge.examples.readmodel;
 
