@@ -24,6 +24,7 @@ import dev.converge.pekko.SessionToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -249,6 +250,31 @@ public final class ClockedCluster implements AutoCloseable {
         withContext(
             HttpRequest.newBuilder(uri(node, "/v1/entities/" + entity + "?read=session")),
             acknowledged.text()));
+  }
+
+  /** Sends a list request, such as {@code cart?read=session}, with every acknowledged write. */
+  Response list(int node, String query) {
+    return send(
+        withContext(
+            HttpRequest.newBuilder(uri(node, "/v1/entities/" + query)), acknowledged.text()));
+  }
+
+  /** Returns the states of a type that a node has, by id. */
+  Map<String, JsonNode> states(int node, String type) {
+    Map<String, JsonNode> states = new TreeMap<>();
+    String after = "";
+    while (true) {
+      JsonNode page = get(node, "/v1/entities/" + type + "?states=true" + after).expect(200).body();
+      page.path("entities").forEach(it -> states.put(it.path("id").asText(), it.path("state")));
+      if (!page.path("next").isTextual()) {
+        return states;
+      }
+      after = "&after=" + encoded(page.path("next").asText());
+    }
+  }
+
+  static String encoded(String parameter) {
+    return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
   }
 
   /** Runs a command on what the node has. */

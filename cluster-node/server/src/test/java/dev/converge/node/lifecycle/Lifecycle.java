@@ -9,6 +9,7 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.ClockedCluster.Response;
 import dev.converge.node.lifecycle.TroubledDevice.Trouble;
 import dev.converge.pekko.membership.BootId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +52,8 @@ final class Lifecycle implements AutoCloseable {
 
   private record Step(String name, Action action) {}
 
+  private final Path folder;
+  private final Supplier<DatabaseConfig> databases;
   private final Random random;
   private final boolean hasBusyPartition;
   private final boolean hasReboot;
@@ -60,18 +63,22 @@ final class Lifecycle implements AutoCloseable {
   private final ClockedCluster cluster;
   private final Workload workload;
   private final Consumers consumers;
+  private final Reminders reminders;
   private final OfflineAuthors authors;
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
   private @Nullable TroubledDevice troubled;
 
   Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) {
+    this.folder = folder;
+    this.databases = databases;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.hasBusyPartition = seed % 3 == 0;
     this.hasReboot = seed % 3 == 2 && databases == SQLITE && BootId.read() != null;
     this.cluster = new ClockedCluster(folder, versions.length, clock, databases);
     this.workload = new Workload(random, oracle);
     this.consumers = new Consumers(cluster);
+    this.reminders = new Reminders(cluster, clock);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
   }
 
@@ -119,6 +126,8 @@ final class Lifecycle implements AutoCloseable {
       passUntil(authors.nextReturn());
     }
     take(new Step("end", this::end));
+    take(new Step("a read model begins during writes", this::newReadModel));
+    take(new Step("export and import", this::exportAndImport));
   }
 
   /** Returns the steps of ordinary operation. */
@@ -195,6 +204,7 @@ final class Lifecycle implements AutoCloseable {
 
   private void deviceLeaves(Duration time) {
     authors.deviceLeaves(anyNode(), time);
+    reminders.arm(time);
     traffic();
   }
 
@@ -249,8 +259,11 @@ final class Lifecycle implements AutoCloseable {
   private void outage() {
     int node = anyNode();
     cluster.stop(node);
+    String reminder = reminders.arm(Duration.ofMinutes(30));
     traffic();
     cluster.pass(Duration.ofHours(1 + random.nextInt(72)));
+    reminders.awaitArmedNotice(reminder);
+    reminders.verifyRings();
     traffic();
     cluster.start(deployment(versions[node]), node);
   }
@@ -275,10 +288,12 @@ final class Lifecycle implements AutoCloseable {
     int alone = anyNode();
     int other = (alone + 1) % versions.length;
     int third = (alone + 2) % versions.length;
+    reminders.arm(Duration.ofMinutes(1));
     cluster.node(alone).faults().cut(Set.of(cluster.name(other), cluster.name(third)));
     for (int node : List.of(other, third)) {
       cluster.node(node).faults().cut(Set.of(cluster.name(alone)));
     }
+    clock.advance(Duration.ofMinutes(1));
     BitSet minority = oracle.everything();
     BitSet majority = oracle.everything();
     for (int i = 0; i < 8; i++) {
@@ -289,6 +304,7 @@ final class Lifecycle implements AutoCloseable {
       write(alone, "ledger/a", workload.addition("ledger/a", versions[alone]), minority);
       burst(other, "ledger/a", majority);
     }
+    reminders.verifyRings(); // both sides fire
     cluster.running().forEach(node -> cluster.node(node).faults().heal());
     cluster.replicate();
   }
@@ -297,6 +313,30 @@ final class Lifecycle implements AutoCloseable {
     cluster.awaitCompaction("cart/a");
     if (withLedger) {
       cluster.awaitCompaction("ledger/a");
+    }
+    for (String type : List.of("cart", "ledger")) {
+      new StatesReader(cluster, type).verify(0, oracle.states(type, versions[0]));
+    }
+  }
+
+  /** The writes follow the first states, and must arrive as events, even at another node. */
+  private void newReadModel() {
+    StatesReader reader = new StatesReader(cluster, "ledger");
+    reader.begin(0);
+    for (String ledger : workload.writable(Workload.LEDGERS, oracle.everything())) {
+      write(1, ledger, workload.addition(ledger, versions[1]), oracle.everything());
+    }
+    cluster.settle();
+    reader.verify(2, oracle.states("ledger", versions[2]));
+  }
+
+  private void exportAndImport() throws IOException {
+    try (ClockedCluster target = new ClockedCluster(folder.resolve("copy"), 1, clock, databases)) {
+      target.start(Deployment.BUILT_IN, 0);
+      Transfer.verify(
+          cluster, target, "contract", folder.resolve("contracts.csv"), oracle.states("contract", 0));
+      Transfer.verify(
+          cluster, target, "cart", folder.resolve("carts.jsonl"), oracle.states("cart", 0));
     }
   }
 
@@ -330,6 +370,7 @@ final class Lifecycle implements AutoCloseable {
     consumers.failFor("");
     cluster.settle();
     consumers.verify(anyNode(), oracle.ledgerReferences());
+    reminders.verifyNotices();
   }
 
   private void end() {
@@ -382,11 +423,15 @@ final class Lifecycle implements AutoCloseable {
               .isEqualTo(oracle.hasConflict(entity));
         }
       }
+      IndexQueries.verify(cluster, node, oracle, versions[node]);
     }
+    reminders.verifyRings();
   }
 
   private Deployment deployment(int version) {
-    return Ledgers.deployment(version, consumers::mail);
+    Deployment ledgers = Ledgers.deployment(version, consumers::mail);
+    return new Deployment(
+        ledgers.offers(), node -> Reminders.addTo(IndexQueries.addTo(ledgers.types().apply(node))));
   }
 
   private int anyNode() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Ninety days of real nodes, databases and devices with the default settings: see {@link
+ * Ninety days of real nodes, databases and devices with the default retention: see {@link
  * Lifecycle}.
  */
 @Tag("integration")

@@ -114,6 +114,17 @@ final class Oracle {
     };
   }
 
+  /** Returns the states of a type by id, without erased entities and deleted documents. */
+  Map<String, JsonNode> states(String type, int version) {
+    Map<String, JsonNode> states = new TreeMap<>();
+    for (String entity : writes.keySet()) {
+      if (entity.startsWith(type + "/") && !isErased(entity) && !isDeleted(entity, everything())) {
+        states.put(entity.substring(type.length() + 1), state(entity, version));
+      }
+    }
+    return states;
+  }
+
   /** Returns whether a write waits for a person. Nobody decides in these histories. */
   boolean hasConflict(String entity) {
     List<Write> all = of(entity);
