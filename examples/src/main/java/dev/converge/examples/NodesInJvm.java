@@ -1,8 +1,8 @@
 package dev.converge.examples;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.client.ConvergeClient;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.NodeBuilder;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class NodesInJvm implements AutoCloseable {
   private final Path data;
-  private final List<? extends EntityType<?, ?, ?>> types;
+  private final UnaryOperator<NodeBuilder> setup;
   private final List<NodeConfig> configs;
   private final List<ConvergeNode> nodes = new CopyOnWriteArrayList<>();
   private final List<ConvergeClient> clients = new ArrayList<>();
@@ -38,10 +38,10 @@ public final class NodesInJvm implements AutoCloseable {
   private NodesInJvm(
       Path data,
       int count,
-      List<? extends EntityType<?, ?, ?>> types,
+      UnaryOperator<NodeBuilder> setup,
       UnaryOperator<NodeConfigBuilder> settings) {
     this.data = data;
-    this.types = types;
+    this.setup = setup;
     this.configs = configs(data, count, settings);
   }
 
@@ -67,11 +67,25 @@ public final class NodesInJvm implements AutoCloseable {
       List<? extends EntityType<?, ?, ?>> types,
       UnaryOperator<NodeConfigBuilder> settings)
       throws StartupException {
-    NodesInJvm all = new NodesInJvm(temporaryFolder(), count, types, settings);
+    UnaryOperator<NodeBuilder> hosting =
+        node -> {
+          types.forEach(node::host);
+          return node;
+        };
+    return startAll(new NodesInJvm(temporaryFolder(), count, hosting, settings));
+  }
+
+  /** Starts nodes whose builders get their types, settings or clock from {@code setup}. */
+  public static NodesInJvm startWith(int count, UnaryOperator<NodeBuilder> setup)
+      throws StartupException {
+    return startAll(new NodesInJvm(temporaryFolder(), count, setup, UnaryOperator.identity()));
+  }
+
+  private static NodesInJvm startAll(NodesInJvm all) throws StartupException {
     boolean done = false;
     try {
       for (NodeConfig config : all.configs) {
-        all.nodes.add(ConvergeNode.start(config, ConfigFactory.empty(), types));
+        all.nodes.add(all.setup.apply(ConvergeNode.builder(config)).start());
         all.clients.add(ConvergeClient.of(url(config)));
       }
       done = true;
@@ -121,7 +135,7 @@ public final class NodesInJvm implements AutoCloseable {
 
   /** Restarts a stopped node with its existing data. */
   public ConvergeNode startAgain(int index) throws StartupException {
-    ConvergeNode node = ConvergeNode.start(configs.get(index), ConfigFactory.empty(), types);
+    ConvergeNode node = setup.apply(ConvergeNode.builder(configs.get(index))).start();
     nodes.set(index, node);
     return node;
   }
