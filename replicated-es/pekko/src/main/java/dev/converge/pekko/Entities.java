@@ -6,7 +6,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.SessionWait;
+import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.StoredCheckpoint;
@@ -321,6 +323,32 @@ public final class Entities {
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options) {
     requireHosted(type);
     return EntityPlacement.staged(() -> placement.of(id).get(type, id).erase(reason, options));
+  }
+
+  /**
+   * Returns an entity's present state without loading it into memory, so that reading many entities
+   * does not evict others. Blocks on the database, and throws if the entity cannot be folded.
+   *
+   * @return empty if the entity is erased or has no events
+   */
+  public <C, E, S> Optional<S> peek(EntityType<C, E, S> type, String id) {
+    requireHosted(type);
+    PartitionEntities entities = placement.of(id);
+    LocalRef.requireConfirmed(entities.log());
+    StateReader states = entities.hosting().stateReader();
+    StateReader.Reading<S> reading = entities.read(() -> states.read(type, id, () -> true));
+    return Optional.ofNullable(reading.state());
+  }
+
+  /**
+   * Returns the reader of one partition's states.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   *
+   * @throws IllegalStateException if the entities span several partitions
+   */
+  public StateReader stateReader() {
+    return own().hosting().stateReader();
   }
 
   /** Returns whether this node knows the entity to be erased. Does not access the database. */

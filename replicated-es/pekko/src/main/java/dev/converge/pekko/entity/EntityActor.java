@@ -422,6 +422,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     end(present, under.batch(), after, under.wantsFold());
     if (stopping) {
       onStop();
+    } else if (live == present && !slot.isOutdated) {
+      host.stateReader().stored(kind.type().name(), key, present.memory());
     }
   }
 

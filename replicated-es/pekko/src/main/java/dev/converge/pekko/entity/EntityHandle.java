@@ -62,6 +62,9 @@ final class EntityHandle {
   /** The sum of {@link #bytes} over all live entities. */
   private final AtomicLong totalBytes;
 
+  /** True if the stored data was replaced after this entity was loaded; it is about to leave. */
+  volatile boolean isOutdated;
+
   volatile long parked;
   volatile List<Dot> cameTooLate = List.of();
 

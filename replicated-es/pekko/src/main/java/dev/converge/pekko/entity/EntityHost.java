@@ -31,6 +31,9 @@ interface EntityHost {
   /** Returns whether an entity's checkpoints are being replaced, so that it must write none. */
   boolean isRefolding(String key);
 
+  /** Returns the reader whose observer is offered the states after writes. */
+  StateReader stateReader();
+
   /** Returns the spans of writes. */
   WriteTraces traces();
 

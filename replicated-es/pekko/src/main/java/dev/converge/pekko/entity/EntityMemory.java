@@ -343,6 +343,11 @@ final class EntityMemory<S, E> {
     events.forEach(event -> places.add(event.dot(), event.time(), 0, 0));
   }
 
+  /** Returns whether no event is parked, and none was folded without one of its properties. */
+  boolean isComplete() {
+    return parked.count() == 0 && firstPartial.isEmpty();
+  }
+
   /** Returns whether stored events are left out until the journal is folded again. */
   boolean hasDeferred() {
     return !deferred.isEmpty();

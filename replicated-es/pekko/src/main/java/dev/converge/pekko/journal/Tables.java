@@ -43,6 +43,10 @@ public final class Tables implements AutoCloseable {
 
   private final @Nullable JournalGroup ownGroup;
   private final HikariDataSource pool;
+
+  /** The same as {@link #pool}, unless the tables were opened with readers of their own. */
+  private volatile HikariDataSource readers;
+
   private final WriteAccess writing;
   private final TablesOwner owner = new TablesOwner();
   private final SpaceReturn space;
@@ -61,6 +65,7 @@ public final class Tables implements AutoCloseable {
       @Nullable JournalGroup ownGroup) {
     this.ownGroup = ownGroup;
     this.pool = pool;
+    this.readers = pool;
     this.writing = writing;
     this.space = SpaceReturn.start(writing, threads.space(new CompletableFuture<>()));
     this.scrubber = new FileScrubber(writing, threads.scrubbing(new CompletableFuture<>()));
@@ -95,6 +100,23 @@ public final class Tables implements AutoCloseable {
   public static Tables open(
       DatabaseAddress address, Function<ColumnTypes, List<String>> ddl, JournalGroup group) {
     return openWith(address, ddl.apply(address.backend().types()), group, false);
+  }
+
+  /**
+   * Works like {@link #open(DatabaseAddress, Function, JournalGroup)}, with separate connections
+   * for reads, so that these run beside each other and beside a write. Internal.
+   */
+  public static Tables openWithReaders(
+      DatabaseAddress address, Function<ColumnTypes, List<String>> ddl, JournalGroup group) {
+    Tables tables = open(address, ddl, group);
+    try {
+      tables.readers =
+          address.start(address.readers(), group.partitions(), group.threads().timers());
+      return tables;
+    } catch (RuntimeException e) {
+      tables.close();
+      throw new JournalException("cannot open " + address + ": " + e.getMessage(), e);
+    }
   }
 
   private static Tables openWith(DatabaseAddress address, List<String> ddl) {
@@ -212,7 +234,7 @@ public final class Tables implements AutoCloseable {
 
   /** Runs a read-only transaction. */
   public <T> T read(Work<T> work) throws SQLException {
-    try (Connection connection = pool.getConnection()) {
+    try (Connection connection = readers.getConnection()) {
       connection.setAutoCommit(false);
       try {
         T result = work.run(connection);
@@ -248,6 +270,9 @@ public final class Tables implements AutoCloseable {
   public void close() {
     space.close();
     scrubber.stop();
+    if (readers != pool) {
+      readers.close();
+    }
     try (Connection connection = pool.getConnection()) {
       writing.turns().closing(connection);
     } catch (SQLException e) {

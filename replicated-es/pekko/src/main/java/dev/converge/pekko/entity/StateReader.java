@@ -1,0 +1,180 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.engine.fold.FoldException;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.journal.JournalException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives derived data, such as indexes, the present states of one partition's entities. It starts no
+ * actor, so a pass over many entities does not evict the busy ones. Thread-safe.
+ */
+public final class StateReader {
+  /** How long a live entity may take to respond before its journal is folded instead. */
+  private static final Duration LIVE_LIMIT = Duration.ofSeconds(1);
+
+  private final EntityRuntime hosting;
+  private volatile @Nullable Observation observation;
+
+  /**
+   * The state of an entity.
+   *
+   * @param state null if the entity is erased or no event was folded
+   * @param isComplete false if the deployed code skipped events or properties, so that other code
+   *     may give another state
+   */
+  public record Reading<S>(@Nullable S state, boolean isComplete) {}
+
+  /** A receiver of state changes. Its methods run on shared threads and must not block or throw. */
+  public interface Observer {
+    /**
+     * Offers the state after a local write, which saves reading it.
+     *
+     * @param position the state includes the entity's rows up to this journal position
+     * @param bytes the estimated heap of the state
+     */
+    void stored(String key, Reading<?> reading, long position, long bytes);
+
+    /** Reports that an entity's state may have changed without a new row. */
+    void repaired(String key);
+
+    /** Reports that any state may have changed without a new row. */
+    void replaced();
+  }
+
+  private record Observation(Set<String> types, Observer observer) {}
+
+  StateReader(EntityRuntime hosting) {
+    this.hosting = hosting;
+  }
+
+  /** Sets the only observer, which is offered the states of these types. */
+  public void observe(Set<String> types, Observer observer) {
+    observation = new Observation(Set.copyOf(types), observer);
+  }
+
+  /**
+   * Returns a state that includes every row committed before the call. Asks the entity if it is in
+   * memory, and otherwise folds its journal. Blocks, and propagates the failures of the type's code.
+   *
+   * @param isWanted false to end a long fold with a {@code CancellationException}
+   * @throws dev.converge.pekko.EntityUnavailableException caused by a {@link JournalException} if
+   *     the journal cannot be read now
+   */
+  public <S> Reading<S> read(EntityType<?, ?, S> type, String id, BooleanSupplier isWanted) {
+    String key = type.key(id);
+    try {
+      Reading<S> reading = hosting.isErased(key) ? nothing() : present(type, key, isWanted);
+      return hosting.isErased(key) ? nothing() : reading;
+    } catch (JournalException
+        | UnreadableException
+        | IncompatibleDataException
+        | JournalFold.TooLargeException e) {
+      if (hosting.isErased(key)) {
+        return nothing();
+      }
+      throw EntityActor.unreadable(e);
+    }
+  }
+
+  private static <S> Reading<S> nothing() {
+    return new Reading<>(null, true);
+  }
+
+  @SuppressWarnings("unchecked") // the live entity of a key has that key's type
+  private <S> Reading<S> present(EntityType<?, ?, S> type, String key, BooleanSupplier isWanted) {
+    Optional<Reading<?>> live = ask(key);
+    if (live.isPresent()) {
+      return (Reading<S>) live.get();
+    }
+    try {
+      return fold(type, key, isWanted);
+    } catch (UnreadableException e) {
+      // Compaction may have removed rows between the reads of the snapshot and of the journal.
+      return fold(type, key, isWanted);
+    }
+  }
+
+  private Optional<Reading<?>> ask(String key) {
+    EntityHandle slot = hosting.directory().slot(key);
+    if (slot == null || slot.leaving || slot.isOutdated) {
+      return Optional.empty();
+    }
+    CompletableFuture<Optional<Reading<?>>> answer = new CompletableFuture<>();
+    EntityMsg.Look<Optional<Reading<?>>> look =
+        new EntityMsg.Look<>(live -> ifExact(live.memory()), answer);
+    try {
+      // A row is in the journal a moment before it is in the entity's inbox.
+      hosting.handedOut().await(hosting.log().held(), LIVE_LIMIT).join();
+      if (!slot.give(look)) {
+        return Optional.empty();
+      }
+      return answer.orTimeout(LIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    } catch (CompletionException e) {
+      return Optional.empty(); // the fold reports the failure if it persists
+    }
+  }
+
+  private <C, E, S> Reading<S> fold(
+      EntityType<C, E, S> type, String key, BooleanSupplier isWanted) {
+    EntityStorage.Load load =
+        new EntityStorage.Load(
+            List.of(), FoldLimits.DEFAULT, false, Long.MAX_VALUE, Integer.MAX_VALUE, isWanted);
+    return reading(EntityStorage.of(type, key, hosting.parts()).load(load).finish());
+  }
+
+  private static Optional<Reading<?>> ifExact(EntityMemory<?, ?> memory) {
+    if (memory.hasDeferred()) {
+      return Optional.empty();
+    }
+    Reading<?> reading = reading(memory);
+    return memory.missed() == null ? Optional.of(reading) : Optional.empty();
+  }
+
+  private static <S> Reading<S> reading(EntityMemory<S, ?> memory) {
+    S state = memory.replica().state();
+    return new Reading<>(memory.replica().vector().isEmpty() ? null : state, memory.isComplete());
+  }
+
+  /** Offers the state of a live entity whose events are all stored; called by its actor. */
+  void stored(String type, String key, EntityMemory<?, ?> memory) {
+    Observation present = observation;
+    if (present == null || !present.types().contains(type)) {
+      return;
+    }
+    Optional<Reading<?>> reading;
+    try {
+      reading = ifExact(memory);
+    } catch (FoldException e) {
+      return; // the observer meets the failure when it reads the state
+    }
+    if (reading.isPresent()) {
+      long bytes = memory.stateSize().bytes();
+      present.observer().stored(key, reading.get(), memory.lastPosition(), bytes);
+    }
+  }
+
+  void repaired(String key) {
+    Observation present = observation;
+    if (present != null) {
+      present.observer().repaired(key);
+    }
+  }
+
+  void replaced() {
+    hosting.directory().slots.values().forEach(slot -> slot.isOutdated = true);
+    Observation present = observation;
+    if (present != null) {
+      present.observer().replaced();
+    }
+  }
+}
