@@ -9,6 +9,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.health.Cause;
+import dev.converge.node.index.Indexes;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
@@ -209,6 +210,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   /** Returns the replicated entities. */
   public Entities entities() {
     return wiring.entities;
+  }
+
+  /** Returns the secondary indexes that {@code converge.indexes} declares. */
+  public Indexes indexes() {
+    return wiring.indexes;
   }
 
   /**

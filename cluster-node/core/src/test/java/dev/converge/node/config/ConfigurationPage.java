@@ -76,6 +76,7 @@ final class ConfigurationPage {
                   + " request's Converge-Context header, if it has one."),
           Map.entry("store.expiry[].prefix", "The keys that the rule applies to."),
           Map.entry("store.expiry[].after", "The time to live since the last change."),
+          Map.entry("indexes.NAME.NAME", "The columns of an index, by type and index name."),
           Map.entry("documents.NAME.resolver", "How concurrent writes are resolved."),
           Map.entry(
               "documents.NAME.on-delete-update",

@@ -48,6 +48,10 @@ final class KnownKeys {
       explore(path + ".NAME");
       return;
     }
+    if (!known.get().contains("valid keys: ")) {
+      key(path + ".NAME"); // users choose the names, and the values are no objects
+      return;
+    }
     for (String key : known.get().replaceFirst(".*valid keys: ", "").split(", ")) {
       key(path + "." + key);
     }

@@ -1,0 +1,106 @@
+package dev.converge.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads {@code converge.indexes}.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class IndexSettings {
+  private static final String PATH = "converge.indexes";
+  private static final int MAX_PATHS = 8;
+  private static final String PATHS =
+      "must be a list of 1 to " + MAX_PATHS + " dot-separated paths into the state's JSON";
+  private static final String FIELDS = "fields.";
+
+  private IndexSettings() {}
+
+  /**
+   * Returns the paths of each index, by type and name. As in the node's actor system, keys that the
+   * settings lack come from system properties and {@code application.conf}.
+   *
+   * @throws IllegalArgumentException if an index is invalid
+   */
+  public static Map<String, Map<String, List<String>>> from(Config raw, NodeConfig node) {
+    Config all =
+        raw.withFallback(ConfigFactory.load().withOnlyPath(PATH))
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    if (!all.hasPath(PATH)) {
+      return Map.of();
+    }
+    List<Problem> problems = new ArrayList<>();
+    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    Map<String, Map<String, List<String>>> indexes =
+        read(converge.section("indexes"), node.documents());
+    if (!problems.isEmpty()) {
+      throw new IllegalArgumentException(problems.get(0).toString());
+    }
+    return Map.copyOf(indexes);
+  }
+
+  static Map<String, Map<String, List<String>>> read(
+      Section section, Map<String, DocumentTypeConfig> documents) {
+    Map<String, Map<String, List<String>>> types = new TreeMap<>();
+    for (String type : section.names()) {
+      Section ofType = section.section(type);
+      DocumentTypeConfig document = documents.get(type);
+      Map<String, List<String>> indexes = new TreeMap<>();
+      for (String name : ofType.names()) {
+        if (!ofType.has(name)) {
+          continue; // null removes an index of an included file
+        }
+        List<String> paths = paths(ofType, name);
+        if (document != null) {
+          paths.forEach(path -> checkField(ofType, name, path, document.sealed()));
+        }
+        indexes.put(name, paths);
+      }
+      types.put(type, indexes);
+    }
+    return types;
+  }
+
+  private static List<String> paths(Section section, String name) {
+    List<String> paths = section.texts(name, path -> path.matches("[^.]+(\\.[^.]+)*"), PATHS);
+    if (paths.isEmpty() || paths.size() > MAX_PATHS) {
+      section.problem(name, PATHS + ", but has " + paths.size());
+    }
+    if (!name.matches("[A-Za-z][A-Za-z0-9_-]{0,63}")) {
+      section.problem(
+          name, "must have a name of 1 to 64 characters of [A-Za-z0-9_-] that starts with a letter");
+    }
+    for (String path : paths) {
+      if (path.contains("[") || path.contains(",")) {
+        section.problem(
+            name,
+            "has the path \"%s\"; write paths as a list, and arrays without brackets: [a, items.sku]"
+                .formatted(path));
+      }
+    }
+    return paths;
+  }
+
+  private static void checkField(Section section, String name, String path, Set<String> sealed) {
+    if (!path.startsWith(FIELDS)) {
+      section.problem(
+          name, "has the path %s, which no document has; use fields.%s".formatted(path, path));
+      return;
+    }
+    String field = path.split("\\.")[1];
+    if (sealed.contains(field) || sealed.contains("*")) {
+      section.problem(
+          name,
+          "cannot index the sealed field '%s', because nodes cannot decrypt it; remove that path"
+              .formatted(field));
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package dev.converge.node.index;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.converge.node.entity.DocumentType;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityType;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An index of one entity type: its name, and the function from a state to its keys. Immutable.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class IndexDefinition {
+  private static final Logger LOG = LoggerFactory.getLogger(IndexDefinition.class);
+
+  private final EntityType<?, ?, ?> type;
+  private final String name;
+  private final String id;
+  private final List<String> paths;
+  private final Function<Object, JsonNode> json;
+  private final BiFunction<Object, JsonNode, List<byte[]>> keys;
+
+  private IndexDefinition(
+      EntityType<?, ?, ?> type,
+      String name,
+      List<String> paths,
+      Function<Object, JsonNode> json,
+      BiFunction<Object, JsonNode, List<byte[]>> keys) {
+    this.type = type;
+    this.name = name;
+    this.paths = List.copyOf(paths);
+    this.json = json;
+    this.keys = keys;
+    this.id = type.key(name) + " revision " + type.revision() + " " + Json.tree(this.paths);
+  }
+
+  /**
+   * Returns the indexes that the configuration declares.
+   *
+   * @param settings the paths by type and index name
+   * @param types all types of the node
+   * @param served those that define their JSON; that of the others is derived from their states
+   */
+  public static List<IndexDefinition> declared(
+      Map<String, Map<String, List<String>>> settings,
+      List<EntityType<?, ?, ?>> types,
+      List<HostedType<?, ?, ?>> served) {
+    List<IndexDefinition> all = new ArrayList<>();
+    for (Map.Entry<String, Map<String, List<String>>> ofType : settings.entrySet()) {
+      String typeName = ofType.getKey();
+      Optional<EntityType<?, ?, ?>> type =
+          types.stream().filter(each -> each.name().equals(typeName)).findFirst();
+      if (type.isEmpty()) {
+        LOG.warn(
+            "converge.indexes.{} is ignored because this node hosts no entity type of that name",
+            typeName);
+        continue;
+      }
+      Function<Object, JsonNode> json = Json::tree;
+      boolean isDocument = false;
+      for (HostedType<?, ?, ?> hosted : served) {
+        if (hosted.type().name().equals(typeName)) {
+          json = jsonOf(hosted);
+          isDocument = hosted instanceof DocumentType;
+        }
+      }
+      for (Map.Entry<String, List<String>> index : ofType.getValue().entrySet()) {
+        all.add(byPaths(type.get(), index.getKey(), index.getValue(), json, isDocument));
+      }
+    }
+    return all;
+  }
+
+  @SuppressWarnings("unchecked") // applied only to the states of that type
+  private static <S> Function<Object, JsonNode> jsonOf(HostedType<?, ?, S> hosted) {
+    return state -> hosted.state((S) state);
+  }
+
+  private static IndexDefinition byPaths(
+      EntityType<?, ?, ?> type,
+      String name,
+      List<String> paths,
+      Function<Object, JsonNode> json,
+      boolean isDocument) {
+    List<List<String>> steps = paths.stream().map(path -> List.of(path.split("\\."))).toList();
+    return new IndexDefinition(
+        type,
+        name,
+        paths,
+        json,
+        (state, tree) ->
+            isDocument && tree.path("deleted").booleanValue()
+                ? List.of()
+                : IndexKeys.of(tree, steps));
+  }
+
+  /**
+   * Returns an index on a time that is computed from the state, for {@link IndexService#due}. It is
+   * rebuilt when its name or the type's revision changes.
+   *
+   * @param due a pure function; an entity for which it fails is left out of this index and logged
+   */
+  @SuppressWarnings("unchecked") // applied only to the states of that type
+  public static <S> IndexDefinition byTime(
+      EntityType<?, ?, S> type, String name, Function<S, Optional<Instant>> due) {
+    return new IndexDefinition(
+        type,
+        name,
+        List.of(),
+        state -> MissingNode.getInstance(),
+        (state, tree) -> due.apply((S) state).stream().map(IndexKeys::time).toList());
+  }
+
+  EntityType<?, ?, ?> type() {
+    return type;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Returns a string that changes whenever the index must be rebuilt. */
+  String id() {
+    return id;
+  }
+
+  List<String> paths() {
+    return paths;
+  }
+
+  /** Returns whether this index comes from the configuration, and so can be queried. */
+  boolean isDeclared() {
+    return !paths.isEmpty();
+  }
+
+  /** Returns a state's JSON, which is the same for all declared indexes of a type. */
+  JsonNode json(Object state) {
+    return json.apply(state);
+  }
+
+  /** Returns the keys of a state, given its {@link #json} if this index is declared. */
+  List<byte[]> keys(Object state, JsonNode tree) {
+    return keys.apply(state, tree);
+  }
+}

@@ -1,0 +1,228 @@
+package dev.converge.node.index;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.index.IndexCatalog.Stored;
+import dev.converge.node.index.KeyRange.Position;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.DatabaseFile;
+import dev.converge.pekko.journal.Dialect;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.Tables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQLite file with one partition's indexes, and the log positions that they include. Any thread
+ * may call {@link #read} and {@link #stored}; the other methods are for one thread at a time. All
+ * but the getters block.
+ */
+final class IndexFile implements AutoCloseable {
+  private static final String NAME = "indexes";
+  private static final int FORMAT = 1;
+
+  private static final List<String> TABLES =
+      List.of(
+          "CREATE TABLE IF NOT EXISTS progress (format INTEGER PRIMARY KEY, replica TEXT NOT NULL,"
+              + " up_to TEXT NOT NULL, seen TEXT NOT NULL, stamp INTEGER NOT NULL,"
+              + " needs_scrub INTEGER NOT NULL)",
+          "CREATE TABLE IF NOT EXISTS definition (number INTEGER PRIMARY KEY AUTOINCREMENT,"
+              + " id TEXT NOT NULL, type TEXT NOT NULL, build_after TEXT, scanned INTEGER NOT NULL)",
+          "CREATE TABLE IF NOT EXISTS entity (type TEXT NOT NULL, id TEXT NOT NULL,"
+              + " stamp INTEGER NOT NULL, key_list BLOB NOT NULL, state BLOB, UNIQUE (type, id))",
+          "CREATE TABLE IF NOT EXISTS entry (sort_key BLOB NOT NULL, id TEXT NOT NULL,"
+              + " PRIMARY KEY (sort_key, id)) WITHOUT ROWID");
+
+  private final Tables tables;
+  private final String replica;
+  private final Supplier<VersionVector> held;
+
+  /** Closing waits for readers: a connection that closed late would delete a new file's log. */
+  private final ReadWriteLock use = new ReentrantReadWriteLock();
+
+  private final AtomicLong scrubbed = new AtomicLong();
+  private long erasures;
+  private long stamp;
+  private VersionVector upTo;
+  private volatile Map<String, Stored> catalog = Map.of();
+
+  /**
+   * Opens or creates the file, and gives it exactly these indexes.
+   *
+   * @param held returns the journal's present log positions
+   * @throws SQLException also if the file does not belong to this journal; delete it then
+   */
+  IndexFile(
+      Path folder,
+      ReplicaId self,
+      Supplier<VersionVector> held,
+      List<IndexDefinition> indexes,
+      JournalGroup group)
+      throws SQLException {
+    this.replica = self.name() + '~' + self.incarnation();
+    this.held = held;
+    this.upTo = held.get(); // a new file gets the earlier rows from its builds
+    this.tables =
+        Tables.openWithReaders(
+            new DatabaseFile(Dialect.SQLITE, folder, NAME).address(false), types -> TABLES, group);
+    try {
+      this.catalog = tables.write(connection -> resume(connection, indexes));
+    } catch (SQLException | RuntimeException e) {
+      tables.close();
+      throw e;
+    }
+    if (erasures > 0) {
+      scrub();
+    }
+  }
+
+  static boolean exists(Path folder) {
+    return Files.exists(folder.resolve(NAME + ".db"));
+  }
+
+  /** Deletes a closed file; the main file first, as it is not valid without its log. */
+  static void delete(Path folder) throws IOException {
+    for (String ending : List.of(".db", ".db-wal", ".db-shm")) {
+      Files.deleteIfExists(folder.resolve(NAME + ending));
+    }
+  }
+
+  private Map<String, Stored> resume(Connection connection, List<IndexDefinition> indexes)
+      throws SQLException {
+    try (PreparedStatement query = connection.prepareStatement("SELECT * FROM progress");
+        ResultSet row = query.executeQuery()) {
+      if (row.next()) {
+        if (row.getInt("format") != FORMAT) {
+          throw new SQLException("it has format version " + row.getInt("format"));
+        }
+        if (!replica.equals(row.getString("replica"))) {
+          throw new SQLException("it belongs to another incarnation");
+        }
+        if (!upTo.covers(SessionToken.parse(row.getString("seen")).positions())) {
+          throw new SQLException("it includes events that the journal has lost");
+        }
+        upTo = SessionToken.parse(row.getString("up_to")).positions();
+        stamp = row.getLong("stamp");
+        erasures = row.getLong("needs_scrub");
+      }
+    }
+    if (IndexCatalog.define(connection, indexes)) {
+      erasures++; // nothing would tell this file of later erasures of a dropped type
+    }
+    save(connection);
+    return IndexCatalog.read(connection);
+  }
+
+  /** Stores the progress. States may be newer than {@link #upTo}, but not newer than "seen". */
+  private int save(Connection connection) throws SQLException {
+    try (PreparedStatement put =
+        connection.prepareStatement("REPLACE INTO progress VALUES (?, ?, ?, ?, ?, ?)")) {
+      put.setInt(1, FORMAT);
+      put.setString(2, replica);
+      put.setString(3, SessionToken.of(upTo).text());
+      put.setString(4, SessionToken.of(held.get()).text());
+      put.setLong(5, stamp);
+      put.setInt(6, erasures > scrubbed.get() ? 1 : 0);
+      return put.executeUpdate();
+    }
+  }
+
+  private void scrub() {
+    long requested = erasures;
+    tables.scrub().thenRun(() -> scrubbed.accumulateAndGet(requested, Math::max));
+  }
+
+  /** Returns the log positions up to which every row is reflected in the entries. */
+  VersionVector upTo() {
+    return upTo;
+  }
+
+  /** Advances {@link #upTo}. That is stored with the next write, as repeating rows is harmless. */
+  void advance(VersionVector positions) {
+    upTo = upTo.merge(positions);
+  }
+
+  void saveProgress() throws SQLException {
+    tables.write(this::save);
+  }
+
+  Stored stored(IndexDefinition index) {
+    return Objects.requireNonNull(catalog.get(index.id()));
+  }
+
+  /** Replaces the entries of distinct entities, in one transaction. */
+  void write(IndexedType type, List<EntityEntries> entities) throws SQLException {
+    List<Integer> numbers = type.indexes().stream().map(index -> stored(index).number()).toList();
+    boolean hasErased = entities.stream().anyMatch(EntityEntries::isErased);
+    erasures += hasErased ? 1 : 0;
+    stamp++;
+    catalog =
+        tables.write(
+            connection -> {
+              IndexWrites writes = new IndexWrites(connection, type.name());
+              writes.replace(entities, numbers, stamp);
+              save(connection);
+              return writes.changesMarkers() ? IndexCatalog.read(connection) : catalog;
+            });
+    if (hasErased) {
+      scrub();
+    }
+  }
+
+  /** See {@link IndexCatalog#advance}. */
+  void advanceBuild(IndexedType type, String last, int count, boolean isDone) throws SQLException {
+    catalog =
+        tables.write(
+            connection -> {
+              IndexCatalog.advance(connection, type.name(), last, count, isDone);
+              return IndexCatalog.read(connection);
+            });
+  }
+
+  /** See {@link IndexWrites#move}. */
+  void move(IndexDefinition index, Position entry, long since, byte @Nullable [] target)
+      throws SQLException {
+    tables.write(
+        connection -> {
+          new IndexWrites(connection, index.type().name())
+              .move(stored(index).number(), entry, since, target);
+          return true;
+        });
+  }
+
+  /** Runs queries on one snapshot of the file; fails once the file is closed. */
+  <T> T read(Tables.Work<T> work) throws SQLException {
+    Lock reading = use.readLock();
+    reading.lock();
+    try {
+      return tables.read(work);
+    } finally {
+      reading.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    Lock closing = use.writeLock();
+    closing.lock();
+    try {
+      tables.close();
+    } finally {
+      closing.unlock();
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package dev.converge.node.index;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.index.KeyRange.Position;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.SessionToken;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A query of a secondary index: equal values for its leading columns, and optionally a range of the
+ * next column. Immutable; each method returns a changed copy, and throws {@link
+ * IllegalArgumentException} for an invalid argument.
+ *
+ * <pre>{@code
+ * IndexQuery.by("by-customer").equal("c7").from("2027-01-01").descending().limit(20)
+ * }</pre>
+ *
+ * <p>A value is null, a string, a boolean, a number, a {@code java.time} value, or a {@link
+ * JsonNode} of one of these. Values sort in the order null, false, true, numbers, strings by code
+ * point; ISO 8601 timestamps with an offset sort by time. A range with only one bound stays within
+ * the JSON type of that bound, except that {@code above(null)} selects every other value.
+ */
+public final class IndexQuery {
+  private static final int MAX_LIMIT = 1_000;
+
+  private final String index;
+
+  /** Not modified after construction. */
+  private final Parts parts;
+
+  private static final class Parts {
+    byte[] equal = new byte[0];
+    int equalColumns;
+    @Nullable Bound lower;
+    @Nullable Bound upper;
+    boolean isDescending;
+    int limit = 100;
+    @Nullable Position cursor;
+    List<String> prefixes = List.of("");
+    boolean hasStates;
+    @Nullable SessionToken session;
+    @Nullable Duration timeout;
+
+    Parts copy() {
+      Parts copy = new Parts();
+      copy.equal = equal;
+      copy.equalColumns = equalColumns;
+      copy.lower = lower;
+      copy.upper = upper;
+      copy.isDescending = isDescending;
+      copy.limit = limit;
+      copy.cursor = cursor;
+      copy.prefixes = prefixes;
+      copy.hasStates = hasStates;
+      copy.session = session;
+      copy.timeout = timeout;
+      return copy;
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Bound(byte[] value, boolean isInclusive) {}
+
+  private IndexQuery(String index, Parts parts) {
+    this.index = index;
+    this.parts = parts;
+  }
+
+  /** Returns a query for the first 100 entries of an index. */
+  public static IndexQuery by(String index) {
+    return new IndexQuery(index, new Parts());
+  }
+
+  private IndexQuery with(Consumer<Parts> change) {
+    Parts copy = parts.copy();
+    change.accept(copy);
+    return new IndexQuery(index, copy);
+  }
+
+  /** Requires the next column to have this value. Call it once for each leading column. */
+  public IndexQuery equal(@Nullable Object value) {
+    return with(
+        copy -> {
+          copy.equal = IndexKeys.concat(copy.equal, column(value));
+          copy.equalColumns++;
+        });
+  }
+
+  /** Sets an inclusive lower bound for the column after the equal ones. */
+  public IndexQuery from(@Nullable Object value) {
+    return with(copy -> copy.lower = new Bound(column(value), true));
+  }
+
+  /** Sets an exclusive lower bound for the column after the equal ones. */
+  public IndexQuery above(@Nullable Object value) {
+    return with(copy -> copy.lower = new Bound(column(value), false));
+  }
+
+  /** Sets an inclusive upper bound for the column after the equal ones. */
+  public IndexQuery to(@Nullable Object value) {
+    return with(copy -> copy.upper = new Bound(column(value), true));
+  }
+
+  /** Sets an exclusive upper bound for the column after the equal ones. */
+  public IndexQuery below(@Nullable Object value) {
+    return with(copy -> copy.upper = new Bound(column(value), false));
+  }
+
+  /** Reverses the order. The bounds keep their meaning. */
+  public IndexQuery descending() {
+    return with(copy -> copy.isDescending = true);
+  }
+
+  /** Sets the maximum number of hits in a page, from 1 to 1,000. */
+  public IndexQuery limit(int limit) {
+    if (limit < 1 || limit > MAX_LIMIT) {
+      throw new IllegalArgumentException(
+          "the limit of an index query must be from 1 to " + MAX_LIMIT + ", not " + limit);
+    }
+    return with(copy -> copy.limit = limit);
+  }
+
+  /** Continues after the page whose {@link IndexPage#next} this is, from this or another node. */
+  public IndexQuery cursor(String cursor) {
+    return with(copy -> copy.cursor = Position.parse(cursor));
+  }
+
+  /**
+   * Restricts the query to ids that start with one of these prefixes; an empty list matches none.
+   * The entries of other ids are still scanned, unless they are in other partitions.
+   */
+  public IndexQuery prefixes(List<String> prefixes) {
+    return with(copy -> copy.prefixes = List.copyOf(prefixes));
+  }
+
+  /** Includes the state of each hit. */
+  public IndexQuery withStates() {
+    return with(copy -> copy.hasStates = true);
+  }
+
+  /**
+   * Makes the query wait until the index includes every event that a session has seen.
+   *
+   * @param timeout null for ten seconds
+   */
+  public IndexQuery session(SessionToken token, @Nullable Duration timeout) {
+    return with(
+        copy -> {
+          copy.session = token;
+          copy.timeout = timeout;
+        });
+  }
+
+  private static byte[] column(@Nullable Object value) {
+    if (value == null) {
+      return IndexKeys.tag(IndexKeys.NULL);
+    }
+    JsonNode json = value instanceof JsonNode node ? node : Json.validTree(value);
+    if (json.isContainerNode()) {
+      throw new IllegalArgumentException(
+          "a value in an index query must be a string, a number, a boolean or null, not an "
+              + (json.isArray() ? "array; query for one of its elements" : "object"));
+    }
+    return IndexKeys.column(json);
+  }
+
+  /**
+   * Returns the entries that match, regardless of the cursor.
+   *
+   * @param paths the columns of the index
+   * @throws IllegalArgumentException if the query needs more columns
+   */
+  KeyRange range(List<String> paths) {
+    Bound lower = parts.lower;
+    Bound upper = parts.upper;
+    int needed = parts.equalColumns + (lower == null && upper == null ? 0 : 1);
+    if (needed > paths.size()) {
+      throw new IllegalArgumentException(
+          ("the query needs %d columns, one for each equal value and one for a range, but index"
+                  + " '%s' has only %s")
+              .formatted(needed, index, paths));
+    }
+    byte[] low = upper == null ? IndexKeys.tag(IndexKeys.NULL) : IndexKeys.startOfType(upper.value());
+    byte[] high = lower == null ? IndexKeys.tag(0xFF) : IndexKeys.endOfType(lower.value());
+    if (lower != null) {
+      low = lower.isInclusive() ? lower.value() : IndexKeys.after(lower.value());
+    }
+    if (upper != null) {
+      high = upper.isInclusive() ? IndexKeys.after(upper.value()) : upper.value();
+    }
+    if (needed == parts.equalColumns && needed > 0) {
+      low = new byte[0]; // the key may end with the equal columns
+    }
+    return KeyRange.of(IndexKeys.concat(parts.equal, low), IndexKeys.concat(parts.equal, high));
+  }
+
+  /** Returns the part of a range that follows the cursor. */
+  KeyRange remaining(KeyRange range) {
+    Position cursor = parts.cursor;
+    return cursor == null ? range : range.following(cursor, parts.isDescending);
+  }
+
+  String index() {
+    return index;
+  }
+
+  boolean isDescending() {
+    return parts.isDescending;
+  }
+
+  int maxHits() {
+    return parts.limit;
+  }
+
+  List<String> idPrefixes() {
+    return parts.prefixes;
+  }
+
+  boolean hasStates() {
+    return parts.hasStates;
+  }
+
+  @Nullable SessionToken token() {
+    return parts.session;
+  }
+
+  @Nullable Duration timeout() {
+    return parts.timeout;
+  }
+}

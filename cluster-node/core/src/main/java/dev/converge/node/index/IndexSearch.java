@@ -1,0 +1,136 @@
+package dev.converge.node.index;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.index.IndexPage.Hit;
+import dev.converge.node.index.IndexReads.EntityRow;
+import dev.converge.node.index.KeyRange.Position;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.entity.StateReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The execution of one query on the partitions that it needs. An index that includes the journal
+ * needs no other check of its hits; the hits of one that lags are checked against the entities'
+ * states. Single-threaded; blocks.
+ */
+final class IndexSearch {
+  private static final long PAGE_BYTES = 4 << 20;
+
+  private final List<IndexView> views;
+  private final IndexQuery query;
+  private final KeyRange range;
+  private final Map<String, EntityRow> rows = new HashMap<>();
+  private long bytes;
+
+  private record Found(IndexView view, Position entry) {}
+
+  IndexSearch(List<IndexView> views, IndexQuery query, KeyRange range) {
+    this.views = views;
+    this.query = query;
+    this.range = range;
+  }
+
+  IndexCount count() {
+    long count = views.stream().mapToLong(view -> view.count(range, query.idPrefixes())).sum();
+    return new IndexCount(count, unreadable());
+  }
+
+  private long unreadable() {
+    return views.stream().mapToLong(view -> view.unreadable(query.idPrefixes())).sum();
+  }
+
+  IndexPage page() {
+    List<Found> merged = merged();
+    List<Found> page = merged.subList(0, Math.min(merged.size(), query.maxHits()));
+    if (query.hasStates()) {
+      for (IndexView view : views) {
+        List<String> ids =
+            page.stream().filter(one -> one.view() == view).map(one -> one.entry().id()).toList();
+        rows.putAll(view.rows(ids, true));
+      }
+    }
+    List<Hit> hits = new ArrayList<>();
+    int used = 0;
+    while (used < page.size() && bytes < PAGE_BYTES) {
+      hit(page.get(used++)).ifPresent(hits::add);
+    }
+    Optional<String> next =
+        used < merged.size() ? Optional.of(page.get(used - 1).entry().cursor()) : Optional.empty();
+    return new IndexPage(hits, next, unreadable());
+  }
+
+  /** Returns the page's entries, and at least one more if another page follows. */
+  private List<Found> merged() {
+    KeyRange remaining = query.remaining(range);
+    List<Found> all = new ArrayList<>();
+    for (IndexView view : views) {
+      for (Position entry :
+          view.scan(remaining, query.idPrefixes(), query.isDescending(), query.maxHits() + 1)) {
+        all.add(new Found(view, entry));
+      }
+    }
+    Comparator<Found> ascending = Comparator.comparing(Found::entry, Position.ORDER);
+    all.sort(query.isDescending() ? ascending.reversed() : ascending);
+    return all;
+  }
+
+  private Optional<Hit> hit(Found found) {
+    IndexView view = found.view();
+    String id = found.entry().id();
+    if (view.isErased(id)) {
+      return Optional.empty();
+    }
+    if (!view.isCurrent()) {
+      return checked(found);
+    }
+    if (!query.hasStates()) {
+      return Optional.of(new Hit(id, null));
+    }
+    EntityRow row = rows.get(id);
+    if (row == null || !row.has(view.number(), found.entry().key())) {
+      return Optional.empty(); // it has changed since the scan
+    }
+    byte[] copy = row.state();
+    if (copy == null) {
+      return checked(found);
+    }
+    try {
+      bytes += copy.length;
+      return Optional.of(new Hit(id, Json.read(copy)));
+    } catch (BadInputException e) {
+      return checked(found); // the parser has limits, such as on nesting, that states do not
+    }
+  }
+
+  /** Returns the hit if the entity's present state has its key. */
+  private Optional<Hit> checked(Found found) {
+    IndexDefinition index = found.view().index();
+    StateReader states = found.view().owner().partition().entities().stateReader();
+    Position entry = found.entry();
+    try {
+      Object state = states.read(index.type(), entry.id(), () -> true).state();
+      if (state == null) {
+        return Optional.empty();
+      }
+      JsonNode json = index.json(state);
+      if (index.keys(state, json).stream().noneMatch(key -> Arrays.equals(key, entry.key()))) {
+        return Optional.empty();
+      }
+      if (!query.hasStates()) {
+        return Optional.of(new Hit(entry.id(), null));
+      }
+      bytes += Json.write(json).length;
+      return Optional.of(new Hit(entry.id(), json));
+    } catch (Throwable e) {
+      IndexedType.rethrowUnlessCausedByEntity(e);
+      return Optional.empty(); // the index will count it as unreadable
+    }
+  }
+}

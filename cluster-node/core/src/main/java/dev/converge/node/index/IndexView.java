@@ -1,0 +1,67 @@
+package dev.converge.node.index;
+
+import dev.converge.node.index.IndexReads.EntityRow;
+import dev.converge.node.index.KeyRange.Position;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.journal.Tables;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A built index in one partition, for the duration of one query. Its reads block, and throw {@link
+ * EntityUnavailableException} if the file fails or closes.
+ *
+ * @param owner the partition's indexes
+ * @param file their file when the query started
+ * @param index the index
+ * @param isCurrent whether the file included every change that preceded the query
+ */
+record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, boolean isCurrent) {
+  int number() {
+    return file.stored(index).number();
+  }
+
+  List<Position> scan(KeyRange range, List<String> prefixes, boolean isDescending, int limit) {
+    return read(
+        connection -> IndexReads.scan(connection, number(), range, prefixes, isDescending, limit));
+  }
+
+  long count(KeyRange range, List<String> prefixes) {
+    return read(connection -> IndexReads.count(connection, number(), range, prefixes));
+  }
+
+  long unreadable(List<String> prefixes) {
+    long all = file.stored(index).unreadable();
+    return all == 0 || prefixes.contains("")
+        ? all
+        : count(EntityEntries.UNREADABLE_MARKERS, prefixes);
+  }
+
+  Map<String, EntityRow> rows(List<String> ids, boolean withStates) {
+    String type = index.type().name();
+    return ids.isEmpty()
+        ? Map.of()
+        : read(connection -> IndexReads.rows(connection, type, ids, withStates));
+  }
+
+  boolean isErased(String id) {
+    return owner.partition().database().isErased(index.type().key(id));
+  }
+
+  private <T> T read(Tables.Work<T> work) {
+    try {
+      return file.read(work);
+    } catch (SQLException e) {
+      owner.rebuildIfDamaged(e);
+      throw unavailable(index, "cannot be read: " + e.getMessage());
+    }
+  }
+
+  static EntityUnavailableException unavailable(IndexDefinition index, String why) {
+    return new EntityUnavailableException(
+        "index '%s' of entity type '%s' %s; retry, or use another node"
+            .formatted(index.name(), index.type().name(), why),
+        null);
+  }
+}

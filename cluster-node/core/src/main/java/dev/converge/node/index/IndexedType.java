@@ -1,0 +1,132 @@
+package dev.converge.node.index;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.StateReader.Reading;
+import dev.converge.pekko.journal.JournalException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The indexes of one entity type, which share one reading of each state. Thread-safe. */
+final class IndexedType {
+  private static final Logger LOG = LoggerFactory.getLogger(IndexedType.class);
+
+  /** Larger states are not copied into the file; a query folds them instead. */
+  private static final int MAX_COPY_BYTES = 4 << 10;
+
+  private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final List<IndexDefinition> indexes;
+  private final @Nullable IndexDefinition anyDeclared;
+  private volatile long warnedAt = System.nanoTime() - WARNING_NANOS;
+
+  /** Groups at least one index, all of the same type. */
+  IndexedType(List<IndexDefinition> indexes) {
+    this.indexes = List.copyOf(indexes);
+    this.anyDeclared = indexes.stream().filter(IndexDefinition::isDeclared).findAny().orElse(null);
+  }
+
+  EntityType<?, ?, ?> type() {
+    return indexes.get(0).type();
+  }
+
+  String name() {
+    return type().name();
+  }
+
+  List<IndexDefinition> indexes() {
+    return indexes;
+  }
+
+  /** Returns no entries, for an entity that is erased or has no state. */
+  EntityEntries none(String id, boolean isErased) {
+    return everywhere(id, List.of(), isErased);
+  }
+
+  private EntityEntries everywhere(String id, List<byte[]> keys, boolean isErased) {
+    return new EntityEntries(id, Collections.nCopies(indexes.size(), keys), null, isErased);
+  }
+
+  /** Returns an entity's entries, or markers where its data or its type's code fails. */
+  EntityEntries entries(String id, Supplier<Reading<?>> source) {
+    try {
+      Reading<?> reading = source.get();
+      Object state = reading.state();
+      if (state == null) {
+        return reading.isComplete()
+            ? none(id, false)
+            : everywhere(id, List.of(EntityEntries.INCOMPLETE), false);
+      }
+      return entriesOf(id, state, reading.isComplete());
+    } catch (Throwable e) {
+      rethrowUnlessCausedByEntity(e);
+      warn(id, "its indexes", e);
+      return everywhere(id, List.of(EntityEntries.UNREADABLE), false);
+    }
+  }
+
+  private EntityEntries entriesOf(String id, Object state, boolean isComplete) {
+    JsonNode json = anyDeclared == null ? MissingNode.getInstance() : anyDeclared.json(state);
+    List<List<byte[]>> all = new ArrayList<>(indexes.size());
+    for (IndexDefinition index : indexes) {
+      List<byte[]> keys = keys(index, id, state, json);
+      if (!isComplete) {
+        keys = new ArrayList<>(keys);
+        keys.add(EntityEntries.INCOMPLETE);
+      }
+      all.add(keys);
+    }
+    if (anyDeclared == null) {
+      return new EntityEntries(id, all, null, false);
+    }
+    byte[] copy = Json.write(json);
+    return new EntityEntries(id, all, copy.length > MAX_COPY_BYTES ? null : copy, false);
+  }
+
+  private List<byte[]> keys(IndexDefinition index, String id, Object state, JsonNode json) {
+    try {
+      return index.keys(state, json);
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      warn(id, "index '" + index.name() + "'", e);
+      return List.of(EntityEntries.UNREADABLE);
+    }
+  }
+
+  /** Rethrows the failures of the journal, of the JVM and of a closing partition. */
+  static void rethrowUnlessCausedByEntity(Throwable failure) {
+    UserCode.rethrowIfFatal(failure);
+    if (failure instanceof CancellationException cancelled) {
+      throw cancelled;
+    }
+    if (failure instanceof EntityUnavailableException unavailable
+        && unavailable.getCause() instanceof JournalException) {
+      throw unavailable;
+    }
+  }
+
+  private void warn(String id, String where, Throwable cause) {
+    long now = System.nanoTime();
+    if (now - warnedAt >= WARNING_NANOS) {
+      warnedAt = now;
+      LOG.warn(
+          "{}/{} is omitted from {} until its next event, a repair or a restart: {}. This is logged"
+              + " at most once a minute for each type",
+          name(),
+          id,
+          where,
+          cause.toString());
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package dev.converge.node.index;
+
+import dev.converge.pekko.EntityType;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The secondary indexes that {@code converge.indexes} declares. They cover the present states on
+ * this node, so they keep working during a network partition. Thread-safe; nothing blocks.
+ *
+ * <p>A stage fails with {@link IllegalArgumentException} if the index does not exist or has too few
+ * columns for the query, with {@link IndexBuildingException} during a build, and with another
+ * {@link dev.converge.pekko.EntityUnavailableException} on a timeout or if a partition is closed.
+ */
+public interface Indexes {
+  /**
+   * Returns a page of hits, in O(log entries + limit) for each partition.
+   *
+   * <p>The query first waits up to 100 ms for the index to include this node's journal. If the
+   * index lags further, each hit is checked against the entity's state: the page can then omit
+   * entities, but has no wrong hit. With a {@linkplain IndexQuery#session session}, the query waits
+   * until its timeout instead.
+   */
+  CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query);
+
+  /**
+   * Counts the matching entries, in O(their number), once the index includes this node's journal.
+   * Ignores the query's limit and cursor.
+   */
+  CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query);
+
+  /** Returns the status of each index, sorted by type and name. Does not access the database. */
+  List<IndexStatus> status();
+}

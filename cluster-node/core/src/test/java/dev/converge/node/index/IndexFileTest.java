@@ -1,0 +1,284 @@
+package dev.converge.node.index;
+
+import static dev.converge.node.index.Values.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.index.KeyRange.Position;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.entity.StateReader.Reading;
+import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The file and its queries against a plain scan. The states are JSON trees. */
+class IndexFileTest {
+  private static final ReplicaId SELF = new ReplicaId("a", 1);
+  private static final EntityType<?, ?, ?> TYPE = ReadyMadeTypes.with(Map.of()).get(0).type();
+  private static final IndexDefinition PAIR = index("pair", "a", "b");
+  private static final IndexDefinition SINGLE = index("single", "a");
+
+  @TempDir Path folder = Path.of("");
+  private final JournalGroup group = new JournalGroup(PartitionLayout.SINGLE);
+  private VersionVector held = VersionVector.empty().with(SELF, 5);
+
+  private record Row(String id, JsonNode a, JsonNode b) {}
+
+  @AfterEach
+  void closeGroup() {
+    group.close();
+  }
+
+  private static IndexDefinition index(String name, String... paths) {
+    List<EntityType<?, ?, ?>> types = List.of(TYPE);
+    return IndexDefinition.declared(
+            Map.of(TYPE.name(), Map.of(name, List.of(paths))), types, List.of())
+        .get(0);
+  }
+
+  private IndexFile open(ReplicaId self, IndexDefinition... indexes) throws SQLException {
+    return new IndexFile(folder, self, () -> held, List.of(indexes), group);
+  }
+
+  private static void put(IndexFile file, String id, JsonNode state, IndexDefinition... indexes)
+      throws SQLException {
+    IndexedType type = new IndexedType(List.of(indexes));
+    file.write(type, List.of(type.entries(id, () -> new Reading<>(state, true))));
+  }
+
+  private static List<Position> page(IndexFile file, IndexDefinition index, IndexQuery query)
+      throws SQLException {
+    KeyRange range = query.remaining(query.range(index.paths()));
+    int number = file.stored(index).number();
+    return file.read(
+        connection ->
+            IndexReads.scan(
+                connection,
+                number,
+                range,
+                query.idPrefixes(),
+                query.isDescending(),
+                query.maxHits()));
+  }
+
+  private static List<String> ids(IndexFile file, IndexDefinition index, IndexQuery query)
+      throws SQLException {
+    List<String> ids = new ArrayList<>();
+    List<Position> page = page(file, index, query);
+    while (!page.isEmpty()) {
+      page.forEach(entry -> ids.add(entry.id()));
+      page = page(file, index, query.cursor(page.get(page.size() - 1).cursor()));
+    }
+    return ids;
+  }
+
+  private static String value(IndexFile file, String sql) throws SQLException {
+    return file.read(
+        connection -> {
+          try (Statement statement = connection.createStatement();
+              ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? row.getString(1) : "";
+          }
+        });
+  }
+
+  @Test
+  void randomQueriesEqualAPlainScanAfterRandomChanges() throws SQLException {
+    long seed = Long.getLong("converge.seed", 1);
+    Random random = new Random(seed);
+    IndexedType type = new IndexedType(List.of(PAIR));
+    Map<String, Row> rows = new HashMap<>();
+    try (IndexFile file = open(SELF, PAIR)) {
+      for (int round = 0; round < 10; round++) {
+        Map<String, EntityEntries> changes = new HashMap<>();
+        for (int i = 0; i < 100; i++) {
+          String id = List.of("a/", "%", "ｱ", "😀").get(random.nextInt(4)) + random.nextInt(50);
+          if (random.nextInt(6) == 0) {
+            rows.remove(id);
+            changes.put(id, type.none(id, false));
+          } else {
+            Row row = new Row(id, Values.random(random), Values.random(random));
+            ObjectNode state = Json.object();
+            state.set("a", row.a());
+            state.set("b", row.b());
+            rows.put(id, row);
+            changes.put(id, type.entries(id, () -> new Reading<>(state, true)));
+          }
+        }
+        file.write(type, List.copyOf(changes.values()));
+        for (int i = 0; i < 30; i++) {
+          checkRandomQuery(file, List.copyOf(rows.values()), random, "seed " + seed);
+        }
+      }
+    }
+  }
+
+  private static void checkRandomQuery(IndexFile file, List<Row> rows, Random random, String seed)
+      throws SQLException {
+    IndexQuery query = IndexQuery.by("pair").limit(1 + random.nextInt(40));
+    Predicate<Row> matches = row -> true;
+    Row sample = rows.get(random.nextInt(rows.size()));
+    int equal = random.nextInt(3);
+    if (equal > 0) {
+      query = query.equal(sample.a());
+      matches = matches.and(row -> Values.compare(row.a(), sample.a()) == 0);
+    }
+    if (equal > 1) {
+      query = query.equal(sample.b());
+      matches = matches.and(row -> Values.compare(row.b(), sample.b()) == 0);
+    }
+    boolean hasLower = equal < 2 && random.nextBoolean();
+    boolean hasUpper = equal < 2 && random.nextBoolean();
+    for (int sign : new int[] {1, -1}) {
+      if (sign > 0 ? hasLower : hasUpper) {
+        JsonNode bound = Values.random(random);
+        boolean isInclusive = random.nextBoolean();
+        if (sign > 0) {
+          query = isInclusive ? query.from(bound) : query.above(bound);
+        } else {
+          query = isInclusive ? query.to(bound) : query.below(bound);
+        }
+        boolean anyType = (hasLower && hasUpper) || bound.isNull();
+        matches =
+            matches.and(
+                row -> {
+                  JsonNode value = equal == 0 ? row.a() : row.b();
+                  int order = sign * Values.compare(value, bound);
+                  return (order > 0 || (order == 0 && isInclusive))
+                      && (anyType || Values.type(value) == Values.type(bound));
+                });
+      }
+    }
+    if (random.nextInt(3) == 0) {
+      query = query.prefixes(List.of("%", "😀1"));
+      matches = matches.and(row -> row.id().startsWith("%") || row.id().startsWith("😀1"));
+    }
+    Comparator<JsonNode> byValue = Values::compare;
+    Comparator<Row> sorted =
+        Comparator.comparing(Row::a, byValue)
+            .thenComparing(Row::b, byValue)
+            .thenComparing(Row::id, IdOrder.BY_CODE_POINT);
+    List<String> expected =
+        new ArrayList<>(rows.stream().filter(matches).sorted(sorted).map(Row::id).toList());
+
+    assertThat(ids(file, PAIR, query)).as(seed).isEqualTo(expected);
+    Collections.reverse(expected);
+    assertThat(ids(file, PAIR, query.descending())).as(seed).isEqualTo(expected);
+    KeyRange range = query.range(PAIR.paths());
+    List<String> prefixes = query.idPrefixes();
+    int number = file.stored(PAIR).number();
+    long count = file.read(connection -> IndexReads.count(connection, number, range, prefixes));
+    assertThat(count).as(seed).isEqualTo(expected.size());
+  }
+
+  @Test
+  void aQueryCannotHaveMoreColumnsThanItsIndex() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> IndexQuery.by("single").equal(1).from(2).range(SINGLE.paths()))
+        .withMessageContaining("needs 2 columns");
+  }
+
+  @Test
+  void anEntityOverTheLimitsOfOneIndexIsCountedThereAndStaysInTheOthers() throws SQLException {
+    try (IndexFile file = open(SELF, PAIR, SINGLE)) {
+      put(file, "x", Json.object().put("a", 1).put("b", "long".repeat(300)), PAIR, SINGLE);
+      assertThat(file.stored(PAIR).unreadable()).isEqualTo(1);
+      assertThat(ids(file, PAIR, IndexQuery.by("pair"))).isEmpty();
+      assertThat(ids(file, SINGLE, IndexQuery.by("single"))).containsExactly("x");
+
+      put(file, "x", json("{'a':1,'b':2}"), PAIR, SINGLE);
+      assertThat(file.stored(PAIR).unreadable()).isZero();
+      assertThat(ids(file, PAIR, IndexQuery.by("pair"))).containsExactly("x");
+    }
+  }
+
+  @Test
+  void changingOneDefinitionLeavesTheOthersBuilt() throws SQLException {
+    try (IndexFile file = open(SELF, PAIR, SINGLE)) {
+      put(file, "x", json("{'a':1,'b':2}"), PAIR, SINGLE);
+      file.advanceBuild(new IndexedType(List.of(PAIR, SINGLE)), "x", 1, true);
+    }
+    IndexDefinition changed = index("single", "b");
+    try (IndexFile file = open(SELF, PAIR, changed)) {
+      assertThat(file.stored(PAIR).isBuilt()).isTrue();
+      assertThat(file.stored(changed).buildAfter()).isEmpty();
+      assertThat(value(file, "SELECT count(*) FROM entry")).isEqualTo("1");
+      file.advanceBuild(new IndexedType(List.of(PAIR, changed)), "m", 500, false);
+    }
+    try (IndexFile file = open(SELF, PAIR, changed)) {
+      assertThat(file.stored(changed).buildAfter()).as("the build resumes").isEqualTo("m");
+      assertThat(file.stored(changed).scanned()).isEqualTo(500);
+    }
+  }
+
+  @Test
+  void aFileOfAnotherIncarnationOrWithLostEventsIsRefused() throws SQLException {
+    VersionVector first = held;
+    try (IndexFile file = open(SELF, PAIR)) {
+      held = held.with(SELF, 6);
+      put(file, "x", json("{}"), PAIR);
+    }
+    try (IndexFile file = open(SELF, PAIR)) {
+      assertThat(file.upTo()).isEqualTo(first);
+    }
+    assertThatThrownBy(() -> open(new ReplicaId("a", 2), PAIR)).hasMessageContaining("incarnation");
+    held = first;
+    assertThatThrownBy(() -> open(SELF, PAIR)).hasMessageContaining("lost");
+  }
+
+  @Test
+  void anEntryMovesOnlyUntilItsEntityIsIndexedAgain() throws SQLException {
+    byte[] later = IndexKeys.column(json("9"));
+    Position entry = new Position(IndexKeys.column(json("1")), "x");
+    IndexQuery moved = IndexQuery.by("single").equal(9);
+    try (IndexFile file = open(SELF, SINGLE)) {
+      put(file, "x", json("{'a':1}"), SINGLE);
+      Map<String, IndexReads.EntityRow> rows =
+          file.read(connection -> IndexReads.rows(connection, TYPE.name(), List.of("x"), false));
+      long stamp = Objects.requireNonNull(rows.get("x")).stamp();
+      file.move(SINGLE, entry, stamp, later);
+      assertThat(ids(file, SINGLE, moved)).containsExactly("x");
+
+      put(file, "x", json("{'a':1}"), SINGLE);
+      file.move(SINGLE, entry, stamp, later);
+      assertThat(ids(file, SINGLE, moved)).isEmpty();
+      assertThat(ids(file, SINGLE, IndexQuery.by("single"))).containsExactly("x");
+    }
+  }
+
+  @Test
+  void rowsKeepFormatVersionOne() throws SQLException {
+    try (IndexFile file = open(SELF, SINGLE)) {
+      put(file, "x", json("{'a':true}"), SINGLE);
+      assertThat(value(file, "SELECT format || ' ' || replica FROM progress")).isEqualTo("1 a~1");
+      assertThat(value(file, "SELECT id FROM definition"))
+          .isEqualTo(TYPE.name() + "|single revision " + TYPE.revision() + " [\"a\"]");
+      assertThat(value(file, "SELECT hex(sort_key) || id FROM entry")).isEqualTo("0000000103x");
+      assertThat(value(file, "SELECT hex(key_list) || CAST(state AS TEXT) FROM entity"))
+          .isEqualTo("00050000000103{\"a\":true}");
+    }
+  }
+}

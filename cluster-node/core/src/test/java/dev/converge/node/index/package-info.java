@@ -1,0 +1,4 @@
+@NullMarked
+package dev.converge.node.index;
+
+import org.jspecify.annotations.NullMarked;
