@@ -118,15 +118,15 @@ export async function start(name, command, args, env, isUp) {
 
 const isActive = async (url) => /"phase":"active"/.test(await request('GET', `${url}/v1/replicas`));
 
-/** Starts `converge local` with one node and its default JVM options. */
-export async function startConverge() {
+/** Starts `converge local` with one node and its default JVM options, and any further options of both kinds. */
+export async function startConverge({ name = 'converge', options = [], javaOptions = '' } = {}) {
   const [httpPort, remotePort] = [await freePort(), await freePort()];
   const url = `http://127.0.0.1:${httpPort}`;
-  const data = path.join(folder, 'converge');
+  const data = path.join(folder, name);
   const gcLog = path.join(folder, 'gc.log');
   const args = ['local', '--nodes', '1', '--data', data, '--http-port', httpPort, '--remote-port', remotePort];
-  const env = { CONVERGE_JAVA_OPTS: `${process.env.CONVERGE_JAVA_OPTS ?? ''} -Xlog:gc:file=${gcLog}::filecount=0` };
-  const supervisor = await start('converge', launcher, args, env, () => isActive(url));
+  const jvm = `${process.env.CONVERGE_JAVA_OPTS ?? ''} ${javaOptions} -Xlog:gc:file=${gcLog}::filecount=0`;
+  const supervisor = await start(name, launcher, [...args, ...options], { CONVERGE_JAVA_OPTS: jvm }, () => isActive(url));
   const [pid] = childrenOf(supervisor.pid);
   const pauses = () =>
     [...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause .* ([\d.]+)ms$/gm)].map((match) => Number(match[1]));
