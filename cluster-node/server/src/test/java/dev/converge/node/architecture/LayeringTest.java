@@ -98,6 +98,7 @@ class LayeringTest {
   @CsvSource({
     "org.h2.., pekko.journal.database.(H2Lock|CarriedRows)",
     "com.hivemq.., edge.mqtt.(BrokerClients|BrokerConnection|Publications)",
+    "com.fasterxml.jackson.dataformat.csv.., node.cli.transfer.CsvRecords",
     "io.reactivex.., edge.mqtt.BrokerConnection",
     "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",
     "com.nimbusds.., node.security.jwt.(IssuerKeys|JwtCredentials)",
@@ -133,6 +134,7 @@ class LayeringTest {
     String pausing =
         String.join(
             "|",
+            "Backoff",
             "CommitPace",
             "Connections",
             "DrainCommand",

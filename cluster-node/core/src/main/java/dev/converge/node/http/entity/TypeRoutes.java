@@ -10,6 +10,7 @@ import dev.converge.node.http.Router;
 import dev.converge.node.http.TypeForms;
 import dev.converge.node.json.Json;
 import dev.converge.node.store.StoreType;
+import dev.converge.pekko.EntityType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -47,6 +48,7 @@ public final class TypeRoutes {
             type -> {
               node.putObject("commands").setAll(TypeForms.commands(type));
               node.set("state", type.stateSchema());
+              putSideEffects(node, type.type());
             });
     StoreType.find(name)
         .ifPresent(
@@ -64,5 +66,11 @@ public final class TypeRoutes {
               + StoreType.names());
     }
     return CompletableFuture.completedFuture(Answers.json(node));
+  }
+
+  /** Lets a bulk writer, such as {@code converge import}, warn about what its events start. */
+  private static void putSideEffects(ObjectNode node, EntityType<?, ?, ?> type) {
+    node.put("hooks", type.reactions().size() + (type.finalHook() == null ? 0 : 1));
+    node.put("timers", type.timers().size());
   }
 }

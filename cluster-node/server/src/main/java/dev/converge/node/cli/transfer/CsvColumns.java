@@ -1,0 +1,172 @@
+package dev.converge.node.cli.transfer;
+
+import static dev.converge.node.cli.transfer.TransferException.quoted;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The meaning of a CSV file's columns, from its header, the options and the type's schemas.
+ *
+ * @param unnamed the positions of columns that must be empty
+ * @param width the number of cells that a complete row has at least
+ */
+record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int width) {
+  /**
+   * A column that is imported.
+   *
+   * @param isDeclared whether the header or an option gives its type
+   */
+  record Column(Heading heading, String field, CellType type, boolean isDeclared) {
+    /** Returns the cell in a row, without a spreadsheet's escape. */
+    String value(List<String> cells) {
+      String cell = cells.get(heading.position());
+      return heading.type() != null && cell.startsWith("'") ? cell.substring(1) : cell;
+    }
+  }
+
+  static CsvColumns of(
+      CsvHeader header, ImportOptions options, TargetType type, Consumer<String> notices) {
+    List<Heading> headings = header.headings();
+    requireKnown(headings, options);
+    Heading id = idColumn(headings, options.id);
+    List<Heading> used = new ArrayList<>();
+    List<Integer> unnamed = new ArrayList<>();
+    for (Heading heading : headings) {
+      boolean isOnlyId = heading.equals(id) && !options.keepId;
+      if (isOnlyId || isAmong(heading, options.ignored) || isOfRejectsFile(heading, header)) {
+        continue;
+      }
+      if (heading.isUnnamed() && renamed(heading, options) == null) {
+        unnamed.add(heading.position());
+      } else {
+        used.add(heading);
+      }
+    }
+    CellType idType = declared(id, options);
+    Column idColumn = new Column(id, "id", idType == null ? CellType.TEXT : idType, idType != null);
+    List<Column> fields = fields(used, options, type, notices);
+    int last = fields.stream().mapToInt(column -> column.heading().position()).max().orElse(0);
+    return new CsvColumns(idColumn, fields, unnamed, Math.max(last, id.position()) + 1);
+  }
+
+  /** Returns whether a column holds the line or the reason of an earlier rejection. */
+  static boolean isOfRejectsFile(Heading heading, CsvHeader header) {
+    return !heading.isQuoted()
+        && List.of(RowSource.LINE, RowSource.REASON).contains(heading.name())
+        && header.cells().containsAll(List.of(RowSource.LINE, RowSource.REASON));
+  }
+
+  private static List<Column> fields(
+      List<Heading> used, ImportOptions options, TargetType type, Consumer<String> notices) {
+    TargetType.Shape shape =
+        type.shape(
+            used.stream().anyMatch(heading -> Cells.isSameName(name(heading, options), "command")));
+    List<Column> columns = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    List<String> unknown = new ArrayList<>();
+    for (Heading heading : used) {
+      String name = name(heading, options);
+      String known = shape.field(name);
+      if (known == null && !shape.isOpen() && renamed(heading, options) == null) {
+        unknown.add(quoted(name));
+        continue;
+      }
+      String field = known == null ? name : known;
+      if (!names.add(field)) {
+        throw new TransferException(
+            ("The header has two columns for the field " + quoted(field) + ". Pass --ignore '#")
+                + (heading.position() + 1)
+                + "', or use --rename.");
+      }
+      CellType declared = declared(heading, options);
+      JsonNode schema = shape.schemas().path(field);
+      columns.add(
+          new Column(
+              heading, field, declared == null ? CellType.of(schema) : declared, declared != null));
+    }
+    for (String required : shape.required()) {
+      if (!names.contains(required)) {
+        throw new TransferException(
+            "The header has no column for the field '" + required + "'. " + shape.remedy());
+      }
+    }
+    if (!unknown.isEmpty()) {
+      notices.accept(
+          ("Ignoring columns that match no field: " + String.join(", ", unknown) + ".")
+              + " To use one, pass --rename COLUMN=FIELD.");
+    }
+    return columns;
+  }
+
+  private static void requireKnown(List<Heading> headings, ImportOptions options) {
+    List<String> named =
+        Stream.of(
+                options.numbers,
+                options.booleans,
+                options.jsonValues,
+                options.texts,
+                options.ignored,
+                List.copyOf(options.renames.keySet()))
+            .flatMap(List::stream)
+            .toList();
+    for (String option : named) {
+      if (headings.stream().noneMatch(heading -> heading.isDenotedBy(option))) {
+        throw new TransferException(
+            ("An option names the column " + quoted(option) + ", but the header has only: ")
+                + headings.stream().map(Heading::name).collect(Collectors.joining(", ")));
+      }
+    }
+  }
+
+  private static Heading idColumn(List<Heading> headings, String option) {
+    List<Heading> similar = headings.stream().filter(one -> one.mayBeId(option)).toList();
+    List<Heading> exact = similar.stream().filter(one -> one.name().equals(option)).toList();
+    List<Heading> best = exact.isEmpty() ? similar : exact;
+    if (best.size() > 1) {
+      throw new TransferException(
+          ("The header has several columns named " + quoted(option) + ". Choose the id column by")
+              + (" number, such as --id '#" + (best.get(0).position() + 1) + "'."));
+    }
+    return best.get(0);
+  }
+
+  private static boolean isAmong(Heading heading, List<String> options) {
+    return options.stream().anyMatch(heading::isDenotedBy);
+  }
+
+  private static @Nullable String renamed(Heading heading, ImportOptions options) {
+    for (Map.Entry<String, String> rename : options.renames.entrySet()) {
+      if (heading.isDenotedBy(rename.getKey())) {
+        return rename.getValue();
+      }
+    }
+    return null;
+  }
+
+  private static String name(Heading heading, ImportOptions options) {
+    String renamed = renamed(heading, options);
+    return renamed == null ? heading.name() : renamed;
+  }
+
+  private static @Nullable CellType declared(Heading heading, ImportOptions options) {
+    if (isAmong(heading, options.texts)) {
+      return CellType.TEXT;
+    }
+    if (isAmong(heading, options.numbers)) {
+      return CellType.NUMBER;
+    }
+    if (isAmong(heading, options.booleans)) {
+      return CellType.BOOLEAN;
+    }
+    return isAmong(heading, options.jsonValues) ? CellType.JSON : heading.type();
+  }
+}

@@ -1,0 +1,177 @@
+package dev.converge.node.cli.transfer;
+
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code converge import}. */
+public final class ImportOptions {
+  @Option(
+      names = "--command",
+      paramLabel = "NAME",
+      description =
+          "Command to run for each row, with the columns as its fields. Default: replace for"
+              + " documents; for other types the row's command column, or else the commands that"
+              + " restore an exported state.")
+  @Nullable String command;
+
+  @Option(
+      names = "--id",
+      paramLabel = "COLUMN",
+      description =
+          "Column with the entity id. Column names ignore case, spaces, underscores and hyphens;"
+              + " #N is column number N. Default: ${DEFAULT-VALUE}.")
+  String id = "id";
+
+  @Option(names = "--keep-id", description = "Also use the id column as a field.")
+  boolean keepId;
+
+  @Option(
+      names = "--number",
+      paramLabel = "COLUMN",
+      split = ",",
+      description =
+          "CSV columns that contain numbers. Other cells are strings, unless the command's schema"
+              + " or a header such as credit:number gives their type.")
+  List<String> numbers = new ArrayList<>();
+
+  @Option(
+      names = "--boolean",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "CSV columns that contain true or false, yes or no, or 1 or 0.")
+  List<String> booleans = new ArrayList<>();
+
+  @Option(
+      names = "--json",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "CSV columns that contain JSON values.")
+  List<String> jsonValues = new ArrayList<>();
+
+  @Option(
+      names = "--text",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "CSV columns that contain strings, whatever they look like.")
+  List<String> texts = new ArrayList<>();
+
+  @Option(
+      names = "--rename",
+      paramLabel = "COLUMN=FIELD",
+      description = "Use a column as a field with another name. Repeatable.")
+  Map<String, String> renames = new LinkedHashMap<>();
+
+  @Option(names = "--ignore", paramLabel = "COLUMN", split = ",", description = "Columns to omit.")
+  List<String> ignored = new ArrayList<>();
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description = "csv or jsonl. Default: detected from the file's name or content.")
+  @Nullable FileFormat format;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description =
+          "Character encoding, such as windows-1250. Default: UTF-8, UTF-16 or windows-1252,"
+              + " as detected.")
+  @Nullable Charset encoding;
+
+  @Option(
+      names = "--delimiter",
+      paramLabel = "CHAR",
+      description = "CSV delimiter, or the word tab. Default: comma, semicolon, tab or pipe.")
+  @Nullable String delimiter;
+
+  @Option(
+      names = "--decimal",
+      paramLabel = "MARK",
+      description = "Decimal mark in CSV: point or comma. Default: detected from the numbers.")
+  @Nullable DecimalMark decimal;
+
+  @Option(
+      names = "--header-line",
+      paramLabel = "N",
+      description = "Line of the CSV header. Default: the first line that has the id column.")
+  @Nullable Integer headerLine;
+
+  @Option(
+      names = "--footer-rows",
+      paramLabel = "N",
+      description = "Number of CSV rows to omit at the end, such as totals. At most 20.")
+  @Nullable Integer footerRows;
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Check the file and show the first commands, but write nothing. The entities may still"
+              + " reject commands.")
+  boolean dryRun;
+
+  @Option(
+      names = "--label",
+      paramLabel = "TEXT",
+      description =
+          "Part of the idempotency keys. Pass a new label to apply the same rows a second time.")
+  String label = "";
+
+  @Option(
+      names = "--majority",
+      description =
+          "Wait until a majority of the nodes has each row. Default: the type's consistency level.")
+  boolean majority;
+
+  @Option(
+      names = "--batch-size",
+      paramLabel = "N",
+      description = "Maximum number of commands in a request. Default: ${DEFAULT-VALUE}.")
+  int batchSize = Batcher.MAX_BATCH_SIZE;
+
+  @Option(
+      names = "--rejects",
+      paramLabel = "FILE",
+      description =
+          "File for rejected rows. Default: the input's name with .rejected.csv or"
+              + " .rejected.jsonl appended.")
+  @Nullable Path rejects;
+
+  @Option(
+      names = "--progress",
+      paramLabel = "FILE",
+      description =
+          "File that records the progress. Default: the input's name with .progress appended.")
+  @Nullable Path progress;
+
+  /** Returns what is wrong with the options, if anything. */
+  public Optional<String> mistake() {
+    if (batchSize < 1 || batchSize > Batcher.MAX_BATCH_SIZE) {
+      return Optional.of("--batch-size must be from 1 to " + Batcher.MAX_BATCH_SIZE);
+    }
+    if (headerLine != null && headerLine < 1) {
+      return Optional.of("--header-line must be at least 1");
+    }
+    if (footerRows != null && (footerRows < 0 || footerRows > 20)) {
+      return Optional.of("--footer-rows must be from 0 to 20");
+    }
+    if (delimiter != null && !delimiter.matches("tab|\\\\t|[^\"\\r\\n\\x{10000}-\\x{10FFFF}]")) {
+      return Optional.of("--delimiter must be one character other than a quote, or the word tab");
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the delimiters that the file may have. */
+  String delimiters() {
+    if (delimiter == null) {
+      return ",;\t|";
+    }
+    return delimiter.length() == 1 ? delimiter : "\t";
+  }
+}

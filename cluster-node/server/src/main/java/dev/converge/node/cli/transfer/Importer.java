@@ -1,0 +1,172 @@
+package dev.converge.node.cli.transfer;
+
+import static dev.converge.node.cli.transfer.Terminal.number;
+
+import dev.converge.node.cli.transfer.ProgressFile.Progress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Imports a file: checks it, decides where to start, and reports the result. */
+public final class Importer {
+  /** The default time for which entities remember idempotency keys. */
+  private static final Duration KEY_LIFETIME = Duration.ofDays(30);
+
+  private final Endpoint endpoint;
+  private final Terminal terminal;
+  private final ImportOptions options;
+  private final InputFile file;
+  private final TargetType type;
+  private final RowSource source;
+  private final Survey survey;
+  private final ProgressFile progressFile;
+  private final RejectsFile rejects;
+
+  private Importer(Endpoint endpoint, Path path, ImportOptions options) throws IOException {
+    this.endpoint = endpoint;
+    this.terminal = endpoint.terminal();
+    this.options = options;
+    this.type = new TargetType(endpoint.type(), endpoint.description(), options.command);
+    this.file = InputFile.of(path, options.encoding, terminal::notice);
+    this.source = RowSource.of(file, options, type, terminal::notice);
+    this.survey = Survey.of(source, type, options, terminal);
+    this.progressFile = new ProgressFile(orBeside(options.progress, path, ".progress"));
+    this.rejects =
+        new RejectsFile(orBeside(options.rejects, path, ".rejected" + source.extension()), source);
+  }
+
+  private static Path orBeside(@Nullable Path given, Path input, String suffix) {
+    return given == null ? Path.of(input + suffix) : given;
+  }
+
+  /**
+   * Imports a file, or only checks it in a dry run.
+   *
+   * @return whether no row was rejected
+   * @throws TransferException if the import cannot start or continue
+   */
+  public static boolean run(Endpoint endpoint, Path path, ImportOptions options)
+      throws IOException {
+    Importer importer = new Importer(endpoint, path, options);
+    importer.announceSideEffects();
+    return options.dryRun ? importer.preview() : importer.write();
+  }
+
+  private void announceSideEffects() {
+    if (endpoint.description().path("hooks").asInt() > 0) {
+      terminal.notice(
+          "The type '" + type.name() + "' has hooks, which will run for the imported events.");
+    }
+    if (endpoint.description().path("timers").asInt() > 0) {
+      terminal.notice(
+          "The type '" + type.name() + "' has timers. Those that are overdue will fire at once.");
+    }
+  }
+
+  private boolean preview() {
+    survey.commands().forEach(terminal::result);
+    survey.problems().forEach(problem -> terminal.notice("Invalid row on " + problem));
+    terminal.result(
+        ("Dry run; nothing was written. Valid rows: " + number(survey.rows() - survey.invalid()))
+            + (", invalid: " + number(survey.invalid()) + "."));
+    return survey.invalid() == 0;
+  }
+
+  private boolean write() throws IOException {
+    if (survey.rows() > 0 && survey.invalid() == survey.rows()) {
+      throw new TransferException(
+          "No row of " + file.path() + " is valid; the first is on " + survey.problems().get(0));
+    }
+    Progress progress = start();
+    BatchSender sender = new BatchSender(endpoint, survey, options.majority, progress.context());
+    awaitEarlierRun(sender);
+    if (progress.isFinished()) {
+      terminal.notice(
+          (file.path() + " is already imported. To send it again, delete " + progressFile.path())
+              + ".");
+    } else {
+      progress = send(sender, progress);
+    }
+    // It remains as a guard against importing the corrected file, and so most rows, again.
+    if (progress.rejected() > 0 && !progress.context().isEmpty()) {
+      progressFile.write(progress);
+    } else {
+      progressFile.delete();
+    }
+    long imported = Math.max(0, survey.rows() - progress.rejected());
+    terminal.result(
+        "Imported rows: " + number(imported) + ", rejected: " + number(progress.rejected()) + ".");
+    if (progress.rejected() > 0) {
+      terminal.notice(
+          ("The rejected rows are in " + rejects.path() + ", with line and reason.")
+              + " Correct them there, and import that file.");
+    }
+    return progress.rejected() == 0;
+  }
+
+  /** Returns the progress to continue from. */
+  private Progress start() throws IOException {
+    Progress earlier = progressFile.read();
+    if (earlier != null && earlier.fingerprint().equals(survey.fingerprint())) {
+      if (!earlier.isFinished()) {
+        requireLiveKeys();
+        rejects.truncate(earlier.rejectsBytes());
+        terminal.notice("Resuming the import after batch " + number(earlier.batches()) + ".");
+      }
+      return earlier;
+    }
+    if (earlier != null && !type.isRepeatable()) {
+      throw changed(earlier);
+    }
+    if (earlier != null) {
+      terminal.notice("The rows or options differ from the last import; importing all rows.");
+    }
+    rejects.reset(file.path());
+    Progress first = new Progress(survey.fingerprint(), 0, 0, 0, "", false);
+    progressFile.write(first);
+    return first;
+  }
+
+  private TransferException changed(Progress earlier) {
+    String remedy =
+        earlier.isFinished()
+            ? "Import the corrected " + rejects.path() + " instead"
+            : "Restore them to resume it";
+    return new TransferException(
+        ("The rows of " + file.path() + " or the options differ from an earlier import, whose rows")
+            + (" would be applied twice. " + remedy + ", or delete " + progressFile.path())
+            + " to import the whole file as new.");
+  }
+
+  private void requireLiveKeys() throws IOException {
+    if (!type.isRepeatable() && progressFile.age().compareTo(KEY_LIFETIME) > 0) {
+      throw new TransferException(
+          ("The import stopped more than " + KEY_LIFETIME.toDays() + " days ago, so the keys of")
+              + " its last batch have expired, and that batch may be applied twice. To resume"
+              + (" anyway, run: touch " + progressFile.path()));
+    }
+  }
+
+  private void awaitEarlierRun(BatchSender sender) throws IOException {
+    try {
+      sender.awaitEarlierRun();
+    } catch (TransferException e) {
+      throw new TransferException(
+          ("Cannot confirm that the node has the rows imported so far. " + e.getMessage())
+              + (" If this is another cluster, delete " + progressFile.path())
+              + " to start from the first row.",
+          e);
+    }
+  }
+
+  private Progress send(BatchSender sender, Progress from) throws IOException {
+    try {
+      return new ImportRun(file, survey, sender, progressFile, rejects, terminal, from)
+          .run(source, type, options.batchSize);
+    } catch (TransferException e) {
+      throw new TransferException(
+          e.getMessage() + " The import is incomplete; repeat the command to resume it.", e);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package dev.converge.node.cli.transfer;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * A temporary file that is written and then read once. On Unix it has no name while it is open, so
+ * a killed command leaves no data behind.
+ */
+final class Scratch implements Closeable {
+  private final FileChannel channel;
+
+  Scratch() throws IOException {
+    this.channel =
+        FileChannel.open(
+            Files.createTempFile("converge-", ".tmp"),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
+  }
+
+  /** Returns an unbuffered stream that appends. Closing it deletes the file. */
+  OutputStream output() {
+    return Channels.newOutputStream(channel);
+  }
+
+  /** Returns an unbuffered stream from the start. Closing it deletes the file. */
+  InputStream input() throws IOException {
+    return Channels.newInputStream(channel.position(0));
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,309 @@
+package dev.converge.node.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.client.ConvergeClient;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands import and export at a real node. */
+@Timeout(120)
+@Tag("integration")
+@Tag("any-partitions")
+class ImportExportTest {
+  sealed interface Change {}
+
+  record Restore(String owner, long balance) implements Change {}
+
+  record Balance(String owner, long balance) {}
+
+  private static final class Account extends ReplicatedEntity<Change, Change, Balance> {
+    @Override
+    public Balance emptyState() {
+      return new Balance("", 0);
+    }
+
+    @Override
+    public Effect<Change> onCommand(Balance state, Change command) {
+      return Effect.persist(command);
+    }
+
+    @Override
+    public Balance onEvent(Balance state, Change event, EventContext context) {
+      Restore restore = (Restore) event;
+      return new Balance(restore.owner(), restore.balance());
+    }
+  }
+
+  private static final EntityType<Change, Change, Balance> ACCOUNT =
+      EntityType.of("account", Account::new);
+
+  @TempDir static Path data;
+  private static ConvergeNode node;
+  private static ConvergeClient client;
+  private static String url;
+
+  @TempDir Path folder;
+
+  @BeforeAll
+  static void start() throws Exception {
+    int port = FreePorts.row(2, new Random());
+    DocumentTypeConfig note =
+        new DocumentTypeConfig(
+            Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE);
+    NodeConfig config =
+        NodeConfig.builder("node-1")
+            .dataDir(data)
+            .ports(port, port + 1)
+            .documents(Map.of("note", note))
+            .build();
+    node =
+        ConvergeNode.builder(config)
+            .serve(ACCOUNT.withFinalHook(event -> CompletableFuture.completedFuture("done")))
+            .start();
+    url = "http://127.0.0.1:" + port;
+    client = ConvergeClient.of(URI.create(url));
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    node.stop();
+  }
+
+  private static String[] withUrl(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--url", url));
+    return all.toArray(String[]::new);
+  }
+
+  /** Returns the exit code and the output. */
+  private static String run(String... arguments) {
+    StringWriter out = new StringWriter();
+    int code =
+        Main.dataCommandLine(arguments[0])
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(out))
+            .execute(withUrl(arguments));
+    return code + " " + out;
+  }
+
+  private String write(String name, String content) throws IOException {
+    return Files.writeString(folder.resolve(name), content).toString();
+  }
+
+  private static JsonNode json(String text) {
+    return Json.read(text.replace('\'', '"').getBytes(UTF_8));
+  }
+
+  /** Reads a state without the export, and without the element ids of a text or list. */
+  private static JsonNode state(String type, String id) {
+    ObjectNode state = (ObjectNode) client.entities(type).get(id).toCompletableFuture().join().state();
+    state.remove("runs");
+    return Json.read(Json.write(state));
+  }
+
+  private Path export(String type, String prefix, String extension) {
+    Path file = folder.resolve(type + "-" + prefix + "." + extension);
+    assertThat(run("export", type, "--prefix", prefix, "--out", file.toString())).startsWith("0 ");
+    return file;
+  }
+
+  private static long recordedBatches(Path progress) throws IOException {
+    return Files.exists(progress)
+        ? Json.read(Files.readAllBytes(progress)).path("batches").asLong()
+        : 0;
+  }
+
+  @Test
+  void each_row_is_applied_once_although_the_importer_is_killed() throws Exception {
+    StringBuilder rows = new StringBuilder("invoice,item\n");
+    Map<String, Map<String, Integer>> expected = new TreeMap<>();
+    Random random = new Random(41);
+    for (int row = 0; row < 3_000; row++) {
+      // Over 1,000 carts, so that the export has several pages.
+      String cart = "kill" + row * 2 / 5;
+      String item = "0" + random.nextInt(3);
+      rows.append(cart).append(',').append(item).append('\n');
+      expected.computeIfAbsent(cart, id -> new TreeMap<>()).merge(item, 1, Integer::sum);
+    }
+    String file = write("items.csv", rows.toString());
+    Path progress = Path.of(file + ".progress");
+    String[] command = {
+      "import", "cart", file, "--id", "invoice", "--command", "add", "--batch-size", "10"
+    };
+    try (Launched importer = Launched.run(withUrl(command))) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .pollInterval(Duration.ofMillis(2))
+          .until(() -> recordedBatches(progress) >= 100);
+      importer.signal("KILL");
+      assertThat(importer.awaitExit()).as("the exit code after SIGKILL").isEqualTo(137);
+    }
+    // An older progress file makes certain that committed batches are sent again.
+    ObjectNode recorded = (ObjectNode) Json.read(Files.readAllBytes(progress));
+    Files.write(progress, Json.write(recorded.put("batches", recordedBatches(progress) - 3)));
+    assertThat(run(command)).startsWith("0 ").contains("Resuming", "Imported rows: 3,000");
+    assertThat(progress).doesNotExist();
+
+    Map<String, JsonNode> exported = new TreeMap<>();
+    List<String> lines = Files.readAllLines(export("cart", "kill", "jsonl"));
+    for (String line : lines) {
+      JsonNode entity = json(line);
+      exported.put(entity.path("id").asText(), entity.path("state").path("items"));
+    }
+    assertThat(lines).hasSize(expected.size());
+    assertThat(exported.keySet()).isEqualTo(expected.keySet());
+    expected.forEach(
+        (cart, items) ->
+            assertThat(String.valueOf(exported.get(cart)))
+                .as(cart)
+                .isEqualTo(Json.tree(items).toString()));
+  }
+
+  @Test
+  void the_same_rows_apply_again_only_under_a_new_label() throws IOException {
+    String file = write("visits.csv", "id,by\nagain,2\nagain,2\n");
+    assertThat(run("import", "counter", file, "--command", "increment", "--dry-run"))
+        .startsWith("0 ")
+        .contains("line 2: again {\"by\":2,\"command\":\"increment\"}", "Valid rows: 2");
+    assertThat(state("counter", "again").path("value").asInt()).isZero();
+    assertThat(run("import", "counter", file, "--command", "increment")).startsWith("0 ");
+    String resaved = write("copy.csv", "By;ID\r\n2;again\r\n\r\n2;again\r\n");
+    assertThat(run("import", "counter", resaved, "--command", "increment")).startsWith("0 ");
+    assertThat(state("counter", "again").path("value").asInt()).isEqualTo(4);
+    assertThat(run("import", "counter", file, "--command", "increment", "--label", "2", "--majority"))
+        .startsWith("0 ");
+    assertThat(state("counter", "again").path("value").asInt()).isEqualTo(8);
+  }
+
+  @Test
+  void rejected_rows_can_be_corrected_and_imported() throws IOException {
+    String rows =
+        "id,command,item,quantity\nr1,add,tea,1\nr1,checkout,,\nr1,add,late,1\nr2,add,tea,many\n";
+    String file = write("carts.csv", rows);
+    assertThat(run("import", "cart", file)).startsWith("1 ").contains("rows: 2, rejected: 2");
+    Path rejects = Path.of(file + ".rejected.csv");
+    assertThat(Files.readAllLines(rejects))
+        .hasSize(3)
+        .anySatisfy(line -> assertThat(line).startsWith("4,").contains("checked out", "late"))
+        .anySatisfy(line -> assertThat(line).startsWith("5,").contains("is not a number"));
+
+    write("carts.csv", rows.replace("many", "3"));
+    assertThat(run("import", "cart", file)).startsWith("1 ").contains("applied twice");
+
+    Files.writeString(
+        rejects, Files.readString(rejects).replace(",many", ",3").replace(",r1,", ",r3,"));
+    assertThat(run("import", "cart", rejects.toString())).startsWith("0 ");
+    assertThat(state("cart", "r1").toString()).contains("{\"tea\":1}", "true");
+    assertThat(state("cart", "r2").toString()).contains("{\"tea\":3}");
+    assertThat(state("cart", "r3").toString()).contains("{\"late\":1}");
+  }
+
+  /** Imports states, exports them, and imports each export under other ids. */
+  private void assertRoundTrip(String type, List<String> states, String... options)
+      throws IOException {
+    StringBuilder lines = new StringBuilder();
+    for (int i = 0; i < states.size(); i++) {
+      lines.append(json("{'id':'source" + i + "','state':" + states.get(i) + "}")).append('\n');
+    }
+    Map<String, String> files = new TreeMap<>();
+    files.put("source", write(type + ".jsonl", lines.toString()));
+    for (String prefix : List.of("source", "jsonl", "csv")) {
+      if (!files.containsKey(prefix)) {
+        String exported = Files.readString(export(type, "source", prefix));
+        files.put(prefix, write(type + "-copy." + prefix, exported.replace("source", prefix)));
+      }
+      List<String> command = new ArrayList<>(List.of("import", type));
+      command.add(files.getOrDefault(prefix, ""));
+      command.addAll(List.of(options));
+      assertThat(run(command.toArray(String[]::new))).as(type + " " + prefix).startsWith("0 ");
+      for (int i = 0; i < states.size(); i++) {
+        Object actual = state(type, prefix + i);
+        assertThat(actual).as(type + " " + prefix + i).isEqualTo(json(states.get(i)));
+      }
+    }
+  }
+
+  @Test
+  void an_export_of_any_built_in_type_imports_to_equal_states() throws IOException {
+    assertRoundTrip(
+        "note",
+        List.of(
+            "{'fields':{'id':'=1+1','zip':'007','n':1.234,'tags':[1,{'a':''}]},'deleted':false}",
+            "{'fields':{'zip':7,'n':123456789012345678901234567890},'deleted':false}",
+            "{'fields':{},'deleted':false}"));
+    assertRoundTrip(
+        "cart",
+        List.of(
+            "{'items':{'007':2,'tea':1},'checkedOut':true}",
+            "{'items':{'tea':5},'checkedOut':false}"));
+    assertRoundTrip("counter", List.of("{'value':-12345678901234567890}", "{'value':3}"));
+    assertRoundTrip("text", List.of("{'text':' two\\nlines '}", "{'text':'=A1'}"));
+    assertRoundTrip("list", List.of("{'elements':[1,'x',{'a':true}]}"));
+    assertRoundTrip(
+        "value",
+        List.of(
+            "{'type':'pncounter','value':0}",
+            "{'type':'pncounter','value':-4}",
+            "{'type':'gset','value':['a','b']}",
+            "{'type':'orset','value':[]}",
+            "{'type':'rwset','value':[1,2]}",
+            "{'type':'lwwregister','value':'007'}",
+            "{'type':'mvregister','value':[{'a':1}]}",
+            "{'type':'ewflag','value':false}",
+            "{'type':'dwflag','value':true}",
+            "{'type':'lwwmap','value':{}}",
+            "{'type':'lwwmap','value':{'a':1,'b':[2]}}"));
+  }
+
+  @Test
+  void a_custom_type_needs_a_command_and_announces_its_hooks() throws IOException {
+    assertRoundTrip("account", List.of("{'owner':'007','balance':-5}"), "--command", "restore");
+    assertThat(run("import", "account", folder.resolve("account.jsonl").toString()))
+        .startsWith("1 ")
+        .contains("has hooks", "--command with one of: restore");
+  }
+
+  @Test
+  void mistakes_name_their_remedy() throws IOException {
+    String file = write("rows.csv", "id\na\n");
+    assertThat(run("import", "nothing", file)).startsWith("1 ").contains("not found", "cart");
+    assertThat(run("import", "cart", file, "--command", "buy")).contains("Choose from: add");
+    assertThat(run("import", "cart", file, "--batch-size", "0")).startsWith("2 ");
+    assertThat(run("export", "cart", "--out", file)).startsWith("1 ").contains("already exists");
+  }
+}

@@ -1,0 +1,206 @@
+package dev.converge.node.cli.transfer;
+
+import static dev.converge.node.cli.transfer.Fixtures.NOTE;
+import static dev.converge.node.cli.transfer.Fixtures.json;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.converge.node.cli.transfer.Fixtures.Reading;
+import dev.converge.node.entity.CartType;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.math.BigDecimal;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.Normalizer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Files as people and spreadsheets save them. */
+class SavedFilesTest {
+  private static final String CLEAN =
+      "id,name,zip,credit\nc1,Zoë Müller,01234,1234.5\nc2,Ada,99999,-7\n";
+  private static final String SEMICOLONS = CLEAN.replace(',', ';');
+  private static final String BOM = CsvRecords.BYTE_ORDER_MARK;
+
+  @TempDir Path folder;
+
+  private Path file(String name, byte[] content) throws IOException {
+    return Files.write(folder.resolve(name), content);
+  }
+
+  private Path csv(String content) throws IOException {
+    return file("rows.csv", content.getBytes(UTF_8));
+  }
+
+  private static Map<String, byte[]> variants() throws IOException {
+    Map<String, String> texts = new LinkedHashMap<>();
+    texts.put("semicolons", SEMICOLONS);
+    texts.put("tabs", CLEAN.replace(',', '\t'));
+    texts.put("decimal comma", SEMICOLONS.replace("1234.5", "1234,5"));
+    texts.put("thousands points", SEMICOLONS.replace("1234.5", "1.234,50"));
+    texts.put("thousands commas", CLEAN.replace("1234.5", "\"1,234.5\""));
+    texts.put("byte order mark", BOM + CLEAN);
+    texts.put("CRLF", CLEAN.replace("\n", "\r\n"));
+    texts.put("CR", CLEAN.replace('\n', '\r'));
+    texts.put("no final line break", CLEAN.strip());
+    texts.put("title rows", "\"Q3\" report,,,\n,,,\n# Exported: today\n" + CLEAN);
+    texts.put("sep line", "sep=;\r\n" + SEMICOLONS);
+    texts.put("empty rows", CLEAN.replace("\nc2", "\n\n   \nc2") + ",,,\n\n");
+    texts.put("padding", CLEAN.replace(",", " , "));
+    texts.put("quotes", CLEAN.replaceAll("[^,\n]+", "\"$0\"").replace(",", ", "));
+    texts.put("trailing delimiter", CLEAN.replace("\n", ",\n"));
+    texts.put("id in capitals", CLEAN.replace("id,", "ID,"));
+    texts.put("repeated header", CLEAN.replace("\nc2", "\nid,name,zip,credit\nc2"));
+    texts.put("code fence", "```csv\n" + CLEAN + "```\n");
+    texts.put("separate accents", Normalizer.normalize(CLEAN, Normalizer.Form.NFD));
+    texts.put("column order", "credit,zip,name,id\n1234.5,01234,Zoë Müller,c1\n(7),99999,Ada,c2\n");
+    Map<String, byte[]> variants = new LinkedHashMap<>();
+    texts.forEach((name, text) -> variants.put(name, text.getBytes(UTF_8)));
+    variants.put("UTF-16LE", (BOM + CLEAN.replace(',', '\t')).getBytes(UTF_16LE));
+    variants.put("UTF-16BE without a mark", CLEAN.getBytes(UTF_16BE));
+    variants.put("Windows-1252", CLEAN.getBytes(Charset.forName("windows-1252")));
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(packed)) {
+      out.write(CLEAN.getBytes(UTF_8));
+    }
+    variants.put("gzip", packed.toByteArray());
+    return variants;
+  }
+
+  @Test
+  void every_way_to_save_a_table_gives_the_same_commands_and_keys() throws IOException {
+    Reading clean = Fixtures.read(NOTE, csv(CLEAN), "--number", "credit");
+    assertThat(clean.steps())
+        .containsExactly(
+            json("c1 {'command':'replace','fields':{'credit':1234.5,'name':'Zoë Müller',")
+                + json("'zip':'01234'}}"),
+            json("c2 {'command':'replace','fields':{'credit':-7,'name':'Ada','zip':'99999'}}"));
+    for (Map.Entry<String, byte[]> variant : variants().entrySet()) {
+      Reading read = Fixtures.read(NOTE, file("V.CSV", variant.getValue()), "--number", "credit");
+      assertThat(read.steps()).as(variant.getKey()).isEqualTo(clean.steps());
+      assertThat(read.survey().keyPrefix())
+          .as(variant.getKey())
+          .isEqualTo(clean.survey().keyPrefix());
+      assertThat(read.survey().fingerprint())
+          .as(variant.getKey())
+          .isEqualTo(clean.survey().fingerprint());
+    }
+  }
+
+  @Test
+  void a_changed_row_or_a_label_changes_the_keys() throws IOException {
+    String keys = Fixtures.read(NOTE, csv(CLEAN)).survey().keyPrefix();
+    assertThat(Fixtures.read(NOTE, csv(CLEAN), "--label", "2").survey().keyPrefix())
+        .isNotEqualTo(keys);
+    assertThat(Fixtures.read(NOTE, csv(CLEAN.replace("Ada", "Eve"))).survey().keyPrefix())
+        .isNotEqualTo(keys);
+  }
+
+  @Test
+  void the_schema_of_a_command_names_and_types_its_columns() throws IOException {
+    Path file = csv("Cart Id;ITEM ;Quantity;Remarks\n7;007;2,0;checked\n7;tea;;\n");
+    Reading read = Fixtures.read(new CartType(), file, "--id", "cartId", "--command", "add");
+    assertThat(read.steps())
+        .containsExactly(
+            json("7 {'command':'add','item':'007','quantity':2}"),
+            json("7 {'command':'add','item':'tea'}"));
+    assertThat(read.notices()).singleElement().asString().contains("'Remarks'", "--rename");
+    assertThatThrownBy(() -> Fixtures.read(new CartType(), file, "--id", "cartId"))
+        .hasMessageContainingAll("'items'", "--command", "add");
+  }
+
+  @Test
+  void invalid_rows_are_reported_with_their_physical_line() throws IOException {
+    Path file = csv("Title\n\nid,note,n\r\na,\"two\r\nlines\",1\nb,x,n/a\n\nc,x\nd,x,1,5\n,x,1\n");
+    assertThat(Fixtures.read(NOTE, file, "--number", "n").steps())
+        .satisfiesExactly(
+            step -> assertThat(step).contains(json("'note':'two\\nlines'")),
+            step -> assertThat(step).startsWith("line 6: column 'n': 'n/a' is not a number"),
+            step -> assertThat(step).startsWith("line 8: the row has 2 cells"),
+            step -> assertThat(step).startsWith("line 9: the row has 4 cells"),
+            step -> assertThat(step).isEqualTo("line 10: the id is empty"));
+  }
+
+  private void assertStops(Path file, String... parts) {
+    assertThatThrownBy(() -> Fixtures.read(NOTE, file, "--number", "n"))
+        .isInstanceOf(TransferException.class)
+        .hasMessageContainingAll(parts);
+  }
+
+  @Test
+  void ambiguous_input_stops_with_its_line_its_value_and_the_remedy() throws IOException {
+    assertStops(csv("id;n\na;5\nb;1.234\n"), "line 3", "'1.234'", "--decimal");
+    assertStops(csv("id;n\na;1.5\nb;2,5\n"), "'1.5' on line 2", "'2,5' on line 3", "--decimal");
+    assertStops(csv("id,n\na,1\nTotal,1\n"), "line 3", "'Total'", "--footer-rows");
+    assertStops(csv("id,n\n5.36E+05,1\n"), "line 2", "'5.36E+05'", "--text");
+    assertStops(csv(",id,n\n0,a,1\n"), "Line 2", "'0'", "--ignore '#1'");
+    assertStops(csv("id,n,n\na,1,2\n"), "two columns", "--ignore '#3'");
+    assertStops(csv("key,n\na,1\n"), "'key,n'", "--id");
+    assertStops(csv("id,m\na,1\n"), "'n'", "id, m");
+    assertStops(csv("id,n\na,1\n\"b,2\nc,3\n"), "line 3", "quote");
+    assertStops(csv("id,n\n\"" + "x".repeat(RowLimit.MAX_CHARACTERS + 50_000)), "line 2", "quote");
+    assertStops(csv(" \n"), "is empty");
+    byte[] cyrillic = "id,n\nИванов,1\n".getBytes(Charset.forName("windows-1251"));
+    assertStops(file("other.csv", cyrillic), "Line 2", "--encoding");
+    assertStops(file("book.xlsx", new byte[] {'P', 'K', 3, 4}), "as CSV");
+    assertStops(file("array.json", "[{}]".getBytes(UTF_8)), "JSON array");
+  }
+
+  @Test
+  void options_and_other_rows_resolve_an_ambiguity() throws IOException {
+    Path file = csv("id;n\na;1.234\nTotal;1.234\n");
+    assertThat(
+            Fixtures.read(NOTE, file, "--number", "n", "--decimal", "comma", "--footer-rows", "1")
+                .steps())
+        .containsExactly(json("a {'command':'replace','fields':{'n':1234}}"));
+    assertThat(Fixtures.read(NOTE, csv("id;n\na;1.234\nb;0.5\n"), "--number", "n").steps())
+        .startsWith(json("a {'command':'replace','fields':{'n':1.234}}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "1.5E+3|1500", "−2.5|-2.5", "5-|-5", "１２|12", "1 234.5|1234.5", "1'234|1234", ".5|0.5"
+      })
+  void numbers_are_read_as_people_write_them(String cell, BigDecimal expected) {
+    assertThat(DecimalMark.POINT.parse(cell)).isEqualByComparingTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"NaN", "inf", "about 5", "$5", "5%", "10²", "1,23", "1.2.3", "-", "E5"})
+  void other_cells_are_not_numbers(String cell) {
+    assertThat(DecimalMark.POINT.parse(cell)).isNull();
+  }
+
+  @Test
+  void json_lines_keep_their_values_and_reject_only_invalid_lines() throws IOException {
+    String lines =
+        BOM
+            + json("{'id':1,'n':0.12345678901234567890123,'s':' 007 ','old':1}\r\n\r\n")
+            + json("{'id':'b',}\n{'name':'x'}\n");
+    Path file = file("rows.txt", lines.getBytes(UTF_8));
+    assertThat(Fixtures.read(NOTE, file, "--ignore", "old", "--rename", "s=t").steps())
+        .satisfiesExactly(
+            step ->
+                assertThat(step)
+                    .startsWith("1 ")
+                    .endsWith(json("{'n':0.12345678901234567890123,'t':' 007 '}}")),
+            step -> assertThat(step).startsWith("line 3: invalid JSON"),
+            step -> assertThat(step).startsWith("line 4: ").contains("--id"));
+  }
+}
