@@ -291,6 +291,15 @@ class ImportExportTest {
   }
 
   @Test
+  void an_export_without_entities_imports_no_rows() {
+    for (String format : List.of("jsonl", "csv")) {
+      assertThat(run("import", "cart", export("cart", "absent", format).toString()))
+          .startsWith("0 ")
+          .contains("Imported rows: 0");
+    }
+  }
+
+  @Test
   void a_custom_type_needs_a_command_and_announces_its_hooks() throws IOException {
     assertRoundTrip("account", List.of("{'owner':'007','balance':-5}"), "--command", "restore");
     assertThat(run("import", "account", folder.resolve("account.jsonl").toString()))

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes states as CSV, with a column for each top-level field. The header depends on all states,
@@ -31,8 +32,13 @@ final class CsvExport implements StateWriter, Closeable {
   private final ExportColumn ids = new ExportColumn();
   private final Map<String, ExportColumn> columns = new TreeMap<>();
 
-  CsvExport(boolean isDocument) throws IOException {
-    this.isDocument = isDocument;
+  /** Creates an export of a built-in type, or of a custom type if that is null. */
+  CsvExport(@Nullable BuiltInType type) throws IOException {
+    this.isDocument = type == BuiltInType.DOCUMENT;
+    if (type != null && !isDocument) {
+      // An import requires this column even if there are no entities.
+      columns.put(type.mainField(), new ExportColumn());
+    }
     this.scratch = new Scratch();
     this.spool = new BufferedWriter(new OutputStreamWriter(scratch.output(), UTF_8));
   }

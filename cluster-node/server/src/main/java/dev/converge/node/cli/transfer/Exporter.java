@@ -47,7 +47,7 @@ public final class Exporter {
           });
       return;
     }
-    try (CsvExport csv = new CsvExport(builtIn == BuiltInType.DOCUMENT)) {
+    try (CsvExport csv = new CsvExport(builtIn)) {
       readAll(csv);
       out.write(hasBom ? CsvRecords.BYTE_ORDER_MARK : "");
       csv.finish(out);

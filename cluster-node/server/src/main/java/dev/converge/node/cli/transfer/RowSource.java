@@ -49,14 +49,18 @@ interface RowSource {
         first = reader.read();
       }
     }
-    if (first < 0) {
-      throw new TransferException(file.path() + " is empty; there is nothing to import.");
-    }
     FileFormat format = options.format;
     if (format == null) {
       format =
           FileFormat.ofName(file.path())
               .orElse(first == '{' || first == '[' ? FileFormat.JSONL : FileFormat.CSV);
+    }
+    if (first < 0) {
+      // The export of a type without entities is empty in JSON Lines, but has a header in CSV.
+      if (format == FileFormat.CSV) {
+        throw new TransferException(file.path() + " is empty; a CSV file needs a header.");
+      }
+      notices.accept(file.path() + " is empty.");
     }
     if (format == FileFormat.CSV) {
       return CsvRows.of(file, options, type, notices);

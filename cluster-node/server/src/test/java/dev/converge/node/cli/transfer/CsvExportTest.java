@@ -51,7 +51,7 @@ class CsvExportTest {
 
   private static String export(Map<String, JsonNode> documents) throws IOException {
     StringWriter text = new StringWriter();
-    try (CsvExport csv = new CsvExport(true)) {
+    try (CsvExport csv = new CsvExport(BuiltInType.DOCUMENT)) {
       for (Map.Entry<String, JsonNode> document : documents.entrySet()) {
         ObjectNode state = Json.object();
         state.set("fields", document.getValue());
