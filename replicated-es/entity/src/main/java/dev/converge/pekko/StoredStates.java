@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.util.Arrays;
 import java.util.function.BiFunction;
@@ -88,6 +89,22 @@ public final class StoredStates {
     return RevisedStates.plain(states) instanceof CborStates<?> cbor
         ? events + ", state " + cbor.fingerprint()
         : events;
+  }
+
+  /**
+   * Returns a string that changes with the components of a type's state, which needs no new
+   * revision. It is empty for a custom codec, whose version covers that, and for unknown classes.
+   */
+  public static String stateFingerprint(EntityType<?, ?, ?> type) {
+    StateCodec<?> states = type.states();
+    if (states != null) {
+      return RevisedStates.plain(states) instanceof CborStates<?> cbor ? cbor.fingerprint() : "";
+    }
+    try {
+      return new TypeGraph(CborStates.MAPPER, EntityClasses.of(type).states()).fingerprint();
+    } catch (RuntimeException e) {
+      return ""; // a state that is never stored need not be of classes that can be described
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.StoredStates;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,8 @@ public final class IndexDefinition {
     this.paths = List.copyOf(paths);
     this.json = json;
     this.keys = keys;
-    this.id = type.key(name) + " revision " + type.revision() + " " + Json.tree(this.paths);
+    String code = " revision " + type.revision() + " state " + StoredStates.stateFingerprint(type);
+    this.id = type.key(name) + code + " " + Json.tree(this.paths);
   }
 
   /**
@@ -107,7 +109,7 @@ public final class IndexDefinition {
 
   /**
    * Returns an index on a time that is computed from the state, for {@link IndexService#due}. It is
-   * rebuilt when its name or the type's revision changes.
+   * rebuilt when its name, the type's revision or the components of the state change.
    *
    * @param due a pure function; an entity for which it fails is left out of this index and logged
    */

@@ -9,10 +9,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.EventContext;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.journal.IdOrder;
 import dev.converge.pekko.journal.JournalGroup;
@@ -28,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +51,36 @@ class IndexFileTest {
   private VersionVector held = VersionVector.empty().with(SELF, 5);
 
   private record Row(String id, JsonNode a, JsonNode b) {}
+
+  record Narrow(long cents) {}
+
+  record Wide(long cents, long tips) {}
+
+  abstract static class Constant<S> extends ReplicatedEntity<String, String, S> {
+    @Override
+    public Effect<String> onCommand(S state, String command) {
+      return Effect.persist(command);
+    }
+
+    @Override
+    public S onEvent(S state, String event, EventContext context) {
+      return state;
+    }
+  }
+
+  static final class NarrowEntity extends Constant<Narrow> {
+    @Override
+    public Narrow emptyState() {
+      return new Narrow(0);
+    }
+  }
+
+  static final class WideEntity extends Constant<Wide> {
+    @Override
+    public Wide emptyState() {
+      return new Wide(0, 0);
+    }
+  }
 
   @AfterEach
   void closeGroup() {
@@ -235,6 +270,20 @@ class IndexFileTest {
   }
 
   @Test
+  void aNewComponentOfTheStateMakesAnotherIndex() {
+    EntityType<String, String, Narrow> before =
+        EntityType.<String, String, Narrow>of("t", String.class, id -> new NarrowEntity());
+    EntityType<String, String, Wide> after =
+        EntityType.<String, String, Wide>of("t", String.class, id -> new WideEntity());
+    assertThat(idOf(before)).isNotEqualTo(idOf(after));
+    assertThat(idOf(before.withStates())).isNotEqualTo(idOf(after.withStates()));
+  }
+
+  private static <S> String idOf(EntityType<?, ?, S> type) {
+    return IndexDefinition.byTime(type, "due", state -> Optional.empty()).id();
+  }
+
+  @Test
   void aFileOfAnotherIncarnationOrWithLostEventsIsRefused() throws SQLException {
     VersionVector first = held;
     try (IndexFile file = open(SELF, PAIR)) {
@@ -275,7 +324,9 @@ class IndexFileTest {
       put(file, "x", json("{'a':true}"), SINGLE);
       assertThat(value(file, "SELECT format || ' ' || replica FROM progress")).isEqualTo("1 a~1");
       assertThat(value(file, "SELECT id FROM definition"))
-          .isEqualTo(TYPE.name() + "|single revision " + TYPE.revision() + " [\"a\"]");
+          .isEqualTo(
+              "%s|single revision %d state %s [\"a\"]"
+                  .formatted(TYPE.name(), TYPE.revision(), StoredStates.stateFingerprint(TYPE)));
       assertThat(value(file, "SELECT hex(sort_key) || id FROM entry")).isEqualTo("0000000103x");
       assertThat(value(file, "SELECT hex(key_list) || CAST(state AS TEXT) FROM entity"))
           .isEqualTo("00050000000103{\"a\":true}");
