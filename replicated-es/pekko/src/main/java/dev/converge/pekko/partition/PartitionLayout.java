@@ -55,7 +55,7 @@ public record PartitionLayout(int count, int keySegments) {
       return 0;
     }
     byte first = sha256().digest(keyOf(id).getBytes(StandardCharsets.UTF_8))[0];
-    return Byte.toUnsignedInt(first) * count >>> Byte.SIZE;
+    return (Byte.toUnsignedInt(first) * count) >>> Byte.SIZE;
   }
 
   /** Returns the partitions that can hold ids with this prefix: one if it has a whole key. */
