@@ -10,8 +10,8 @@ import { startNodes } from './nodes.mjs';
 
 const ENTITIES = 1000;
 const [REQUESTS, BATCH] = [4, 64];
-const [WARM_UP, ROUNDS, EVENTS] = [Number(process.env.WARM_UP ?? 200_000), 5, 30_000];
-const [SETTLE_MILLIS, IDLE_MILLIS] = [40_000, 30_000];
+const [WARM_UP, ROUNDS, EVENTS] = [Number(process.env.WARM_UP ?? 200_000), 11, 30_000];
+const [SETTLE_MILLIS, IDLE_MILLIS] = [180_000, 60_000];
 const DATABASES = { SQLite: false, PostgreSQL: true };
 
 const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
@@ -65,26 +65,32 @@ async function writes() {
 
 async function idle() {
   header('Idle: 64 partitions / one', 'Threads', 'Heap, MB', '% of a core', 'Connections');
+  const pairs = new Map();
   for (const [database, isOnPostgresql] of Object.entries(DATABASES)) {
     for (const nodes of [1, 2]) {
       const sides = [];
       for (const partitions of [64, 1]) sides.push((await startNodes({ partitions, nodes, isOnPostgresql }))[0]);
       for (const side of sides) await write(side, ENTITIES);
-      await pause(SETTLE_MILLIS);
-      const before = sides.map((side) => side.cpu());
-      await pause(IDLE_MILLIS);
-      const load = sides.map((side, i) => ((side.cpu() - before[i]) / IDLE_MILLIS / 10).toFixed(1));
-      const both = (measure) => sides.map(measure).join(' / ');
-      row(
-        `${database}, ${nodes === 1 ? 'alone' : 'with a peer'}`,
-        both((side) => side.threads()),
-        both((side) => side.heap()),
-        load.join(' / '),
-        isOnPostgresql ? both((side) => side.server.connections()) : '',
-      );
-      await stopAll();
+      pairs.set(`${database}, ${nodes === 1 ? 'alone' : 'with a peer'}`, sides);
     }
   }
+  // Until then, entities are evicted and the periodic tasks are compiled.
+  await pause(SETTLE_MILLIS);
+  const all = [...pairs.values()].flat();
+  const before = all.map((side) => side.cpu());
+  await pause(IDLE_MILLIS);
+  const loads = new Map(all.map((side, i) => [side, (side.cpu() - before[i]) / IDLE_MILLIS / 10]));
+  for (const [title, sides] of pairs) {
+    const both = (measure) => sides.map(measure).join(' / ');
+    row(
+      title,
+      both((side) => side.threads()),
+      both((side) => side.heap()),
+      both((side) => loads.get(side).toFixed(1)),
+      both((side) => side.server?.connections() ?? 0),
+    );
+  }
+  await stopAll();
 }
 
 /** Writes to one entity for 20 seconds, and returns the milliseconds from each response to its feed entry. */
