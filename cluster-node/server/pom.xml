@@ -275,6 +275,34 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For ShardingPluginTest, which deploys them beside a plugin. -->
+            <id>sharding-jars</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${tests.quick}</skip>
+              <outputDirectory>${project.build.directory}/sharding</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.pekko</groupId>
+                  <artifactId>pekko-cluster-sharding_${scala.binary}</artifactId>
+                  <version>${pekko.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.pekko</groupId>
+                  <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
+                  <version>${pekko.version}</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
