@@ -186,7 +186,15 @@ public record DatabaseAddress(
     } catch (SetupException e) {
       throw failed(e);
     }
-    return backend().connect(url, user, password);
+    try {
+      return backend().connect(url, user, password);
+    } catch (SQLException e) {
+      // The driver quotes a URL that it cannot parse, including a password in it.
+      String message = String.valueOf(e.getMessage());
+      throw message.contains(url)
+          ? new SQLException(message.replace(url, toString()), e.getSQLState())
+          : e;
+    }
   }
 
   static JournalException failed(SetupException e) {
