@@ -37,6 +37,7 @@ export const newSession = (welcome) => ({
   verified: new Set(),
   lacking: new Set(),
   flying: new Map(),
+  early: new Set(),
   held: new Map(),
   deferred: new Map(),
   conflicts: [],

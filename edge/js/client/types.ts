@@ -321,6 +321,8 @@ export interface Session {
   lacking: Set<Write>;
   /** Writes without a verdict, and their `tried` before this batch. */
   flying: Map<Write, number>;
+  /** Writes of this batch that were reported as safe before their verdict arrived. */
+  early: Set<Write>;
   /** States that wait for those verdicts. */
   held: Map<string, JsonObject>;
   /** Entities with a problem, which are not asked for: true until the next `welcome`, false until the next regular sync. */

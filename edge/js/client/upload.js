@@ -99,6 +99,7 @@ function sendBatch(machine, session, batch, run) {
     return { n: name(write), t, k, c, s, own, ...madeAt(machine, session, write), v, tried, isInParts };
   });
   session.batch = ++machine.counter;
+  session.early.clear();
   session.slow = undefined;
   machine.request({ frame: 'write', batch: session.batch, until, run, seen, items });
 }

@@ -24,7 +24,10 @@ export function takeVerdicts(machine, session, { batch, run, items, safe = [] })
     else judge(machine, session, write, verdict);
     session.flying.delete(write);
   }
-  for (const write of safe.map(find)) if (write?.status === 'applied') machine.ledger.update(write, { status: 'safe' });
+  for (const write of safe.map(find)) {
+    if (write && session.flying.has(write)) session.early.add(write);
+    if (write?.status === 'applied') machine.ledger.update(write, { status: 'safe' });
+  }
 }
 
 /** @param {Machine} machine @param {Session} session @param {Write} write @param {JsonObject} verdict */
@@ -48,7 +51,7 @@ function judge(machine, session, write, { is, rule, why, place = NOTHING, confli
     }
     const known = ledger.states.get(keyOf(write));
     const isIn = write.isIn || isDenied(known) || covers(known?.seen ?? NOTHING, place);
-    const status = write.status === 'safe' ? 'safe' : 'applied';
+    const status = write.status === 'safe' || session.early.has(write) ? 'safe' : 'applied';
     ledger.update(write, { status, isIn, place, rule, why, conflict, tries: 0 });
   }
 }

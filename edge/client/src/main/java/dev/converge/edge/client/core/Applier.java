@@ -103,9 +103,14 @@ final class Applier {
   static void safe(Turn turn, List<WriteName> names) {
     for (WriteName name : names) {
       Queued write = turn.queue.find(name);
-      if (write != null) {
-        safe(turn, write);
+      if (write == null) {
+        continue;
       }
+      Session session = turn.session;
+      if (session != null && session.flying().containsKey(write.seq())) {
+        turn.session = session.safeEarly(write.seq());
+      }
+      safe(turn, write);
     }
   }
 

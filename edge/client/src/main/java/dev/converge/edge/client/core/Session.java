@@ -15,6 +15,7 @@ import dev.converge.edge.protocol.Frame;
  * @param open writes whose conflicts the application is to be asked about
  * @param batch the last writes that were sent
  * @param flying those of them without a verdict, with what {@link Queued#tried} was before
+ * @param early those of them that were reported as safe before their verdict arrived
  * @param asked the question for states that is not answered; 0 for none
  * @param poll the question whose answer may wait for something new; 0 for none
  * @param pollAt when that was asked, by the steady clock
@@ -28,6 +29,7 @@ record Session(
     PersistentSet<Long> open,
     long batch,
     PersistentMap<Long, Long> flying,
+    PersistentSet<Long> early,
     long asked,
     long poll,
     long pollAt,
@@ -51,6 +53,7 @@ record Session(
         PersistentSet.empty(),
         0,
         PersistentMap.empty(),
+        PersistentSet.empty(),
         0,
         0,
         0,
@@ -75,18 +78,30 @@ record Session(
   Session timed(long clusterTime, Moment now) {
     Lead next = new Lead(clusterTime, now);
     return new Session(
-        welcome, next, verified, lacking, open, batch, flying, asked, poll, pollAt, isThrough);
+        welcome, next, verified, lacking, open, batch, flying, early, asked, poll, pollAt,
+        isThrough);
   }
 
   /** Continues the session after a repeated hello. */
   Session welcomed(Frame.Welcome again, Moment now) {
     Lead next = new Lead(again.now(), now);
-    return new Session(again, next, verified, lacking, open, batch, flying, 0, 0, 0, false);
+    return new Session(again, next, verified, lacking, open, batch, flying, early, 0, 0, 0, false);
   }
 
   Session sent(long number, PersistentMap<Long, Long> writes) {
     return new Session(
-        welcome, lead, verified, lacking, open, number, writes, asked, poll, pollAt, isThrough);
+        welcome,
+        lead,
+        verified,
+        lacking,
+        open,
+        number,
+        writes,
+        PersistentSet.empty(),
+        asked,
+        poll,
+        pollAt,
+        isThrough);
   }
 
   /**
@@ -102,10 +117,28 @@ record Session(
         open,
         batch,
         flying.remove(seq),
+        early,
         asked,
         poll,
         pollAt,
         isThrough && !(isVerified && lacking.contains(seq)));
+  }
+
+  /** Keeps the notice that a write is safe until its verdict arrives. */
+  Session safeEarly(long seq) {
+    return new Session(
+        welcome,
+        lead,
+        verified,
+        lacking,
+        open,
+        batch,
+        flying,
+        early.add(seq),
+        asked,
+        poll,
+        pollAt,
+        isThrough);
   }
 
   /** Marks a write to be sent again although a node has it. */
@@ -127,6 +160,7 @@ record Session(
         open,
         batch,
         flying,
+        early,
         asked,
         poll,
         pollAt,
@@ -136,7 +170,8 @@ record Session(
   /** Returns a copy with these conflicts to ask about. */
   Session open(PersistentSet<Long> nowOpen) {
     return new Session(
-        welcome, lead, verified, lacking, nowOpen, batch, flying, asked, poll, pollAt, isThrough);
+        welcome, lead, verified, lacking, nowOpen, batch, flying, early, asked, poll, pollAt,
+        isThrough);
   }
 
   Session asking(long question, boolean isNowThrough) {
@@ -148,6 +183,7 @@ record Session(
         open,
         batch,
         flying,
+        early,
         question,
         poll,
         pollAt,
@@ -156,6 +192,7 @@ record Session(
 
   Session polling(long question, long at) {
     return new Session(
-        welcome, lead, verified, lacking, open, batch, flying, asked, question, at, isThrough);
+        welcome, lead, verified, lacking, open, batch, flying, early, asked, question, at,
+        isThrough);
   }
 }

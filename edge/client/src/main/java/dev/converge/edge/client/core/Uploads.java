@@ -154,6 +154,9 @@ final class Uploads {
         continue;
       }
       Applier.verdict(turn, verdict);
+      if (verdict.place() != null && session.early().contains(write.seq())) {
+        Applier.safe(turn, List.of(write.name()));
+      }
       turn.schedule = turn.schedule.cuts(0);
       if (write.place() == null && turn.isVerified(write)) {
         turn.pacing = turn.pacing.suspects(0);
