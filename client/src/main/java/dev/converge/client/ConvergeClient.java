@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each client has a session that tracks what it has read and written. Entity commands and {@link
  * EntityClient#get(String)} use the session, so they provide read-your-writes consistency on any
  * node. Store reads do so only with {@link Read#SESSION}: {@link StoreClient#get(String)} reads the
- * local state of one node, which may be stale after a failover. Lists of ids and histories also read
- * local state, while {@link EntityClient#find} uses the session. Use {@link #newSession} to give
- * each user a separate session.
+ * local state of one node, which may be stale after a failover. Lists of ids and histories also
+ * read local state, while {@link EntityClient#find} uses the session. Use {@link #newSession} to
+ * give each user a separate session.
  *
  * <pre>{@code
  * ConvergeClient client = ConvergeClient.of(URI.create("http://127.0.0.1:8551"), ...);

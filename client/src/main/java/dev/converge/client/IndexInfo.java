@@ -14,8 +14,7 @@ import java.util.Optional;
  *     partition is closed
  * @param scanned the number of entities that the running or last build has read
  * @param lag the number of journal rows that the index has not processed yet
- * @param unreadable the number of entities that the index omits; see {@link
- *     EntityPage#unreadable}
+ * @param unreadable the number of entities that the index omits; see {@link EntityPage#unreadable}
  * @param failure the reason why the index currently makes no progress, if any
  */
 public record IndexInfo(

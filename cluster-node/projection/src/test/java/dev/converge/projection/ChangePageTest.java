@@ -55,7 +55,8 @@ class ChangePageTest {
   }
 
   private static Change<String, String> applied(int n, String event) {
-    return new Change.Event<>(cursor(n).text(), "a", event, "after " + n, new Dot(NODE, n), time(n));
+    return new Change.Event<>(
+        cursor(n).text(), "a", event, "after " + n, new Dot(NODE, n), time(n));
   }
 
   private static ChangePage<String, String> page(
@@ -111,7 +112,8 @@ class ChangePageTest {
     List<FirstStates.Entry> entries =
         List.of(
             new FirstStates.Entry("s1.a", NOTE, time(1), none, "text", null),
-            new FirstStates.Entry("s1.b", new EntityKey("note", "b"), time(1), none, null, "threw"));
+            new FirstStates.Entry(
+                "s1.b", new EntityKey("note", "b"), time(1), none, null, "threw"));
     ChangePage<String, String> page =
         ChangePage.ofStates("states", new FirstStates(entries, cursor(1).text(), false, null));
 

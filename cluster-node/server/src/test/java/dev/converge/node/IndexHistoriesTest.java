@@ -100,7 +100,8 @@ class IndexHistoriesTest {
   }
 
   private void write(ClockedCluster cluster, int node) {
-    String tags = "['t%d','t%d']".formatted(random.nextInt(4), random.nextInt(4)).replace('\'', '"');
+    String tags =
+        "['t%d','t%d']".formatted(random.nextInt(4), random.nextInt(4)).replace('\'', '"');
     JsonNode command =
         switch (random.nextInt(8)) {
           case 0 -> json("{'command':'delete'}");
@@ -163,14 +164,17 @@ class IndexHistoriesTest {
       IndexQuery query,
       Predicate<Row> matches) {
     List<IndexPage.Hit> expected = new ArrayList<>();
-    rows.stream().filter(matches).forEach(row -> expected.add(new IndexPage.Hit(row.id(), row.state())));
+    rows.stream()
+        .filter(matches)
+        .forEach(row -> expected.add(new IndexPage.Hit(row.id(), row.state())));
     assertThat(pages(cluster, nodes, query.withStates())).as("seed %d", seed).isEqualTo(expected);
     Collections.reverse(expected);
     assertThat(pages(cluster, nodes, query.descending()).stream().map(IndexPage.Hit::id).toList())
         .as("seed %d", seed)
         .isEqualTo(expected.stream().map(IndexPage.Hit::id).toList());
     for (int node : nodes) {
-      long count = cluster.node(node).indexes().count(NOTE, query).toCompletableFuture().join().count();
+      long count =
+          cluster.node(node).indexes().count(NOTE, query).toCompletableFuture().join().count();
       assertThat(count).as("seed %d", seed).isEqualTo(expected.size());
     }
   }

@@ -309,7 +309,9 @@ class IndexRebuildTest {
 
     start(settings);
     cluster.writeAll(
-        0, "counter/old", Stream.generate(() -> json("{'command':'increment'}")).limit(110).toList());
+        0,
+        "counter/old",
+        Stream.generate(() -> json("{'command':'increment'}")).limit(110).toList());
     cluster.settle();
     cluster.read(0, "counter/old");
     cluster.awaitRelease(0);

@@ -253,8 +253,7 @@ class PartitionedFeedTest {
           FeedQuery.from(next(first)).type("ticks").withStates(),
           entry -> heard.add(entry.event().id() + " " + entry.state().orElseThrow()),
           () -> heard.add("truncated"));
-      eventually(
-          () -> assertThat(heard).containsSubsequence(ids.get(3) + " 2", ids.get(3) + " 3"));
+      eventually(() -> assertThat(heard).containsSubsequence(ids.get(3) + " 2", ids.get(3) + " 3"));
     }
     assertThat(heard).doesNotContain("truncated");
   }

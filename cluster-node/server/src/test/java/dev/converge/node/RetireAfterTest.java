@@ -57,8 +57,7 @@ class RetireAfterTest {
 
       stock(cluster, 0, "'op':'decrement'").expect(422);
       await("the operator's takeover")
-          .untilAsserted(
-              () -> stock(cluster, 0, "'op':'take-over','from':'node-3'").expect(200));
+          .untilAsserted(() -> stock(cluster, 0, "'op':'take-over','from':'node-3'").expect(200));
       stock(cluster, 0, "'op':'decrement','by':5").expect(200);
     }
   }

@@ -50,7 +50,8 @@ final class SalesTable implements AutoCloseable {
     } else if (change instanceof Change.Event<Lot.Action, Lot.State> event) {
       upsert(connection, event.id(), event.state());
     } else if (change instanceof Change.Erased<Lot.Action, Lot.State> erased) {
-      try (PreparedStatement delete = connection.prepareStatement("DELETE FROM sale WHERE lot = ?")) {
+      try (PreparedStatement delete =
+          connection.prepareStatement("DELETE FROM sale WHERE lot = ?")) {
         delete.setString(1, erased.id());
         delete.executeUpdate();
       }

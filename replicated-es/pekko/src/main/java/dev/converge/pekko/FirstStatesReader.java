@@ -155,7 +155,8 @@ final class FirstStatesReader {
         if (result instanceof FinalStates.Present present) {
           String cursor = from.after(key).shortened().text();
           entries.add(
-              new FirstStates.Entry(cursor, entity, present.time(), present.version(), present.state(), null));
+              new FirstStates.Entry(
+                  cursor, entity, present.time(), present.version(), present.state(), null));
           bytes += present.bytes();
         } else if (result instanceof FinalStates.UnknownType) {
           entries.add(unreadable(from, key, FeedPageBuilder.nowhereHosted(entity.type())));
@@ -188,6 +189,7 @@ final class FirstStatesReader {
 
   private static FirstStates.Entry unreadable(StatesCursor from, String key, String why) {
     String cursor = from.after(key).shortened().text();
-    return new FirstStates.Entry(cursor, entityOf(key), from.time(), VersionVector.empty(), null, why);
+    return new FirstStates.Entry(
+        cursor, entityOf(key), from.time(), VersionVector.empty(), null, why);
   }
 }

@@ -89,8 +89,7 @@ class ReactionsTest {
     assertThat(join(node.entities.hooks().named("audit").skip(LEDGER))).isZero();
     assertThat(join(node.entities.hooks().named("mail").skip(LEDGER))).isEqualTo(1);
     eventually(
-        () ->
-            assertThat(node.entities.hooks().failures()).anyMatch(next -> next.waiting() == 19));
+        () -> assertThat(node.entities.hooks().failures()).anyMatch(next -> next.waiting() == 19));
     isMailDown = false;
     node.entities.hooks().retry(LEDGER);
     eventually(() -> assertThat(mails).isEqualTo(balances(32, 50)));

@@ -76,7 +76,8 @@ public final class IndexSettings {
     }
     if (!name.matches("[A-Za-z][A-Za-z0-9_-]{0,63}")) {
       section.problem(
-          name, "must have a name of 1 to 64 characters of [A-Za-z0-9_-] that starts with a letter");
+          name,
+          "must have a name of 1 to 64 characters of [A-Za-z0-9_-] that starts with a letter");
     }
     for (String path : paths) {
       if (path.contains("[") || path.contains(",")) {

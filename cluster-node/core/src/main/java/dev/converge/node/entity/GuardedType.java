@@ -70,7 +70,8 @@ public final class GuardedType<C, E, S> implements HostedType<C, E, S> {
       return false;
     }
     List<C> examples = new ArrayList<>();
-    Form.of(fields -> examples.add(parsed("parsing a command", () -> served.command(name, fields))));
+    Form.of(
+        fields -> examples.add(parsed("parsing a command", () -> served.command(name, fields))));
     return examples.stream().anyMatch(example -> type.isInternal(example.getClass()));
   }
 

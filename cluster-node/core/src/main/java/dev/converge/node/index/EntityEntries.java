@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param isErased whether its former bytes must be removed from the file
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record EntityEntries(String id, List<List<byte[]>> keys, byte @Nullable [] state, boolean isErased) {
+record EntityEntries(
+    String id, List<List<byte[]>> keys, byte @Nullable [] state, boolean isErased) {
   /** Marks an entity that the index omits. */
   static final byte[] UNREADABLE = {0, 0};
 

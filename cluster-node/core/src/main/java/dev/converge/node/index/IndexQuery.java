@@ -183,7 +183,8 @@ public final class IndexQuery {
                   + " '%s' has only %s")
               .formatted(needed, index, paths));
     }
-    byte[] low = upper == null ? IndexKeys.tag(IndexKeys.NULL) : IndexKeys.startOfType(upper.value());
+    byte[] low =
+        upper == null ? IndexKeys.tag(IndexKeys.NULL) : IndexKeys.startOfType(upper.value());
     byte[] high = lower == null ? IndexKeys.tag(0xFF) : IndexKeys.endOfType(lower.value());
     if (lower != null) {
       low = lower.isInclusive() ? lower.value() : IndexKeys.after(lower.value());

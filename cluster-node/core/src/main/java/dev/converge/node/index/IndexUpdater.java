@@ -152,7 +152,9 @@ final class IndexUpdater {
     return type.entries(id, () -> states.read(type.type(), id, isWanted));
   }
 
-  /** Reads a page of entities for each type with an unfinished index; returns whether any is left. */
+  /**
+   * Reads a page of entities for each type with an unfinished index; returns whether any is left.
+   */
   boolean build() throws SQLException {
     boolean hasMore = false;
     for (IndexedType type : types) {

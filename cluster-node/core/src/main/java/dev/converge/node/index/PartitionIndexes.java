@@ -214,7 +214,8 @@ final class PartitionIndexes implements StateReader.Observer {
       try {
         return new IndexFile(folder, journal.self(), journal::held, all, journal.group());
       } catch (SQLException | JournalException | IllegalArgumentException e) {
-        LOG.info("rebuilding the indexes in {}; their file is unusable: {}", folder, e.getMessage());
+        LOG.info(
+            "rebuilding the indexes in {}; their file is unusable: {}", folder, e.getMessage());
       }
     }
     IndexFile.delete(folder);
@@ -289,7 +290,9 @@ final class PartitionIndexes implements StateReader.Observer {
         .sum();
   }
 
-  /** Ends the running step, and closes the file. The rest is read from the logs at the next start. */
+  /**
+   * Ends the running step, and closes the file. The rest is read from the logs at the next start.
+   */
   void close() {
     isClosed = true;
     synchronized (this) {

@@ -17,7 +17,10 @@ class TimerSimulationTest {
         duplicates += new TimerSimulation(seed, hasFaults, keepsDeadline).run().duplicates();
       } catch (AssertionError e) {
         throw new AssertionError(
-            "replay with -Dtest=TimerSimulationTest -Dconverge.seed=" + seed + ": " + e.getMessage(),
+            "replay with -Dtest=TimerSimulationTest -Dconverge.seed="
+                + seed
+                + ": "
+                + e.getMessage(),
             e);
       }
     }

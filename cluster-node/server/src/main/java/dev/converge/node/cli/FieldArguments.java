@@ -27,7 +27,8 @@ final class FieldArguments {
   static void add(ObjectNode fields, String argument) {
     if (argument.indexOf(UNDECODABLE) >= 0) {
       throw invalid(
-          argument, "contains undecodable bytes; set LANG to your terminal's encoding or use --body");
+          argument,
+          "contains undecodable bytes; set LANG to your terminal's encoding or use --body");
     }
     List<String> names = new ArrayList<>();
     StringBuilder name = new StringBuilder();

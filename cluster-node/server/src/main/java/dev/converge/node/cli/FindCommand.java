@@ -87,7 +87,8 @@ final class FindCommand extends ListingCommand {
           .findFirst()
           .ifPresent(
               value ->
-                  notice("Nothing matches. If " + value + " is a string, pass '\"" + value + "\"'."));
+                  notice(
+                      "Nothing matches. If " + value + " is a string, pass '\"" + value + "\"'."));
     }
     return listed.exitCode();
   }

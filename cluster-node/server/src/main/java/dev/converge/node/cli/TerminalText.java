@@ -14,8 +14,8 @@ final class TerminalText {
   private TerminalText() {}
 
   /**
-   * Replaces the characters that terminals interpret with JSON escapes. In a line of JSON they occur
-   * only within strings, so its value does not change.
+   * Replaces the characters that terminals interpret with JSON escapes. In a line of JSON they
+   * occur only within strings, so its value does not change.
    */
   static String escape(String text) {
     StringBuilder escaped = new StringBuilder(text.length());
@@ -53,8 +53,8 @@ final class TerminalText {
   }
 
   /**
-   * Matches controls, line separators, bidirectional overrides and unpaired surrogates, all of which
-   * are single UTF-16 units. Joiners and direction marks are part of ordinary text.
+   * Matches controls, line separators, bidirectional overrides and unpaired surrogates, all of
+   * which are single UTF-16 units. Joiners and direction marks are part of ordinary text.
    */
   private static boolean isUnsafe(int c) {
     return Character.isISOControl(c)

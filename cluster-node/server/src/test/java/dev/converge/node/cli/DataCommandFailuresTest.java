@@ -153,7 +153,8 @@ class DataCommandFailuresTest {
   void aListFailsOverPassesEmptyPagesAndReportsWhatIsMissing() {
     first.reply(200, "{'entities':[{'id':'a','state':1}],'next':'a'}");
     first.reply(503, UNAVAILABLE);
-    second.reply(200, "{'entities':[],'problems':[{'id':'b','problem':{'detail':'bad'}}],'next':'b'}");
+    second.reply(
+        200, "{'entities':[],'problems':[{'id':'b','problem':{'detail':'bad'}}],'next':'b'}");
     second.reply(200, "{'entities':[{'id':'c','state':3}],'next':null}");
 
     DataRun list = line("list cart --states");

@@ -233,7 +233,8 @@ class DataCommandsTest {
     assertThat(line(find + "c7 30").lines()).containsExactly("o1");
     assertThat(line(find + "c7 --from 5 --below 100").lines()).containsExactly("o2", "o1");
     assertThat(line(find + "c7 --above 5 --to 100").lines()).containsExactly("o1", "o3");
-    assertThat(line(find + "c7 --descending --limit 1 --states --json").values("/state/fields/total"))
+    assertThat(
+            line(find + "c7 --descending --limit 1 --states --json").values("/state/fields/total"))
         .containsExactly("100");
     assertThat(line(find + "c7 --count --json").values("/count")).containsExactly("3");
     assertThat(line(find + "\"10115\"").lines()).containsExactly("o4");

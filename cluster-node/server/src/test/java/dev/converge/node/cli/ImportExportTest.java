@@ -131,7 +131,8 @@ class ImportExportTest {
 
   /** Reads a state without the export, and without the element ids of a text or list. */
   private static JsonNode state(String type, String id) {
-    ObjectNode state = (ObjectNode) client.entities(type).get(id).toCompletableFuture().join().state();
+    ObjectNode state =
+        (ObjectNode) client.entities(type).get(id).toCompletableFuture().join().state();
     state.remove("runs");
     return Json.read(Json.write(state));
   }
@@ -205,7 +206,8 @@ class ImportExportTest {
     String resaved = write("copy.csv", "By;ID\r\n2;again\r\n\r\n2;again\r\n");
     assertThat(run("import", "counter", resaved, "--command", "increment")).startsWith("0 ");
     assertThat(state("counter", "again").path("value").asInt()).isEqualTo(4);
-    assertThat(run("import", "counter", file, "--command", "increment", "--label", "2", "--majority"))
+    assertThat(
+            run("import", "counter", file, "--command", "increment", "--label", "2", "--majority"))
         .startsWith("0 ");
     assertThat(state("counter", "again").path("value").asInt()).isEqualTo(8);
   }

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TerminalTextTest {
   @ParameterizedTest
-  @ValueSource(ints = {0x00, 0x07, 0x09, 0x0a, 0x0d, 0x1b, 0x7f, 0x85, 0x9b, 0x2028, 0x202e, 0x2066})
+  @ValueSource(
+      ints = {0x00, 0x07, 0x09, 0x0a, 0x0d, 0x1b, 0x7f, 0x85, 0x9b, 0x2028, 0x202e, 0x2066})
   void aControlCharacterIsEscapedWithoutChangingTheValue(int control) {
     String text = "a\\" + Character.toString(control) + "b";
     JsonNode value = Json.object().put(text, text);

@@ -334,7 +334,11 @@ final class Lifecycle implements AutoCloseable {
     try (ClockedCluster target = new ClockedCluster(folder.resolve("copy"), 1, clock, databases)) {
       target.start(Deployment.BUILT_IN, 0);
       Transfer.verify(
-          cluster, target, "contract", folder.resolve("contracts.csv"), oracle.states("contract", 0));
+          cluster,
+          target,
+          "contract",
+          folder.resolve("contracts.csv"),
+          oracle.states("contract", 0));
       Transfer.verify(
           cluster, target, "cart", folder.resolve("carts.jsonl"), oracle.states("cart", 0));
     }

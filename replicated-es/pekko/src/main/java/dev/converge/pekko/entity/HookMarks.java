@@ -107,7 +107,9 @@ public final class HookMarks {
     NamedLanes stored = PeerForms.read(bytes.get(), NamedLanes.class);
     if (stored.version() != NamedLanes.VERSION) {
       throw new WireException(
-          "the progress of reactions has format version " + stored.version() + "; upgrade this node",
+          "the progress of reactions has format version "
+              + stored.version()
+              + "; upgrade this node",
           null);
     }
     return stored.lanes().stream().map(HookLane::parse).toList();

@@ -64,7 +64,8 @@ public final class StateReader {
 
   /**
    * Returns a state that includes every row committed before the call. Asks the entity if it is in
-   * memory, and otherwise folds its journal. Blocks, and propagates the failures of the type's code.
+   * memory, and otherwise folds its journal. Blocks, and propagates the failures of the type's
+   * code.
    *
    * @param isWanted false to end a long fold with a {@code CancellationException}
    * @throws dev.converge.pekko.EntityUnavailableException caused by a {@link JournalException} if

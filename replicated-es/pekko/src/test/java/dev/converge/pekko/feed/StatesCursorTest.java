@@ -26,7 +26,8 @@ class StatesCursorTest {
   void a_shortened_cursor_fits_an_offset_column_and_identifies_its_key(String character) {
     String key = "type|" + character.repeat(1_000);
     FeedScope scope = new FeedScope(64, 63);
-    String text = new StatesCursor(scope, LATEST, Long.MAX_VALUE - 1, 0, key, "").shortened().text();
+    String text =
+        new StatesCursor(scope, LATEST, Long.MAX_VALUE - 1, 0, key, "").shortened().text();
     StatesCursor parsed = StatesCursor.parse(scope, text);
 
     assertThat(text).hasSizeLessThanOrEqualTo(255);

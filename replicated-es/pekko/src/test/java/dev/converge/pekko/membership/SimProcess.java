@@ -61,16 +61,16 @@ final class SimProcess implements ReplicasHost, Loop {
             this,
             former,
             new ReplicasSettings(
-                Duration.ofMillis(600),
-                Duration.ofMillis(40),
-                Duration.ofMillis(60),
-                Duration.ofMillis(1_500),
-                Duration.ofMillis(400),
-                Duration.ofMillis(900),
-                4096,
-                node.bootId(),
-                false,
-                node.name() + ":1")
+                    Duration.ofMillis(600),
+                    Duration.ofMillis(40),
+                    Duration.ofMillis(60),
+                    Duration.ofMillis(1_500),
+                    Duration.ofMillis(400),
+                    Duration.ofMillis(900),
+                    4096,
+                    node.bootId(),
+                    false,
+                    node.name() + ":1")
                 .retiringAfter(node.retireAfter()),
             new Random(world.random().nextLong()));
   }

@@ -87,7 +87,10 @@ public final class EntityRoutes {
             Access.OPERATE,
             call -> erase(call, types.of(call)))
         .add(
-            "POST", "/v1/entities/{type}", Access.WRITE, call -> writes.batch(call, types.of(call)));
+            "POST",
+            "/v1/entities/{type}",
+            Access.WRITE,
+            call -> writes.batch(call, types.of(call)));
     export.ifPresent(
         to ->
             router.add(

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code from} is a cursor: that of an entry, {@code start}, {@code end} for what is final from
  * now on, or {@code states} for each entity's state and then the later events. An event's id in the
- * stream is its cursor, so {@code Last-Event-ID} resumes it.
- * {@code partition} selects the feed of one partition, which has its own cursors.
+ * stream is its cursor, so {@code Last-Event-ID} resumes it. {@code partition} selects the feed of
+ * one partition, which has its own cursors.
  */
 final class FeedRoutes {
   private static final int MAX_PAGE = 5_000;
@@ -205,8 +205,7 @@ final class FeedRoutes {
         call,
         call.query("from", "").equals("end")
             ? events.prepend(
-                Source.<Supplier<EventStream.Event>>single(
-                    () -> EventStream.Event.place(from)))
+                Source.<Supplier<EventStream.Event>>single(() -> EventStream.Event.place(from)))
             : events);
   }
 

@@ -143,7 +143,8 @@ final class BatchSender {
         continue;
       }
       // The position in the request means nothing to the user.
-      String reason = problem.path("detail").asText().replaceAll("'body' of command \\d+", "the row");
+      String reason =
+          problem.path("detail").asText().replaceAll("'body' of command \\d+", "the row");
       if (Endpoint.isTemporary(problem.path("status").asInt(), problem)) {
         temporary.add(new Failure(steps.get(i), reason));
       } else if (!problem.path("stands").asBoolean()) {

@@ -125,7 +125,8 @@ public record Endpoint(
                 "/v1/entities/" + encoded(type) + query,
                 headers,
                 body,
-                BodyHandlers.ofByteArrayConsumer(part -> part.ifPresent(bytes -> write(file, bytes))))
+                BodyHandlers.ofByteArrayConsumer(
+                    part -> part.ifPresent(bytes -> write(file, bytes))))
             .toCompletableFuture();
     // The client's timeout covers only the headers.
     HttpResponse<Void> response =

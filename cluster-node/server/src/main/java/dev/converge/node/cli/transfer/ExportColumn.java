@@ -57,7 +57,8 @@ final class ExportColumn {
       case TEXT, TIMESTAMP -> needsEscape(value.asText()) ? "'" + value.asText() : value.asText();
       case BOOLEAN -> value.asText();
       case NUMBER -> number(value);
-      case JSON -> (value.isContainerNode() || value.isTextual() ? "" : "'") + ExactJson.show(value);
+      case JSON ->
+          (value.isContainerNode() || value.isTextual() ? "" : "'") + ExactJson.show(value);
     };
   }
 

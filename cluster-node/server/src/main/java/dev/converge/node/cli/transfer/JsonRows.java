@@ -40,7 +40,11 @@ final class JsonRows implements RowSource {
         String text = Cells.strip(raw);
         if (text.equals("{")) {
           throw new TransferException(
-              ("Line " + line + " of " + file.path() + " starts an object that spans several lines,")
+              ("Line "
+                      + line
+                      + " of "
+                      + file.path()
+                      + " starts an object that spans several lines,")
                   + " but JSON Lines has one object per line. Convert the file with: jq -c .");
         }
         if (!text.isEmpty() && !text.startsWith("//") && !Cells.isCodeFence(text)) {
@@ -131,7 +135,9 @@ final class JsonRows implements RowSource {
   public String rejection(Origin origin, String reason) {
     ObjectNode row = Json.object().put(LINE, origin.line()).put(REASON, reason);
     try {
-      object(origin).properties().forEach(field -> row.putIfAbsent(field.getKey(), field.getValue()));
+      object(origin)
+          .properties()
+          .forEach(field -> row.putIfAbsent(field.getKey(), field.getValue()));
     } catch (InvalidRowException e) {
       row.put("_text", origin.cells().get(0));
     }

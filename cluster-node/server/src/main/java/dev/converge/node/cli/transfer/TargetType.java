@@ -83,7 +83,12 @@ final class TargetType {
       copy(properties(command), schemas);
       schemas.remove(COMMAND);
       Stream<String> required =
-          description.path("commands").path(command).path("required").valueStream().map(JsonNode::asText);
+          description
+              .path("commands")
+              .path(command)
+              .path("required")
+              .valueStream()
+              .map(JsonNode::asText);
       return new Shape(
           schemas,
           required.filter(field -> !field.equals(COMMAND)).toList(),

@@ -69,8 +69,7 @@ class BatcherTest {
 
   @Test
   void an_oversized_step_is_sent_alone() {
-    List<Step> steps =
-        List.of(step(0, "a", "", 1), step(1, "b", "", 1 << 20), step(2, "c", "", 1));
+    List<Step> steps = List.of(step(0, "a", "", 1), step(1, "b", "", 1 << 20), step(2, "c", "", 1));
     assertThat(batches(steps, 10))
         .containsExactly(List.of(steps.get(0), steps.get(2)), List.of(steps.get(1)));
   }

@@ -173,7 +173,13 @@ class SavedFilesTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "1.5E+3|1500", "−2.5|-2.5", "5-|-5", "１２|12", "1 234.5|1234.5", "1'234|1234", ".5|0.5"
+        "1.5E+3|1500",
+        "−2.5|-2.5",
+        "5-|-5",
+        "１２|12",
+        "1 234.5|1234.5",
+        "1'234|1234",
+        ".5|0.5"
       })
   void numbers_are_read_as_people_write_them(String cell, BigDecimal expected) {
     assertThat(DecimalMark.POINT.parse(cell)).isEqualByComparingTo(expected);

@@ -154,7 +154,8 @@ class ListRoutesTest {
 
   @Test
   void aQueryWaitsForTheSession() throws Exception {
-    entities.failure = new EntityUnavailableException("the session's events have not arrived", null);
+    entities.failure =
+        new EntityUnavailableException("the session's events have not arrived", null);
     String context = FakeEntities.TOKEN.text();
     assertThat(get("index=i", "Converge-Context", context).status()).isEqualTo(200);
     for (String query : List.of("index=i", "states=true")) {
