@@ -184,7 +184,7 @@ final class Downstream {
     return new Frame.Changes(got.ask(), List.of(), from.text(), finalTo, true);
   }
 
-  /** Discards a page during which a partition closed: it would pass over the failed reads. */
+  /** Discards a page during which a partition closed: its cursor would skip the failed reads. */
   private CompletionStage<Page> page(
       OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from) {
     if (!wanted.isCurrent()) {
