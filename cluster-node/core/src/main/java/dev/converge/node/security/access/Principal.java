@@ -17,9 +17,21 @@ import java.util.Optional;
  * @param scopes with which data
  * @param until when that ends; empty for never
  * @param device the enrolled device whose own token this is; such a token is for syncing only
+ * @param user present if the caller is subject to the {@link AccessRules}; a copy must keep it
  */
 public record Principal(
-    String name, Role role, Scopes scopes, Optional<Instant> until, Optional<String> device) {
+    String name,
+    Role role,
+    Scopes scopes,
+    Optional<Instant> until,
+    Optional<String> device,
+    Optional<User> user) {
+  /** Creates a principal that is not subject to access rules. */
+  public Principal(
+      String name, Role role, Scopes scopes, Optional<Instant> until, Optional<String> device) {
+    this(name, role, scopes, until, device, Optional.empty());
+  }
+
   /** Creates a principal that is no enrolled device. */
   public Principal(String name, Role role, Scopes scopes, Optional<Instant> until) {
     this(name, role, scopes, until, Optional.empty());
@@ -42,6 +54,11 @@ public record Principal(
     CharBuffer rest = CharBuffer.wrap(name);
     UTF_8.newEncoder().encode(rest, ByteBuffer.allocate(maxBytes - hash.length()), true);
     return name.substring(0, rest.position()) + hash;
+  }
+
+  /** Returns the same caller with another role. */
+  public Principal withRole(Role other) {
+    return new Principal(name, other, scopes, until, device, user);
   }
 
   /** Returns whether the caller is anonymous. */

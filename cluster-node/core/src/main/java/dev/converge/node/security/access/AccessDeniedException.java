@@ -1,0 +1,13 @@
+package dev.converge.node.security.access;
+
+import dev.converge.pekko.CommandRefusedException;
+
+/** Thrown when no access rule allows a write. The message reveals nothing about the entity. */
+public final class AccessDeniedException extends CommandRefusedException {
+  private static final long serialVersionUID = 1L;
+
+  /** Creates the exception with a reason that is returned to the caller. */
+  public AccessDeniedException(String reason) {
+    super(reason);
+  }
+}
