@@ -37,6 +37,15 @@ public final class Capabilities {
   /** Either side reads {@link Deltas} on a WebSocket. */
   public static final String DELTA = "delta";
 
+  /**
+   * The device removes states by {@link Frame.Access} and {@link Frame.Sum}. From the gateway:
+   * access rules apply to this user.
+   */
+  public static final String GROUPS = "groups";
+
+  /** The gateway's node stores attachments. */
+  public static final String FILES = "files";
+
   /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
   public static final String SUBPROTOCOL = "converge-sync.1";
 

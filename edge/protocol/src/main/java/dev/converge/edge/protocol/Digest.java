@@ -45,7 +45,7 @@ public record Digest(int part, int parts, long sum) {
   }
 
   /** Computes 32-bit FNV-1a over UTF-16 units. */
-  private static long hash(String text) {
+  static long hash(String text) {
     int hash = 0x811c9dc5;
     for (int i = 0; i < text.length(); i++) {
       hash = (hash ^ text.charAt(i)) * 0x01000193;

@@ -1,6 +1,7 @@
 package dev.converge.edge.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param gone whether the entity no longer meets the conditions of the device's filters. There is
  *     no state then
  * @param problem why the gateway sends no state of this entity; null if it does
+ * @param groups those of the user's groups that may read it; empty if no access rules apply
  */
 public record EntityState(
     String type,
@@ -32,7 +34,29 @@ public record EntityState(
     @Nullable String erased,
     @Nullable StatePatch patch,
     boolean gone,
-    Frame.@Nullable Problem problem) {
+    Frame.@Nullable Problem problem,
+    List<String> groups) {
+  /** Copies the groups. */
+  public EntityState {
+    groups = List.copyOf(groups);
+  }
+
+  /** Creates an item without groups. */
+  public EntityState(
+      String type,
+      String id,
+      String seen,
+      long time,
+      @Nullable JsonNode state,
+      int form,
+      @Nullable String version,
+      @Nullable String erased,
+      @Nullable StatePatch patch,
+      boolean gone,
+      Frame.@Nullable Problem problem) {
+    this(type, id, seen, time, state, form, version, erased, patch, gone, problem, List.of());
+  }
+
   /** Creates an item without a problem. */
   public EntityState(
       String type,
@@ -82,7 +106,7 @@ public record EntityState(
     StatePatch made = StatePatch.between(base.seen, base.state, state, form);
     long size = FrameCodec.bytes(made.steps()).length + (long) base.seen.length();
     return size * 10 < FrameCodec.bytes(state).length * 8L
-        ? new EntityState(type, id, seen, time, null, form, version, null, made, false)
+        ? new EntityState(type, id, seen, time, null, form, version, null, made, false, null, groups)
         : this;
   }
 
@@ -98,8 +122,15 @@ public record EntityState(
     if (base.state == null || base.form != form || !base.seen.equals(patch.base())) {
       throw new IllegalArgumentException("the patch is based on a different state");
     }
+    JsonNode whole = patch.apply(base.state, form);
     return new EntityState(
-        type, id, seen, time, patch.apply(base.state, form), form, version, null);
+        type, id, seen, time, whole, form, version, null, null, false, null, groups);
+  }
+
+  /** Returns a copy with other groups. */
+  public EntityState withGroups(List<String> other) {
+    return new EntityState(
+        type, id, seen, time, state, form, version, erased, patch, gone, problem, other);
   }
 
   /** Returns a state in the JSON form of the HTTP API. */

@@ -117,10 +117,17 @@ public sealed interface Frame {
    * @param until the cluster's time, in milliseconds since 1970, up to which the batch may become
    *     events. A gateway that comes to it later answers {@link Verdict.Is#AGAIN}
    * @param items at most {@link Limits#items}
+   * @param access the stored {@link Access#token}, which the writes wait for; null for none
    */
-  record Write(long batch, long until, List<WriteItem> items) implements Frame {
+  record Write(long batch, long until, List<WriteItem> items, @Nullable String access)
+      implements Frame {
     public Write {
       items = List.copyOf(items);
+    }
+
+    /** Creates a batch of a device that has no groups. */
+    public Write(long batch, long until, List<WriteItem> items) {
+      this(batch, until, items, null);
     }
 
     /**
@@ -165,6 +172,8 @@ public sealed interface Frame {
    * @param room the bytes of states, before compression, after which the answer ends; 0 leaves that
    *     to the gateway
    * @param digest of the states that the device holds at {@code from}, or null
+   * @param holds ids that the device holds although a {@link Sum} differs; those that the user may
+   *     not read are sent as gone
    */
   record Got(
       long ask,
@@ -172,10 +181,26 @@ public sealed interface Frame {
       List<Filter> behind,
       long delay,
       int room,
-      @Nullable Digest digest)
+      @Nullable Digest digest,
+      List<Filter> holds)
       implements Frame {
+    /** The most ids in {@link #holds}. */
+    public static final int MAX_HOLDS = 1_000;
+
     public Got {
       behind = List.copyOf(behind);
+      holds = List.copyOf(holds);
+    }
+
+    /** Creates a request that has no ids checked. */
+    public Got(
+        long ask,
+        @Nullable String from,
+        List<Filter> behind,
+        long delay,
+        int room,
+        @Nullable Digest digest) {
+      this(ask, from, behind, delay, room, digest, List.of());
     }
 
     /** Creates a question without a digest. */
@@ -220,8 +245,35 @@ public sealed interface Frame {
     }
   }
 
-  /** A member of a presence room, with the state from its last {@link Presence} frame. */
-  record Peer(String device, String run, JsonNode state) {}
+  /**
+   * A member of a presence room, with the state from its last {@link Presence} frame.
+   *
+   * @param user its authenticated user if access rules apply to that user; else null
+   */
+  record Peer(String device, String run, JsonNode state, @Nullable String user) {
+    /** Creates a member without a user. */
+    public Peer(String device, String run, JsonNode state) {
+      this(device, run, state, null);
+    }
+  }
+
+  /**
+   * The groups of a user. A device deletes the states that are in none of them.
+   *
+   * @param token the memberships that they result from; opaque, for {@link Write#access}
+   */
+  record Access(List<String> groups, String token) {
+    public Access {
+      groups = List.copyOf(groups);
+    }
+  }
+
+  /**
+   * The hash of the ids in a group, see {@link GroupSums}.
+   *
+   * @param filter an index into {@link Welcome#want}
+   */
+  record Sum(String group, int filter, long sum) {}
 
   /**
    * From the gateway: back-pressure. The session goes on.
@@ -364,11 +416,26 @@ public sealed interface Frame {
    * @param from the checkpoint that holds once these are stored; text that only nodes understand
    * @param finalTo events up to this time, in milliseconds since 1970, are in their last order
    * @param more whether there is more behind this checkpoint already
+   * @param access the user's groups, to be applied before the items; null if they are unchanged
+   * @param sums what the device should hold after this frame; null if it need not compare
    */
-  record Changes(long ask, List<EntityState> items, String from, long finalTo, boolean more)
+  record Changes(
+      long ask,
+      List<EntityState> items,
+      String from,
+      long finalTo,
+      boolean more,
+      @Nullable Access access,
+      @Nullable List<Sum> sums)
       implements Frame {
     public Changes {
       items = List.copyOf(items);
+      sums = sums == null ? null : List.copyOf(sums);
+    }
+
+    /** Creates the changes for a caller to whom no access rules apply. */
+    public Changes(long ask, List<EntityState> items, String from, long finalTo, boolean more) {
+      this(ask, items, from, finalTo, more, null, null);
     }
   }
 

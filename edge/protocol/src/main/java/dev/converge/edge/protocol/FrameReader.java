@@ -30,7 +30,8 @@ final class FrameReader {
               filters(part, "behind"),
               part.number("delay", 0),
               part.small("room", 0),
-              part.has("digest") ? digest(part) : null);
+              part.has("digest") ? digest(part) : null,
+              holds(part));
       case "mark" -> new Frame.Mark(part.text("history"), part.number("now", 0));
       case "reset" ->
           new Frame.Reset(part.text("history"), part.textOrNull("kept"), part.flag("removed"));
@@ -54,7 +55,9 @@ final class FrameReader {
               states(part),
               part.text("from"),
               part.number("finalTo", 0),
-              part.flag("more"));
+              part.flag("more"),
+              part.has("access") ? access(part.part("access")) : null,
+              part.has("sums") ? sums(part) : null);
       case "answer" ->
           new Frame.Answer(
               part.number("ask"),
@@ -108,6 +111,37 @@ final class FrameReader {
         all -> new Digest(all.get(0).intValue(), all.get(1).intValue(), all.get(2).longValue()));
   }
 
+  private static List<Filter> holds(Part part) {
+    List<Filter> holds = filters(part, "holds");
+    if (holds.stream().anyMatch(filter -> filter.ids().isEmpty())) {
+      throw part.wrong("holds", "an array of filters with ids");
+    }
+    if (holds.stream().mapToInt(filter -> filter.ids().size()).sum() > Frame.Got.MAX_HOLDS) {
+      throw part.tooLarge("holds", Frame.Got.MAX_HOLDS + " ids");
+    }
+    return holds;
+  }
+
+  private static Frame.Access access(Part part) {
+    return new Frame.Access(part.texts("groups"), part.has("token") ? part.text("token") : "");
+  }
+
+  private static List<Frame.Sum> sums(Part part) {
+    List<Frame.Sum> sums = new ArrayList<>();
+    for (Part one : part.parts("sums")) {
+      sums.add(new Frame.Sum(one.text("group"), one.small("filter", 0), one.number("sum", 0)));
+    }
+    return sums;
+  }
+
+  private static List<Verdict.Violation> errors(Part part) {
+    List<Verdict.Violation> errors = new ArrayList<>();
+    for (Part one : part.parts("errors")) {
+      errors.add(new Verdict.Violation(one.text("path"), one.text("message")));
+    }
+    return errors;
+  }
+
   private static Frame presence(Part part) {
     JsonNode state = part.has("state") ? part.any("state") : null;
     if (state != null && FrameCodec.bytes(state).length > Frame.Presence.MAX_STATE) {
@@ -130,7 +164,9 @@ final class FrameReader {
   private static Frame peers(Part part) {
     List<Frame.Peer> peers = new ArrayList<>();
     for (Part one : part.parts("peers")) {
-      peers.add(new Frame.Peer(one.text("device"), one.text("run"), one.any("state")));
+      peers.add(
+          new Frame.Peer(
+              one.text("device"), one.text("run"), one.any("state"), one.textOrNull("user")));
     }
     return new Frame.Peers(part.text("t"), part.text("k"), peers, part.flag("denied"));
   }
@@ -172,7 +208,8 @@ final class FrameReader {
               one.number("tried", 0),
               one.text("sum")));
     }
-    return new Frame.Write(part.number("batch"), part.number("until"), items);
+    return new Frame.Write(
+        part.number("batch"), part.number("until"), items, part.textOrNull("access"));
   }
 
   private static Frame welcome(Part part) {
@@ -218,7 +255,8 @@ final class FrameReader {
               one.textOrNull("rule"),
               one.textOrNull("why"),
               one.textOrNull("conflict"),
-              one.number("after", 0)));
+              one.number("after", 0),
+              errors(one)));
     }
     List<WriteName> safe = new ArrayList<>();
     for (JsonNode name : part.list("safe")) {
@@ -248,7 +286,8 @@ final class FrameReader {
             part.textOrNull("erased"),
             part.has("patch") ? new StatePatch(part.text("base"), part.any("patch")) : null,
             part.flag("gone"),
-            part.has("problem") ? problem(part.part("problem")) : null);
+            part.has("problem") ? problem(part.part("problem")) : null,
+            part.texts("groups"));
     if (state.state() == null
         && state.erased() == null
         && state.patch() == null

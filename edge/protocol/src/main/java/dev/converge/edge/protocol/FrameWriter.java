@@ -34,6 +34,7 @@ final class FrameWriter {
       if (digest != null) {
         node.putArray("digest").add(digest.part()).add(digest.parts()).add(digest.sum());
       }
+      filters(node, "holds", got.holds());
       return node;
     } else if (frame instanceof Frame.Mark mark) {
       return number(named("mark").put("history", mark.history()), "now", mark.now());
@@ -59,12 +60,7 @@ final class FrameWriter {
     } else if (frame instanceof Frame.Verdicts verdicts) {
       return verdicts(verdicts);
     } else if (frame instanceof Frame.Changes changes) {
-      ObjectNode node = named("changes").put("ask", changes.ask());
-      ArrayNode items = node.putArray("items");
-      changes.items().forEach(item -> items.add(state(item)));
-      node.put("from", changes.from());
-      number(node, "finalTo", changes.finalTo());
-      return changes.more() ? node.put("more", true) : node;
+      return changes(changes);
     } else if (frame instanceof Frame.Answer answer) {
       ObjectNode node = named("answer").put("ask", answer.ask());
       if (answer.item() != null) {
@@ -104,14 +100,38 @@ final class FrameWriter {
     return node;
   }
 
+  private static ObjectNode changes(Frame.Changes changes) {
+    ObjectNode node = named("changes").put("ask", changes.ask());
+    ArrayNode items = node.putArray("items");
+    changes.items().forEach(item -> items.add(state(item)));
+    node.put("from", changes.from());
+    number(node, "finalTo", changes.finalTo());
+    if (changes.more()) {
+      node.put("more", true);
+    }
+    Frame.Access access = changes.access();
+    if (access != null) {
+      ObjectNode one = node.putObject("access");
+      access.groups().forEach(one.putArray("groups")::add);
+      one.put("token", access.token());
+    }
+    List<Frame.Sum> sums = changes.sums();
+    if (sums != null) {
+      ArrayNode all = node.putArray("sums");
+      for (Frame.Sum sum : sums) {
+        all.addObject().put("group", sum.group()).put("filter", sum.filter()).put("sum", sum.sum());
+      }
+    }
+    return node;
+  }
+
   private static ObjectNode peers(Frame.Peers peers) {
     ObjectNode node = named("peers").put("t", peers.type()).put("k", peers.id());
     ArrayNode all = node.putArray("peers");
     for (Frame.Peer peer : peers.peers()) {
-      all.addObject()
-          .put("device", peer.device())
-          .put("run", peer.run())
-          .set("state", peer.state());
+      ObjectNode one = all.addObject().put("device", peer.device()).put("run", peer.run());
+      one.set("state", peer.state());
+      text(one, "user", peer.user());
     }
     return peers.denied() ? node.put("denied", true) : node;
   }
@@ -138,7 +158,7 @@ final class FrameWriter {
       number(one, "tried", item.tried());
       one.put("sum", item.sum());
     }
-    return node;
+    return text(node, "access", write.access());
   }
 
   private static ObjectNode welcome(Frame.Welcome welcome) {
@@ -176,6 +196,12 @@ final class FrameWriter {
       text(one, "why", verdict.why());
       text(one, "conflict", verdict.conflict());
       number(one, "after", verdict.after());
+      if (!verdict.errors().isEmpty()) {
+        ArrayNode errors = one.putArray("errors");
+        for (Verdict.Violation error : verdict.errors()) {
+          errors.addObject().put("path", error.path()).put("message", error.message());
+        }
+      }
     }
     names(node, "safe", verdicts.safe(), run);
     return node;
@@ -196,6 +222,9 @@ final class FrameWriter {
     number(node, "form", item.form());
     text(node, "version", item.version());
     text(node, "erased", item.erased());
+    if (!item.groups().isEmpty()) {
+      item.groups().forEach(node.putArray("groups")::add);
+    }
     return item.problem() == null ? node : node.set("problem", problem(object(), item.problem()));
   }
 

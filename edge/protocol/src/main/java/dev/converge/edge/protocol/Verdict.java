@@ -1,5 +1,6 @@
 package dev.converge.edge.protocol;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param why the reason, for people
  * @param conflict the id of the conflict that waits for a person
  * @param after in how many milliseconds to send it again, for {@link Is#WAIT} and {@link Is#AGAIN}
+ * @param errors for the rule {@link #INVALID}: where the document violates its schema
  */
 public record Verdict(
     WriteName name,
@@ -22,7 +24,14 @@ public record Verdict(
     @Nullable String rule,
     @Nullable String why,
     @Nullable String conflict,
-    long after) {
+    long after,
+    List<Violation> errors) {
+  /** The rule of a {@link Is#REFUSED} write whose result violates the type's schema. */
+  public static final String INVALID = "invalid";
+
+  /** The rule of a {@link Is#WAIT} at a gateway that may not know the user's present groups. */
+  public static final String ACCESS = "access";
+
   /** The rule of a {@link Is#WAIT} after which the gateway may still commit the write. */
   public static final String UNDECIDED = "undecided";
 
@@ -40,6 +49,30 @@ public record Verdict(
 
   /** The rule of the verdict {@link Is#NONE}. */
   public static final String NO_EFFECT = "no-effect";
+
+  /** Copies the errors. */
+  public Verdict {
+    errors = List.copyOf(errors);
+  }
+
+  /** Creates a verdict without errors. */
+  public Verdict(
+      WriteName name,
+      Is is,
+      @Nullable String place,
+      @Nullable String rule,
+      @Nullable String why,
+      @Nullable String conflict,
+      long after) {
+    this(name, is, place, rule, why, conflict, after, List.of());
+  }
+
+  /**
+   * A violation of a schema.
+   *
+   * @param path a JSON Pointer into the document's fields
+   */
+  public record Violation(String path, String message) {}
 
   /** Kinds of verdicts. */
   public enum Is {
