@@ -30,6 +30,8 @@ public record BackupContents(
     void page(ExportedPage page) throws IOException;
 
     void store(List<StoreRow> rows) throws IOException;
+
+    default void attachment(FilePiece piece) throws IOException {}
   }
 
   /**
@@ -50,6 +52,8 @@ public record BackupContents(
           visitor.section(block.partition());
         } else if (block.isOfJournal()) {
           visitor.page(block.page());
+        } else if (block.isAttachment()) {
+          visitor.attachment(FilePiece.decode(block.body()));
         } else {
           visitor.store(block.rows());
         }

@@ -3,6 +3,7 @@ package dev.converge.node.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.entity.DocumentSettings;
+import dev.converge.node.files.FileStore;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.entity.HookMarks;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -32,6 +33,7 @@ final class BackupExport {
   private static final int PAGE_BYTES = 1 << 20;
 
   private final List<Source> sources;
+  private final Optional<FileStore> files;
   private final LongSupplier wallMillis;
   private final BackupWriter writer;
 
@@ -62,11 +64,24 @@ final class BackupExport {
       LongSupplier wallMillis,
       OutputStream out)
       throws IOException {
+    this(node, layout, sources, Optional.empty(), wallMillis, out);
+  }
+
+  BackupExport(
+      String node,
+      PartitionLayout layout,
+      List<Source> sources,
+      Optional<FileStore> files,
+      LongSupplier wallMillis,
+      OutputStream out)
+      throws IOException {
     this.sources = sources;
+    this.files = files;
     this.wallMillis = wallMillis;
     List<BackupHeader.Settings> settings = sources.stream().map(Source::settings).toList();
     Instant begun = Instant.ofEpochMilli(wallMillis.getAsLong());
-    this.writer = new BackupWriter(out, new BackupHeader(node, begun, layout, settings));
+    BackupHeader header = new BackupHeader(node, begun, layout, settings);
+    this.writer = new BackupWriter(out, header, files.isPresent());
   }
 
   /** Ends the file without contents, with the reason. */
@@ -84,7 +99,12 @@ final class BackupExport {
       LOG.info("backup started");
       store.get().each(writer::store);
       writer.endStore();
-      writer.end(journals());
+      BackupEnd end = journals();
+      // Last, because a file is uploaded after the event that references it.
+      if (files.isPresent()) {
+        new FileExport(files.get(), writer).write();
+      }
+      writer.end(end);
       LOG.info("backup completed");
     } catch (RuntimeException e) {
       LOG.warn("backup failed", e);

@@ -47,6 +47,10 @@ public final class BackupReader implements AutoCloseable {
       return kind == BackupWriter.JOURNAL;
     }
 
+    boolean isAttachment() {
+      return kind == BackupWriter.ATTACHMENT;
+    }
+
     boolean startsSection() {
       return kind == BackupWriter.SECTION;
     }
@@ -90,14 +94,15 @@ public final class BackupReader implements AutoCloseable {
   public BackupReader(InputStream from) throws IOException {
     in = new BufferedInputStream(from, 1 << 16);
     byte[] line = in.readNBytes(BackupWriter.FIRST_LINE.length);
-    boolean isPartitioned = Arrays.equals(line, BackupWriter.PARTITIONED_LINE);
-    if (!isPartitioned && !Arrays.equals(line, BackupWriter.FIRST_LINE)) {
+    boolean isSecond = Arrays.equals(line, BackupWriter.PARTITIONED_LINE);
+    boolean hasFiles = Arrays.equals(line, BackupWriter.FILES_LINE);
+    if (!isSecond && !hasFiles && !Arrays.equals(line, BackupWriter.FIRST_LINE)) {
       String text = new String(line, StandardCharsets.US_ASCII);
       throw new BackupException(
           text.startsWith(NAME)
               ? "the backup has format version "
                   + text.substring(NAME.length()).strip()
-                  + ", but this release reads only versions 1 and 2"
+                  + ", but this release reads only versions 1 to 3"
               : "the file is not a Converge backup");
     }
     count(line);
@@ -110,7 +115,8 @@ public final class BackupReader implements AutoCloseable {
     } catch (BadInputException | DateTimeException | IllegalArgumentException e) {
       throw new BackupException("cannot read the backup header: " + e.getMessage());
     }
-    if (header.layout().isPartitioned() != isPartitioned) {
+    boolean isPartitioned = header.layout().isPartitioned();
+    if (!hasFiles && isPartitioned != isSecond) {
       throw damaged(0);
     }
     sections = isPartitioned ? 0 : 1;
@@ -174,7 +180,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   private static boolean isKnown(char kind) {
-    return "HSPJEF".indexOf(kind) >= 0;
+    return "HSPJAEF".indexOf(kind) >= 0;
   }
 
   /**

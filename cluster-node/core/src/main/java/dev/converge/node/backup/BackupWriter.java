@@ -25,6 +25,9 @@ final class BackupWriter {
   /** The first line with several partitions, which readers of version 1 must not merge. */
   static final byte[] PARTITIONED_LINE = "converge backup 2\n".getBytes(StandardCharsets.US_ASCII);
 
+  /** The first line of a node with files, which readers of earlier versions would lose. */
+  static final byte[] FILES_LINE = "converge backup 3\n".getBytes(StandardCharsets.US_ASCII);
+
   static final char HEADER = 'H';
   static final char STORE = 'S';
   static final char JOURNAL = 'J';
@@ -32,6 +35,9 @@ final class BackupWriter {
 
   /** The block that starts a partition's pages, in version 2. Its body is the number, one byte. */
   static final char SECTION = 'P';
+
+  /** A {@link FilePiece}, in version 3. */
+  static final char ATTACHMENT = 'A';
 
   /** The block that says why the backup ended early. */
   static final char FAILED = 'F';
@@ -45,9 +51,17 @@ final class BackupWriter {
   private BinaryWriter rows = new BinaryWriter();
 
   BackupWriter(OutputStream out, BackupHeader header) throws IOException {
+    this(out, header, false);
+  }
+
+  BackupWriter(OutputStream out, BackupHeader header, boolean hasFiles) throws IOException {
     this.out = out;
     this.isPartitioned = header.layout().isPartitioned();
-    write(isPartitioned ? PARTITIONED_LINE : FIRST_LINE);
+    if (hasFiles) {
+      write(FILES_LINE);
+    } else {
+      write(isPartitioned ? PARTITIONED_LINE : FIRST_LINE);
+    }
     block(HEADER, header.encode());
   }
 
@@ -98,6 +112,11 @@ final class BackupWriter {
   /** Adds a page of the journal. */
   void journal(byte[] page) throws IOException {
     block(JOURNAL, deflated(page));
+  }
+
+  /** Adds a piece of a file. It is not deflated, since most attachments are compressed already. */
+  void attachment(FilePiece piece) throws IOException {
+    block(ATTACHMENT, piece.encode());
   }
 
   /** Adds a row of the store; what belongs to a bucket comes together. */

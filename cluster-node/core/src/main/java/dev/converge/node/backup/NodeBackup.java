@@ -1,5 +1,6 @@
 package dev.converge.node.backup;
 
+import dev.converge.node.files.FileStore;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
@@ -7,6 +8,7 @@ import dev.converge.pekko.Partitions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -20,6 +22,7 @@ public final class NodeBackup {
   private final String node;
   private final Partitions partitions;
   private final Supplier<StoreExport> store;
+  private final Optional<FileStore> files;
   private final LongSupplier wallMillis;
   private final AtomicBoolean isUnderWay = new AtomicBoolean();
 
@@ -30,6 +33,17 @@ public final class NodeBackup {
    */
   public NodeBackup(
       String node, Partitions partitions, Supplier<StoreExport> store, LongSupplier wallMillis) {
+    this(node, partitions, store, Optional.empty(), wallMillis);
+  }
+
+  /** Creates the instance for a node that may have files, which follow the journals. */
+  public NodeBackup(
+      String node,
+      Partitions partitions,
+      Supplier<StoreExport> store,
+      Optional<FileStore> files,
+      LongSupplier wallMillis) {
+    this.files = files;
     this.node = node;
     this.partitions = partitions;
     this.store = store;
@@ -83,7 +97,8 @@ public final class NodeBackup {
    */
   public void write(List<Partition> selected, OutputStream out) throws IOException {
     List<BackupExport.Source> sources = selected.stream().map(this::source).toList();
-    BackupExport export = new BackupExport(node, partitions.layout(), sources, wallMillis, out);
+    BackupExport export =
+        new BackupExport(node, partitions.layout(), sources, files, wallMillis, out);
     if (!isUnderWay.compareAndSet(false, true)) {
       export.refuse("another backup is already in progress on " + node);
       return;

@@ -100,11 +100,14 @@ public final class Restoring {
    *
    * @param journals one for each partition of the backup, in order
    * @param store null if the node keeps none
+   * @param dataDir the data directory that receives the files; null to omit them
    * @throws BackupException if an interrupted restore of other data has completed a journal
    * @throws JournalException if a database does not take it
    */
-  public Report into(List<JournalDatabase> journals, @Nullable StoreDatabase store)
+  public Report into(
+      List<JournalDatabase> journals, @Nullable StoreDatabase store, @Nullable Path dataDir)
       throws IOException {
+    Optional<FileImport> files = Optional.ofNullable(dataDir).map(FileImport::new);
     List<Target> targets = new ArrayList<>();
     for (JournalDatabase journal : journals) {
       targets.add(new Target(journal, new RestoredSet(), isDone(journal)));
@@ -136,6 +139,13 @@ public final class Restoring {
           public void store(List<StoreRow> rows) {
             add(rows, store);
           }
+
+          @Override
+          public void attachment(FilePiece piece) throws IOException {
+            if (files.isPresent()) {
+              files.get().add(piece);
+            }
+          }
         });
     while (!underWay.isEmpty()) {
       join(underWay.remove());
@@ -146,6 +156,12 @@ public final class Restoring {
       }
     }
     return new Report(events, newest);
+  }
+
+  /** Restores the journals and the store, without files. */
+  public Report into(List<JournalDatabase> journals, @Nullable StoreDatabase store)
+      throws IOException {
+    return into(journals, store, null);
   }
 
   private String source() {

@@ -6,6 +6,7 @@
  * <pre>
  * NodeBackup     writes it, at a node that runs
  * BackupExport   the store, then a section for each partition
+ * FileExport     then the attachments, which FileImport restores
  * BackupWriter   blocks, each with a checksum; and a digest of all
  * BackupReader   the same, the other way
  * BackupContents what is in it, after a look at everything

@@ -1,5 +1,6 @@
 package dev.converge.node.metrics;
 
+import dev.converge.node.files.FileService;
 import dev.converge.node.index.Indexes;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
@@ -58,6 +59,11 @@ public final class NodeMetrics {
     if (!indexes.status().isEmpty()) {
       new IndexMetrics(registry, indexes).register();
     }
+  }
+
+  /** Adds the metrics of the node's files. Call it at most once. */
+  public void addFiles(FileService files) {
+    new FileMetrics(registry, files).register();
   }
 
   /** Returns the HTTP server's metrics. */

@@ -107,7 +107,7 @@ public final class OfflineRestore {
       try (OfflineJournals journals =
               OfflineJournals.open(node, layout, NodeStorage::openUnfinished);
           @Nullable StoreDatabase store = NodeStorage.openStore(node)) {
-        report = restoring.into(journals.databases(), store);
+        report = restoring.into(journals.databases(), store, node.dataDir());
       }
       RestoreMark.clear(node, layout);
       return report;

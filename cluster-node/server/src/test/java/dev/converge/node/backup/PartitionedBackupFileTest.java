@@ -194,10 +194,10 @@ class PartitionedBackupFileTest {
   @Test
   void anUnknownVersionIsNamed() {
     byte[] newer = backup.clone();
-    newer[16] = '3';
+    newer[16] = '4';
     assertThatThrownBy(() -> check(newer))
         .hasMessage(
-            "the backup has format version 3, but this release reads only versions 1 and 2");
+            "the backup has format version 4, but this release reads only versions 1 to 3");
   }
 
   private static void assertComplete(BackupContents contents) {

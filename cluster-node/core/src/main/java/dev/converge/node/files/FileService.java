@@ -1,0 +1,275 @@
+package dev.converge.node.files;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.node.config.FileSettings;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.files.FileException.Reason;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files of a node. Thread-safe; only {@link #start} and {@link #close} block. */
+public final class FileService implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FileService.class);
+
+  /** How long a download waits for the copy from a peer, which continues afterwards. */
+  private static final Duration FETCH_WAIT = Duration.ofSeconds(20);
+
+  private final FileStatistics statistics = new FileStatistics();
+  private final ExecutorService disk = Daemon.pool("files", 4);
+  private final ExecutorService transfers = Daemon.pool("files-transfer", 4);
+  private final ExecutorService offers = Daemon.pool("files-offer", 2);
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(2, Daemon.threads("files-upkeep"));
+  private final FileSettings settings;
+  private final FileStore store;
+  private final WorkDirectory work;
+  private final EntityCatalog catalog;
+  private final LocalFiles local;
+  private final PeerFiles peers;
+  private final Replicator replicator;
+
+  /**
+   * The state of an upload.
+   *
+   * @param offset the number of bytes that this node has
+   * @param isSafe whether a majority of the nodes has the whole file
+   */
+  public record Progress(long offset, boolean isSafe) {}
+
+  /**
+   * Starts the service if files are enabled.
+   *
+   * @param members the names of the cluster's nodes
+   * @throws UncheckedIOException if the directory cannot be created
+   */
+  public static Optional<FileService> start(
+      FileSettings settings,
+      Path dataDir,
+      String node,
+      List<HostedType<?, ?, ?>> hosted,
+      Partitions partitions,
+      PeerQuestions questions,
+      Supplier<Set<String>> members,
+      LongSupplier wallMillis) {
+    if (!settings.isEnabled()) {
+      return Optional.empty();
+    }
+    Path standard = DirectoryStore.defaultDirectory(dataDir);
+    Path directory = settings.directory().orElse(standard);
+    Optional<DirectoryStore> former = prepare(directory, standard);
+    FileService service =
+        new FileService(
+            settings,
+            new DirectoryStore(directory),
+            new WorkDirectory(dataDir.resolve("files-work")),
+            new EntityCatalog(hosted, partitions),
+            new PeerFiles(questions),
+            node,
+            members);
+    service.begin(former, partitions, wallMillis);
+    return Optional.of(service);
+  }
+
+  /** Creates the directory, and returns the default one if its files must be moved there. */
+  private static Optional<DirectoryStore> prepare(Path directory, Path standard) {
+    try {
+      if (!Files.isDirectory(directory)) {
+        Files.createDirectories(directory);
+      }
+      return Files.isDirectory(standard) && !Files.isSameFile(standard, directory)
+          ? Optional.of(new DirectoryStore(standard))
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "cannot create " + directory + "; set converge.files.directory to a writable path", e);
+    }
+  }
+
+  private FileService(
+      FileSettings settings,
+      FileStore store,
+      WorkDirectory work,
+      EntityCatalog catalog,
+      PeerFiles peers,
+      String node,
+      Supplier<Set<String>> members) {
+    this.settings = settings;
+    this.store = store;
+    this.work = work;
+    this.catalog = catalog;
+    this.peers = peers;
+    this.local = new LocalFiles(settings, store, work, catalog, statistics);
+    this.replicator =
+        new Replicator(node, members, peers, local, catalog, statistics, transfers, offers);
+  }
+
+  private void begin(
+      Optional<DirectoryStore> former, Partitions partitions, LongSupplier wallMillis) {
+    Duration keep = settings.keepUnused();
+    Collector collector = new Collector(store, work, local, catalog, statistics, keep, wallMillis);
+    Upkeep upkeep = new Upkeep(store, former, work, local, collector, statistics, keep, wallMillis);
+    CatchUp catchUp = new CatchUp(store, catalog, peers, replicator);
+    partitions.onOpen(
+        partition -> partition.database().addRowListener(rows -> committed(rows, upkeep)));
+    peers.serve(store, disk, replicator::offered);
+    timer.scheduleWithFixedDelay(upkeep::run, 0, 1, TimeUnit.SECONDS);
+    timer.scheduleWithFixedDelay(catchUp::run, 0, 1, TimeUnit.SECONDS);
+  }
+
+  private void committed(List<LogRow> rows, Upkeep upkeep) {
+    for (LogRow row : rows) {
+      if (row.entry() instanceof LogEntry.Event event) {
+        String type = Keys.typeOf(event.key());
+        if (catalog.isHosted(type)) {
+          upkeep.changed(new EntityKey(type, Keys.idOf(event.key())));
+        }
+      }
+    }
+  }
+
+  public FileSettings settings() {
+    return settings;
+  }
+
+  public FileStore store() {
+    return store;
+  }
+
+  public FileStatistics statistics() {
+    return statistics;
+  }
+
+  /**
+   * Returns a file's size if the state or an open conflict of its entity references it.
+   *
+   * @param includesDeleted whether the fields of a deleted document count
+   */
+  public CompletionStage<Optional<Long>> referencedSize(
+      HostedType<?, ?, ?> type, FileKey key, boolean includesDeleted) {
+    return catalog.size(type, key, includesDeleted, disk);
+  }
+
+  /**
+   * Appends to a caller's upload of a referenced file; without bytes, only reports its progress.
+   *
+   * @return fails with a {@link FileException} if the bytes are rejected
+   */
+  public CompletionStage<Progress> upload(
+      FileKey key, long size, String caller, long offset, byte[] bytes) {
+    CompletionStage<Long> received =
+        onDisk(key, () -> local.upload(key, size, sender(caller), offset, bytes));
+    return received.thenCompose(end -> progress(key, size, end));
+  }
+
+  private CompletionStage<Progress> progress(FileKey key, long size, long end) {
+    if (end < size) {
+      return completedFuture(new Progress(end, false));
+    }
+    return replicator.offer(key).thenApply(isSafe -> new Progress(end, isSafe));
+  }
+
+  /**
+   * Ensures that this node has a referenced file, by copying it from a peer if necessary.
+   *
+   * @return its stored size. Fails with a {@link FileException} if it cannot be served
+   */
+  public CompletionStage<Long> obtain(FileKey key, long size, String caller) {
+    CompletionStage<Long> stored = onDisk(key, () -> store.size(key).orElse(-1));
+    return stored.thenCompose(
+        actual -> {
+          if (actual >= 0) {
+            return completedFuture(actual);
+          }
+          return fetch(key, size).thenCompose(done -> require(key, caller));
+        });
+  }
+
+  private CompletionStage<Boolean> fetch(FileKey key, long size) {
+    return replicator
+        .fetch(key, size)
+        .orTimeout(FETCH_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionallyCompose(
+            error ->
+                CompletableFuture.failedFuture(
+                    Failures.cause(error) instanceof TimeoutException
+                        ? new FileException(
+                            Reason.UNAVAILABLE,
+                            key + " is still being copied to this node; retry later")
+                        : error));
+  }
+
+  private CompletionStage<Long> require(FileKey key, String caller) {
+    return onDisk(
+        key,
+        () ->
+            store
+                .size(key)
+                .orElseThrow(
+                    () ->
+                        new FileException(
+                            Reason.MISSING,
+                            key + " is not uploaded yet; retry once its author has synced",
+                            work.offset(key, sender(caller)))));
+  }
+
+  private static String sender(String caller) {
+    return "caller:" + caller;
+  }
+
+  private CompletionStage<Long> onDisk(FileKey key, LocalFiles.Change<Long> task) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return task.run();
+          } catch (IOException e) {
+            LOG.warn("Cannot access {}: {}", key, e.toString());
+            throw new FileException(
+                Reason.UNAVAILABLE,
+                "this node cannot access " + key + "; see its log, or use another node");
+          }
+        },
+        disk);
+  }
+
+  /** Stops all transfers, which resume after the next start. */
+  @Override
+  public void close() {
+    List<ExecutorService> executors = List.of(timer, offers, transfers, disk);
+    executors.forEach(ExecutorService::shutdownNow);
+    try {
+      for (ExecutorService executor : executors) {
+        if (!executor.awaitTermination(2, TimeUnit.SECONDS)) {
+          LOG.debug("A file task is still running after the stop");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.converge.node.files;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.PeerQuestions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The requests for files between nodes, over the links that replicate entities. Each topic ends
+ * with the version of its format. Thread-safe; nothing blocks.
+ */
+final class PeerFiles {
+  /** A key, and whether the peer should copy the file if it lacks it. Response: a boolean. */
+  private static final String HAS = "files-has-1";
+
+  /** A key and an offset. Response: the next bytes. */
+  private static final String READ = "files-read-1";
+
+  /** A shard, and the last entity of the previous page. Response: keys; none after the end. */
+  private static final String LIST = "files-list-1";
+
+  /** Small enough not to delay the events on the same connection. */
+  private static final int PIECE_BYTES = 256 << 10;
+
+  private static final Duration QUICK = Duration.ofSeconds(3);
+  private static final Duration SLOW = Duration.ofSeconds(30);
+
+  private final PeerQuestions questions;
+
+  private interface Handler {
+    byte[] answer(BinaryReader request) throws IOException;
+  }
+
+  PeerFiles(PeerQuestions questions) {
+    this.questions = questions;
+  }
+
+  /** Answers the requests of peers, and passes the files that they offer to {@code onOffer}. */
+  void serve(FileStore store, Executor executor, Consumer<FileKey> onOffer) {
+    answer(
+        HAS,
+        executor,
+        request -> {
+          FileKey key = FileKey.read(request);
+          boolean has = store.size(key).isPresent();
+          if (request.readBoolean() && !has) {
+            onOffer.accept(key);
+          }
+          return new BinaryWriter().writeBoolean(has).toByteArray();
+        });
+    answer(
+        READ,
+        executor,
+        request -> {
+          try (InputStream in = store.open(FileKey.read(request), request.readNatural())) {
+            return in.readNBytes(PIECE_BYTES);
+          }
+        });
+    answer(
+        LIST,
+        executor,
+        request ->
+            page(store, request.readInt(FileStore.SHARDS - 1), EntityKey.of(request.readString())));
+  }
+
+  private static byte[] page(FileStore store, int shard, EntityKey after) throws IOException {
+    BinaryWriter page = new BinaryWriter();
+    for (EntityKey entity : store.entities(shard)) {
+      if (page.size() < PIECE_BYTES && entity.compareTo(after) > 0) {
+        store.list(entity).keySet().forEach(hash -> new FileKey(entity, hash).writeTo(page));
+      }
+    }
+    return page.toByteArray();
+  }
+
+  private void answer(String topic, Executor executor, Handler handler) {
+    questions.answer(
+        topic,
+        request ->
+            CompletableFuture.supplyAsync(
+                () -> {
+                  try {
+                    return handler.answer(reader(request));
+                  } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                  }
+                },
+                executor));
+  }
+
+  private static BinaryReader reader(byte[] bytes) {
+    return new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+  }
+
+  /** Returns the peers that can be asked now. */
+  Set<String> reachable() {
+    return questions.peers();
+  }
+
+  CompletionStage<Boolean> has(String peer, FileKey key, boolean isOffer) {
+    byte[] request = key.writeTo(new BinaryWriter()).writeBoolean(isOffer).toByteArray();
+    return questions.ask(peer, HAS, request, QUICK).thenApply(bytes -> reader(bytes).readBoolean());
+  }
+
+  CompletionStage<byte[]> read(String peer, FileKey key, long offset) {
+    byte[] request = key.writeTo(new BinaryWriter()).writeVarint(offset).toByteArray();
+    return questions.ask(peer, READ, request, SLOW);
+  }
+
+  /** Returns the hashes of the next entities of a shard, in order. */
+  CompletionStage<Map<EntityKey, Set<String>>> list(String peer, int shard, EntityKey after) {
+    byte[] request =
+        new BinaryWriter().writeVarint(shard).writeString(after.toString()).toByteArray();
+    return questions.ask(peer, LIST, request, SLOW).thenApply(PeerFiles::readPage);
+  }
+
+  private static Map<EntityKey, Set<String>> readPage(byte[] bytes) {
+    Map<EntityKey, Set<String>> page = new LinkedHashMap<>();
+    BinaryReader in = reader(bytes);
+    while (in.remaining() > 0) {
+      FileKey key = FileKey.read(in);
+      page.computeIfAbsent(key.entity(), entity -> new LinkedHashSet<>()).add(key.hash());
+    }
+    return page;
+  }
+}

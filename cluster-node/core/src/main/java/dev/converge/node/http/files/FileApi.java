@@ -1,0 +1,153 @@
+package dev.converge.node.http.files;
+
+import com.fasterxml.jackson.databind.node.LongNode;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.files.FileException;
+import dev.converge.node.files.FileKey;
+import dev.converge.node.files.FileService;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.Answers;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.RouteContext;
+import dev.converge.node.http.RouteGroup;
+import dev.converge.node.http.Router;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.threads.Failures;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Uploads and downloads of attachments. Both need the right to read the entity. An upload needs no
+ * rule of its own: its content is fixed by the hash in a write that the rules have admitted.
+ */
+public final class FileApi implements RouteGroup {
+  private static final String PATH = "/v1/entities/{type}/{id}/files/{sha256}";
+  private static final String OFFSET = "Upload-Offset";
+
+  private final Optional<FileService> files;
+
+  private record Request(Call call, FileService files, HostedType<?, ?, ?> type, FileKey key) {}
+
+  private interface Action {
+    CompletionStage<HttpResponse> run(Request request);
+  }
+
+  /** Creates the routes; without a service, they explain how to enable it. */
+  public FileApi(Optional<FileService> files) {
+    this.files = files;
+  }
+
+  @Override
+  public void addTo(Router router, RouteContext context) {
+    router
+        .add("GET", PATH, Access.READ, call -> handle(call, context, FileApi::download))
+        .add("PATCH", PATH, Access.WRITE, call -> handle(call, context, FileApi::upload))
+        // HttpURLConnection cannot send PATCH.
+        .add("PUT", PATH, Access.WRITE, call -> handle(call, context, FileApi::upload));
+  }
+
+  private CompletionStage<HttpResponse> handle(Call call, RouteContext context, Action action) {
+    call.onlyQuery();
+    HostedType<?, ?, ?> type = context.types().of(call);
+    String id = call.key("id");
+    return context
+        .rules()
+        .requireReader(call, type.type(), id)
+        .thenCompose(allowed -> action.run(request(call, type, id)))
+        .exceptionallyCompose(error -> CompletableFuture.failedFuture(problemOf(error)));
+  }
+
+  private Request request(Call call, HostedType<?, ?, ?> type, String id) {
+    String hash = call.path().getOrDefault("sha256", "");
+    if (!FileKey.isHash(hash)) {
+      throw Problem.badParameter("sha256", "'sha256' must be 64 lowercase hexadecimal digits");
+    }
+    if (files.isEmpty()) {
+      throw new Problem(
+          ProblemType.NOT_IMPLEMENTED,
+          "this node does not store files; set converge.files.enabled = on");
+    }
+    FileKey key = new FileKey(new EntityKey(type.type().name(), id), hash);
+    return new Request(call, files.get(), type, key);
+  }
+
+  private static CompletionStage<HttpResponse> download(Request request) {
+    FileService files = request.files();
+    FileKey key = request.key();
+    return referencedSize(request, false, ProblemType.FILE_MISSING)
+        .thenCompose(size -> files.obtain(key, size, request.call().who().name()))
+        .thenApply(
+            size -> Download.of(request.call(), files.store(), key, size).addHeader(offset(size)));
+  }
+
+  private static CompletionStage<HttpResponse> upload(Request request) {
+    Call call = request.call();
+    long offset = call.body().length == 0 ? 0 : offsetOf(call);
+    return referencedSize(request, true, ProblemType.FILE_NOT_REFERENCED)
+        .thenCompose(
+            size ->
+                request
+                    .files()
+                    .upload(request.key(), size, call.who().name(), offset, call.body())
+                    .thenApply(progress -> answer(progress, size)));
+  }
+
+  private static CompletionStage<Long> referencedSize(
+      Request request, boolean includesDeleted, ProblemType ifAbsent) {
+    String detail =
+        request.key() + " is not referenced on this node; write the reference first, or retry";
+    return request
+        .files()
+        .referencedSize(request.type(), request.key(), includesDeleted)
+        .thenApply(size -> size.orElseThrow(() -> new Problem(ifAbsent, detail)));
+  }
+
+  private static long offsetOf(Call call) {
+    String text = call.header(OFFSET).orElse("").strip();
+    if (!text.matches("[0-9]{1,18}")) {
+      throw Problem.badRequest(
+          "the header '" + OFFSET + "' must give the body's position in the file, in bytes");
+    }
+    return Long.parseLong(text);
+  }
+
+  private static HttpResponse answer(FileService.Progress progress, long size) {
+    return Answers.json(
+            Json.object()
+                .put("offset", progress.offset())
+                .put("size", size)
+                .put("complete", progress.offset() == size)
+                .put("safe", progress.isSafe()))
+        .addHeader(offset(progress.offset()));
+  }
+
+  private static HttpHeader offset(long offset) {
+    return RawHeader.create(OFFSET, Long.toString(offset));
+  }
+
+  private static Throwable problemOf(Throwable error) {
+    if (!(Failures.cause(error) instanceof FileException failure)) {
+      return error;
+    }
+    String detail = String.valueOf(failure.getMessage());
+    return switch (failure.reason()) {
+      case WRONG_OFFSET ->
+          new Problem(ProblemType.WRONG_OFFSET, detail)
+              .with("offset", LongNode.valueOf(failure.offset()))
+              .withHeader(offset(failure.offset()));
+      case MISSING ->
+          new Problem(ProblemType.FILE_MISSING, detail).withHeader(offset(failure.offset()));
+      case WRONG_HASH -> new Problem(ProblemType.WRONG_HASH, detail);
+      case TOO_LARGE -> new Problem(ProblemType.VALUE_TOO_LARGE, detail);
+      case QUOTA_EXCEEDED -> new Problem(ProblemType.QUOTA_EXCEEDED, detail);
+      case UNAVAILABLE -> Problem.unavailable(detail);
+    };
+  }
+}
