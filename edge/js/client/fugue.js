@@ -1,5 +1,5 @@
 // The order of texts and lists: FugueMax (Weidner and Kleppmann, The Art of the Fugue), as on the nodes.
-/** @import { Json, Piece } from './types.js' */
+/** @import { Json, JsonObject, Piece } from './types.js' */
 import { compare } from './json.js';
 
 const MISSING = 'the change refers to unknown elements';
@@ -12,6 +12,13 @@ export function readId(id) {
   const [author = '', start] = id.split(':');
   return { author, start: Number(start) };
 }
+
+/** @param {JsonObject} runs @returns {Piece[]} */
+export const readRuns = (runs = {}) =>
+  Object.entries(runs).map(([id, { after, before, text, elements, deleted }]) => {
+    const content = deleted ? undefined : [...(text ?? elements)];
+    return { ...readId(id), length: content?.length ?? deleted, after, before, content };
+  });
 
 /** @template T @param {Map<Json, T[]>} map @param {Json} key @param {T[]} values */
 function append(map, key, ...values) {

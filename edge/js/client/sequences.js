@@ -1,20 +1,24 @@
 // States and commands of texts and lists. Positions count code points or elements.
 /** @import { Command, Json, JsonObject, Model, Piece } from './types.js' */
 import { demand } from './errors.js';
-import { arrange, idOf, readId } from './fugue.js';
-import { stringify } from './json.js';
+import { arrange, idOf, readId, readRuns } from './fugue.js';
+import { frozen, stringify } from './json.js';
 
 const MAX_LENGTH = 1 << 20;
 
 /** @type {WeakMap<object, Piece[]>} */
 const arranged = new WeakMap();
+/** @type {WeakMap<Json[], string>} */
+const strings = new WeakMap();
+/** @type {typeof import('./increments.js') | undefined} only saves time, so it may come late or never */
+let increments;
+let isRequested = false;
 
-/** @param {JsonObject} runs @returns {Piece[]} */
-const readRuns = (runs = {}) =>
-  Object.entries(runs).map(([id, { after, before, text, elements, deleted }]) => {
-    const content = deleted ? undefined : [...(text ?? elements)];
-    return { ...readId(id), length: content?.length ?? deleted, after, before, content };
-  });
+/** Returns the content of a piece of a text. Later states share most pieces, so it is joined once. @param {Piece} piece */
+export function textOf({ content }) {
+  if (!content) return '';
+  return strings.get(content) ?? /** @type {string} */ (strings.set(content, content.join('')).get(content));
+}
 
 /** @param {string} field @param {Json[]} content */
 const packed = (field, content) => ({ [field]: field === 'text' ? content.join('') : content });
@@ -30,8 +34,15 @@ const writeRuns = (field, pieces) =>
 
 /** @param {JsonObject} state */
 export function piecesOf(state) {
-  const pieces = arranged.get(state) ?? arrange(readRuns(state.runs));
+  const pieces = arranged.get(state) ?? increments?.arrangeLikeBefore(state.runs) ?? arrange(readRuns(state.runs));
   arranged.set(state, pieces);
+  if (!isRequested && (pieces.length > 100 || state.text?.length > 10_000)) {
+    isRequested = true;
+    import('./increments.js').then(
+      (module) => (increments = module),
+      () => {},
+    );
+  }
   return pieces;
 }
 
@@ -41,15 +52,24 @@ export const sequenceModel = (field) => ({
   predict(state, { command, runs, deletions = {} }) {
     if (command !== 'merge') throw new TypeError('use splice to change a text or list');
     const ranges = Object.keys(deletions).map((id) => ({ ...readId(id), length: deletions[id] }));
-    const pieces = arrange([...piecesOf(state), ...readRuns(runs)], ranges);
-    const content = pieces.flatMap((piece) => piece.content ?? []);
+    const [old, added] = [piecesOf(state), readRuns(runs)];
+    const pieces = increments?.mergeInto(old, added, ranges) ?? arrange([...old, ...added], ranges);
     demand(
-      !runs || content.length <= MAX_LENGTH,
+      !runs || pieces.reduce((sum, piece) => sum + (piece.content?.length ?? 0), 0) <= MAX_LENGTH,
       'a text or list must have at most 1,048,576 characters',
       'too-large',
       RangeError,
     );
-    const next = { ...packed(field, content), runs: writeRuns(field, pieces) };
+    /** @type {JsonObject | undefined} */
+    let written;
+    // Few callers read the runs, which cost more than all the rest. The mirror does not look into a frozen state.
+    const next = Object.freeze({
+      [field]: field === 'text' ? pieces.map(textOf).join('') : frozen(pieces.flatMap((piece) => piece.content ?? [])),
+      get runs() {
+        written ??= frozen(writeRuns(field, pieces));
+        return written;
+      },
+    });
     arranged.set(next, pieces);
     return next;
   },
