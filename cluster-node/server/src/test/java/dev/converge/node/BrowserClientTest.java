@@ -46,6 +46,14 @@ class BrowserClientTest {
   }
 
   @Test
+  void long_texts_and_the_bindings_for_react_and_codemirror_pass_their_tests() throws Exception {
+    assumeNpmPackages();
+    for (String name : List.of("text", "react", "codemirror", "package")) {
+      run(Map.of(), name + ".test.js");
+    }
+  }
+
+  @Test
   void the_client_passes_the_acceptance_suite_over_both_transports() throws Exception {
     assumeNpmPackages();
     NodeConfig config = withUsers(folder);

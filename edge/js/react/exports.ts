@@ -1,0 +1,3 @@
+// The types of the entry point `@converge/edge/react`.
+export * from './index.js';
+export type * from './types.js';

@@ -1,0 +1,72 @@
+/** @import { FileRef } from '../client/files-types.js' */
+/** @import { CodedError, Named } from '../client/types.js' */
+/** @import { FileState } from './types.js' */
+import { useEffect, useMemo, useState } from 'react';
+import { useHandle } from './hooks.js';
+import { useEdgeClient } from './provider.js';
+
+const TRANSIENT = ['file-missing', 'offline', 'overloaded', 'timeout', 'paused', 'unavailable', 'unauthenticated'];
+const FIRST_RETRY = 500;
+const LONGEST_RETRY = 30_000;
+/** @type {FileState} */
+const NONE = Object.freeze({ status: 'none' });
+/** @type {FileState} */
+const LOADING = Object.freeze({ status: 'loading' });
+
+/**
+ * Loads an attachment from the device or a node. If the device is offline or the file is not uploaded yet, retries with
+ * back-off and after reconnecting. `url` is an object URL that is valid while the component shows this file.
+ * @param {{ name: Named, file(ref: FileRef, options: { signal: AbortSignal }): Promise<Blob> }} document a handle of
+ * the provider's client
+ * @param {FileRef | null | undefined} ref @returns {FileState}
+ */
+export function useFile(document, ref) {
+  const client = useEdgeClient();
+  const handle = useHandle(document);
+  // Each state from a node brings a new copy of the reference, but the hash and the type determine the Blob.
+  const wanted = useMemo(() => ref && { handle, ref }, [handle, ref?.$file, ref?.type]);
+  const [last, setLast] = useState(/** @type {{ wanted: object, state: FileState } | undefined} */ (undefined));
+
+  useEffect(() => {
+    if (!wanted) return;
+    const aborter = new AbortController();
+    const { signal } = aborter;
+    /** @type {ReturnType<typeof setTimeout> | undefined} set only between two attempts */
+    let timer;
+    let url = '';
+    let failures = 0;
+    const load = async () => {
+      clearTimeout(timer);
+      timer = undefined;
+      try {
+        const blob = await wanted.handle.file(wanted.ref, { signal });
+        if (signal.aborted) return;
+        url = URL.createObjectURL(blob);
+        setLast({ wanted, state: { status: 'ready', blob, url } });
+      } catch (thrown) {
+        if (signal.aborted) return;
+        const error = /** @type {CodedError} */ (thrown);
+        const isTransient = TRANSIENT.includes(error.code);
+        if (isTransient) timer = setTimeout(load, Math.min(FIRST_RETRY * 2 ** failures++, LONGEST_RETRY));
+        setLast({ wanted, state: { status: isTransient ? 'waiting' : 'failed', error } });
+      }
+    };
+    let { session } = client.status;
+    const stop = client.on('status', (status) => {
+      if (timer && status.session && status.session !== session) load();
+      session = status.session;
+    });
+    load();
+    return () => {
+      aborter.abort();
+      stop();
+      clearTimeout(timer);
+      if (url) URL.revokeObjectURL(url);
+      // A hidden component keeps its state, and must not show the revoked URL when it returns.
+      setLast(undefined);
+    };
+  }, [client, wanted]);
+
+  if (!wanted) return NONE;
+  return last && last.wanted === wanted ? last.state : LOADING;
+}
