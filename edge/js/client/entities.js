@@ -1,5 +1,7 @@
+/** @import { FileRef } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
-/** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, TextState, ValueState, View, Write } from './types.js' */
+/** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, Splice, TextState, ValueState, View, Write } from './types.js' */
+import { withSplices } from './differences.js';
 import { editsBy } from './edits.js';
 import { demand, failure, guarded } from './errors.js';
 import { presence } from './frames.js';
@@ -71,6 +73,14 @@ export class Entity {
   }
 
   /**
+   * Returns an attached file from the device, or else from a node.
+   * @param {FileRef} ref @param {{ signal?: AbortSignal }} [options] @returns {Promise<Blob>}
+   */
+  async file(ref, options) {
+    return (await this.tab.files()).file(this.name, ref, options);
+  }
+
+  /**
    * Joins the entity's presence room and shares a transient state, such as a cursor position.
    * @param {Json} state @param {(peers: Peer[], code?: Code) => void} listener
    */
@@ -130,10 +140,24 @@ export class SharedDocument extends Entity {
   delete() {
     return this.write({ command: 'delete' });
   }
+
+  /**
+   * Stores a file on the device, and appends its reference to the array `field`.
+   * @param {string} field @param {Blob} file @returns {Promise<FileRef>}
+   */
+  async attach(field, file) {
+    return (await this.tab.files()).attach(this.name, field, file);
+  }
+
+  /** Removes a reference from the array `field`. @param {string} field @param {FileRef} ref */
+  async detach(field, ref) {
+    return (await this.tab.files()).detach(this.name, field, ref);
+  }
 }
 
 /** Runs a task at once if an entity is known, otherwise after loading it. @param {Tab} tab @param {Named} entity @param {() => Promise<Write> | undefined} task */
 async function withKnown(tab, entity, task) {
+  if (tab.mirror.lazy?.lacks(entity)) await tab.mirror.lazy.load([entity]);
   if (tab.mirror.isKnown(entity)) return task();
   const release = tab.hold(entity);
   try {
@@ -170,6 +194,16 @@ function reserveIds(tab, content) {
 /** @template [E=Json] @extends {Entity<ListState<E>>} */
 export class SharedList extends Entity {
   /**
+   * Keeps the list in sync, and calls the listener immediately and after each change. A listener that declares a
+   * second parameter receives the splices since its previous call, in the order in which to apply them.
+   * @param {(view: View<ListState<E>>, splices: Splice<E[]>[]) => void} listener
+   * @returns {() => void}
+   */
+  watch(listener) {
+    return super.watch(withSplices(this, listener));
+  }
+
+  /**
    * Replaces `count` elements, starting at `index`.
    * @param {number} index @param {number} count @param {E[]} elements
    */
@@ -188,6 +222,16 @@ export class SharedList extends Entity {
  * @extends {Entity<TextState>}
  */
 export class SharedText extends Entity {
+  /**
+   * Keeps the text in sync, and calls the listener immediately and after each change. A listener that declares a
+   * second parameter receives the splices since its previous call, in the order in which to apply them.
+   * @param {(view: View<TextState>, splices: Splice[]) => void} listener
+   * @returns {() => void}
+   */
+  watch(listener) {
+    return super.watch(withSplices(this, listener));
+  }
+
   /** Replaces `count` code units, starting at `index`, with `text`. @param {number} index @param {number} count */
   splice(index, count, text = '') {
     return this.write(this.change(this.view().value, index, count, text));

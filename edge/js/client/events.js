@@ -22,3 +22,13 @@ export class Emitter {
     }
   }
 }
+
+/** Makes a function that releases something safe to call repeatedly. @param {() => unknown} release */
+export function once(release) {
+  let isDone = false;
+  return () => {
+    if (isDone) return;
+    isDone = true;
+    release();
+  };
+}

@@ -1,4 +1,5 @@
 // The types of the package's main entry point.
+export type { FileEvent, FileRef } from './files-types.js';
 export * from './index.js';
 export type * from './typed.js';
 export type {
@@ -19,6 +20,7 @@ export type {
   Row,
   SetAside,
   Settings,
+  SortKey,
   Splice,
   Status,
   SyncResult,

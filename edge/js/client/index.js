@@ -1,24 +1,25 @@
 /** @import { Events, Filter, Json, JsonObject, Options, Query, Row, SetAside, Status, SyncResult, Write } from './types.js' */
-/** @import { Opened } from './typed.js' */
+/** @import { DocumentsOf, Opened, Schemas } from './typed.js' */
 import { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';
 import { demand, demandNoMore, failure, guarded, storageFailure } from './errors.js';
+import { once } from './events.js';
 import { deviceName, filter } from './frames.js';
-import { isEqual, plain } from './json.js';
-import { select } from './query.js';
+import { isEqual, isObject, plain } from './json.js';
+import { includes, planOf } from './query.js';
 import { lacksVerdict } from './queue.js';
 import { isSameList, Snapshots } from './snapshots.js';
 import { Store } from './store.js';
-import { randomName, Tab } from './tab.js';
+import { randomName, Tab, tabs } from './tab.js';
 
 export { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';
 
 /** @param {Options} options */
-async function storeOf({ name = 'converge', store, durability }) {
+async function storeOf({ name = 'converge', store, durability, lazy, locks }) {
   if (store) return store;
   if (!globalThis.location && !globalThis.indexedDB) return new (await import('./memory.js')).MemoryStore();
   const why = 'IndexedDB and Web Locks are required; use HTTPS or localhost';
-  demand(globalThis.navigator?.locks && globalThis.indexedDB, why, 'unsupported', Error);
-  return new Store(name, durability);
+  demand((locks ?? globalThis.navigator?.locks) && globalThis.indexedDB, why, 'unsupported', Error);
+  return new (lazy?.length ? (await import('./lazy.js')).LazyStore : Store)(name, durability);
 }
 
 /**
@@ -33,31 +34,48 @@ export class EdgeClient {
   /**
    * Opens the local database and starts syncing. Does not wait for a connection.
    * @template [Documents=never] the fields of each document type, for a typed client
-   * @param {Options & { documents?: [Documents] extends [never] ? string[] : NoInfer<keyof Documents>[] }} options
+   * @overload
+   * @param {Options & { documents?: [Documents] extends [never] ? string[] : NoInfer<keyof Documents>[] }} [options]
    * @returns {Promise<Opened<Documents>>}
    */
-  static async open(options = {}) {
+  /**
+   * Opens a client that validates documents with a Standard Schema for each type, and infers their types from it.
+   * @template {Schemas} S
+   * @overload
+   * @param {Omit<Options, 'documents'> & { documents: S }} options
+   * @returns {Promise<Opened<DocumentsOf<S>>>}
+   */
+  /** @param {Json} given @returns {Promise<unknown>} */
+  static async open(given = {}) {
+    const schemas = isObject(given.documents) && given.documents;
+    /** @type {Options} */
+    const options = schemas ? { ...given, documents: Object.keys(schemas) } : given;
     const { device = `web-${randomName()}`, gateways, transport } = options;
     const areAddresses = gateways?.length && gateways.every((address) => /^https?:\/\/./.test(address));
     demand(
       gateways ? areAddresses : globalThis.location,
       'gateways must be one or more URLs such as https://node-1:8551',
     );
-    demand(transport !== 'websocket' || globalThis.WebSocket, 'WebSocket is not supported', 'unsupported', Error);
+    const hasSockets = options.WebSocket ?? globalThis.WebSocket;
+    demand(transport !== 'websocket' || hasSockets, 'WebSocket is not supported', 'unsupported', Error);
     deviceName(device, 'device');
     const tab = new Tab(await storeOf(options), options);
+    if (schemas) (await import('./schemas.js')).addSchemas(tab.mirror, schemas);
+    if (options.indexes) (await import('./indexes.js')).addIndexes(tab.mirror, options.indexes);
+    if (options.lazy?.length) (await import('./lazy.js')).addLazyTypes(tab);
     await tab.start(device).catch((thrown) => {
       const error = storageFailure(thrown);
       // A store that another client uses is not this one's to close.
       if (error.code !== 'in-use') tab.close(error.message);
       throw error;
     });
-    return /** @type {Opened<Documents>} */ (new EdgeClient(tab));
+    return new EdgeClient(tab);
   }
 
   /** @private @param {Tab} tab */
   constructor(tab) {
     this.#tab = tab;
+    tabs.set(this, tab);
     this.device = tab.self.device;
     this.run = tab.self.run;
   }
@@ -111,7 +129,7 @@ export class EdgeClient {
   }
 
   /** @param {string} method @param {Filter} given */
-  async #filter(method, { type, ids, prefix = ids ? undefined : '', where }) {
+  async #filter(method, { type, ids, prefix = ids ? undefined : '', where, files }) {
     this.#tab.mirror.model(type);
     for (const id of ids ?? []) this.entity(type, id);
     demand(!(ids && where), "'where' must be omitted with ids");
@@ -130,6 +148,8 @@ export class EdgeClient {
       RangeError,
     );
     if (ids?.length !== 0) await this.#call('filter', method, wanted);
+    if (files || (method === 'leave' && (await this.#tab.store.files?.('\0'))?.length))
+      await (await this.#tab.files()).want(wanted, method === 'want');
   }
 
   /** Asks the leader once it knows of this tab's earlier writes. @type {Tab['call']} */
@@ -143,25 +163,75 @@ export class EdgeClient {
    * @template [F=never] @param {Query} query @returns {Row<F>[]}
    */
   query(query) {
-    const key = JSON.stringify(query, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
-    return /** @type {Row<F>[]} */ (this.#snapshots.stable(key, select(this.#tab.mirror.all(query.type), query)));
+    const plan = planOf(query);
+    return /** @type {Row<F>[]} */ (this.#snapshots.stable(plan.key, this.#table(plan.type).query(plan)));
+  }
+
+  /** Counts the local entities that match a query, ignoring `offset` and `limit`. @param {Query} query */
+  count(query) {
+    return this.#table(query.type).count(planOf(query));
+  }
+
+  /** @param {string} type */
+  #table(type) {
+    demand(!this.#tab.options.lazy?.includes(type), `type '${type}' is lazy; use find or findCount`, 'lazy-type');
+    return this.#tab.mirror.table(type);
   }
 
   /**
-   * Calls the listener with the result of a query, immediately and whenever the result changes.
-   * @template [F=never] @param {Query} query @param {(views: Row<F>[]) => void} listener
+   * Runs a query asynchronously. Unlike `query`, this also works for lazy types.
+   * @template [F=never] @param {Query} query @returns {Promise<Row<F>[]>}
+   */
+  async find(query) {
+    return /** @type {Promise<Row<F>[]>} */ (this.#source(query.type).query(planOf(query)));
+  }
+
+  /** Counts asynchronously. Unlike `count`, this also works for lazy types. @param {Query} query */
+  async findCount(query) {
+    return this.#source(query.type).count(planOf(query));
+  }
+
+  /** @param {string} type */
+  #source(type) {
+    const { mirror } = this.#tab;
+    return mirror.lazy?.has(type) ? mirror.lazy : mirror.table(type);
+  }
+
+  /**
+   * Tells whether a subscription that includes all matches of a query has finished its first load. Until then, an
+   * empty result does not mean that nothing matches. A `change` event follows each change of the answer.
+   * @param {Query} query
+   */
+  isComplete(query) {
+    const plan = planOf(query);
+    return this.#tab.mirror.progress.areas.some((area) => !area.listings && includes(area.filter, plan));
+  }
+
+  /**
+   * Calls the listener with the result of a query, immediately and whenever the result changes. For a lazy type,
+   * the calls are asynchronous.
+   * @template [F=never] @param {Query} query @param {(views: Row<F>[]) => void} listener @returns {() => void}
    */
   watch(query, listener) {
-    const run = () => /** @type {Row<F>[]} */ (select(this.#tab.mirror.all(query.type), query));
-    let last = run();
+    const { mirror } = this.#tab;
+    const plan = planOf(query);
+    /** @param {unknown[]} rows */
+    const report = (rows) => guarded(() => listener(/** @type {Row<F>[]} */ ([...rows])));
+    if (mirror.lazy?.has(plan.type)) return mirror.lazy.watch(plan, report);
+    const table = mirror.table(plan.type);
+    const release = table.hold(plan);
+    let last = table.query(plan);
     const stop = this.on('change', (types) => {
-      const views = types.has(query.type) ? run() : last;
-      if (isSameList(views, last)) return;
-      last = views;
-      listener([...views]);
+      const rows = types.has(plan.type) ? table.query(plan) : last;
+      if (rows === last || isSameList(rows, last)) return;
+      last = rows;
+      report(rows);
     });
-    guarded(() => listener([...last]));
-    return stop;
+    report(last);
+    return once(() => {
+      stop();
+      release();
+    });
   }
 
   /**
@@ -269,6 +339,8 @@ export class EdgeClient {
     demandNoMore(others);
     await Promise.allSettled([tab.writer.saved]);
     tab.closed.signal.throwIfAborted();
+    const hasUnsentFiles = ifSent && (await tab.store.files?.(''))?.some(([, row]) => row.isUnsent);
+    demand(!hasUnsentFiles, 'files are unsent; sync or detach them first', 'unsent', Error);
     const unsent = await tab.store.wipe(!ifSent).catch((error) => Promise.reject(storageFailure(error)));
     tab.close('the user has signed out');
     return unsent;

@@ -1,9 +1,16 @@
-/** @import { Change, Command, Confirmed, Contents, Model, Named, Progress, View, Write } from './types.js' */
+/** @import { Indexes } from './indexes.js' */
+/** @import { Lazy } from './lazy.js' */
+/** @import { Change, Command, Confirmed, Contents, Json, Model, Named, Progress, View, Write } from './types.js' */
 import { demand } from './errors.js';
-import { frozen } from './json.js';
+import { frozen, isEqual } from './json.js';
 import { hasPrefixOf } from './ledger.js';
 import { isOnTop, keyOf, Queue } from './queue.js';
+import { Table } from './table.js';
 import { NOTHING } from './tokens.js';
+
+/** Tells whether queries see an entity: it has been written, and is not deleted. @param {View} view @param {Confirmed} [known] */
+export const isRow = ({ pending, erased, value }, known) =>
+  (pending > 0 || (!!known?.time && erased === undefined)) && value?.deleted !== true;
 
 /** A tab's copy of the database in memory, from which views come without waiting. */
 export class Mirror {
@@ -13,8 +20,16 @@ export class Mirror {
   seq = 0;
   /** @type {Progress} */
   progress = { areas: [], lastSync: 0 };
+  /** @type {Map<string, Indexes>} by type */
+  indexes = new Map();
+  /** @type {Lazy | undefined} decides which states of lazy types are in memory */
+  lazy;
+  /** @type {((view: View, value: Json, command: Command) => void) | undefined} throws if a new value is invalid */
+  validate;
   /** @type {Map<string, Confirmed>} */
-  #states = new Map();
+  states = new Map();
+  /** @type {Map<string, Table>} of the types that have been queried */
+  #tables = new Map();
   /** @type {Map<string, View>} */
   #views = new Map();
   /** @type {Map<string, Write>} this tab's writes on their way to the database, by name */
@@ -41,8 +56,10 @@ export class Mirror {
     this.queue = new Queue();
     for (const write of writes) this.queue.put(write);
     for (const [name, { seq }] of this.#unsaved) if (seq && seq <= head.seq) this.#unsaved.delete(name);
-    this.#states = new Map(states.map((state) => [keyOf(state), state]));
+    this.states = new Map(states.map((state) => [keyOf(state), state]));
     this.#views.clear();
+    for (const [type, table] of this.#tables) table.stale = new Set([...table.rows.keys(), ...this.ids(type)]);
+    this.lazy?.reset();
     for (const type of this.models.keys()) this.onChange(type);
     this.#catchUp();
   }
@@ -64,6 +81,9 @@ export class Mirror {
   /** @param {Change} change */
   #apply({ added = [], writes, states, progress }) {
     this.revision++;
+    // Queries may have become complete or incomplete.
+    if (progress && !isEqual(progress.areas, this.progress.areas))
+      for (const { filter } of [...progress.areas, ...this.progress.areas]) this.onChange(filter.type);
     this.progress = progress ?? this.progress;
     for (const write of added) {
       this.seq = write.seq;
@@ -76,16 +96,20 @@ export class Mirror {
       write ? this.queue.put(write) : this.queue.remove(old);
       this.#touch(old, isOnTop(old) !== (!!write && isOnTop(write)));
     }
-    for (const [key, state] of states ?? []) {
-      const entity = state ?? this.#states.get(key);
-      state ? this.#states.set(key, state) : this.#states.delete(key);
-      if (entity) this.#touch(entity);
-    }
+    for (const [key, state] of states ?? []) if (!this.lazy?.skips(key, state)) this.put(key, state);
+  }
+
+  /** @param {string} key @param {Confirmed | null} [state] */
+  put(key, state) {
+    const entity = state ?? this.states.get(key);
+    state ? this.states.set(key, state) : this.states.delete(key);
+    if (entity) this.#touch(entity);
   }
 
   /** @param {Named} entity */
   #touch(entity, isViewStale = true) {
     if (isViewStale) this.#views.delete(keyOf(entity));
+    this.#tables.get(entity.type)?.stale.add(entity.id);
     this.onChange(entity.type);
   }
 
@@ -98,7 +122,10 @@ export class Mirror {
 
   /** Shows a new command, or throws if its model refuses it. @param {Named} entity @param {Command} command @param {Write[]} writes its parts */
   stage(entity, command, writes) {
-    this.#views.set(keyOf(entity), frozen(this.#predict(this.view(entity), command, writes.length)));
+    const view = this.view(entity);
+    const next = this.#predict(view, command, writes.length);
+    this.validate?.(view, next.value, command);
+    this.#views.set(keyOf(entity), frozen(next));
     for (const write of writes) this.#unsaved.set(write.name, write);
     this.#touch(entity, false);
   }
@@ -121,7 +148,7 @@ export class Mirror {
     const isListed = this.progress.areas.some(
       (it) => !it.listings && !it.filter.where && hasPrefixOf(it.filter, entity),
     );
-    return isLoaded || (countsOwn && pending > 0) || (isListed && !code);
+    return isLoaded || (countsOwn && pending > 0) || (isListed && !code && !this.lazy?.lacks(entity));
   }
 
   /** @param {Named} entity @returns {View} */
@@ -129,17 +156,7 @@ export class Mirror {
     const key = keyOf({ type, id });
     let view = this.#views.get(key);
     if (view) return view;
-    const { state, seen = NOTHING, erased, problem } = this.#states.get(key) ?? {};
-    view = {
-      type,
-      id,
-      value: state ?? this.model(type).empty,
-      pending: 0,
-      seen,
-      isLoaded: state !== undefined || erased !== undefined,
-      erased,
-      ...(problem && { code: problem.code, error: problem.detail }),
-    };
+    view = this.confirmedView({ type, id }, this.states.get(key));
     for (const write of [...this.queue.of(view), ...this.#unsaved.values()]) {
       try {
         if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, write.command);
@@ -151,11 +168,38 @@ export class Mirror {
     return view;
   }
 
-  /** Returns the views of all entities of a type that have been written. @param {string} type */
-  all(type) {
+  /** Returns a view without pending writes. @param {Named} entity @param {Partial<Confirmed>} [known] @returns {View} */
+  confirmedView({ type, id }, { state, seen = NOTHING, erased, problem } = {}) {
+    return {
+      type,
+      id,
+      value: state ?? this.model(type).empty,
+      pending: 0,
+      seen,
+      isLoaded: state !== undefined || erased !== undefined,
+      erased,
+      ...(problem && { code: problem.code, error: problem.detail }),
+    };
+  }
+
+  /** Returns the ids of a type that have a state or a write, some of them repeatedly. @param {string} type */
+  ids(type) {
+    const entities = [...this.states.values(), ...this.queue.all(), ...this.#unsaved.values()];
+    return entities.filter((it) => it.type === type).map((it) => it.id);
+  }
+
+  /** @param {string} type */
+  table(type) {
+    let table = this.#tables.get(type);
+    if (table) return table;
     this.model(type);
-    const written = [...this.#states.values()].filter((it) => it.time && it.erased === undefined);
-    const entities = [...written, ...this.queue.all().filter(isOnTop), ...this.#unsaved.values()];
-    return [...new Set(entities.filter((it) => it.type === type).map((it) => this.view(it)))];
+    table = new Table((id) => {
+      const known = this.states.get(keyOf({ type, id }));
+      const view = this.view({ type, id });
+      return isRow(view, known) ? view : undefined;
+    }, this.indexes.get(type));
+    table.stale = new Set(this.ids(type));
+    this.#tables.set(type, table);
+    return table;
   }
 }

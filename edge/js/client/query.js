@@ -1,12 +1,29 @@
 /** @import { Json, Query, View } from './types.js' */
+/** @typedef {ReturnType<typeof planOf>} Plan */
 import { demand, demandNoMore } from './errors.js';
-import { compare, isEqual, isNumber, isObject, own, plain } from './json.js';
+import { isEqual, isNumber, isObject, own, plain } from './json.js';
 
-/** @param {Json} state @param {string} path */
-const valueAt = (state, path) => path.split('.').reduce(own, state) ?? null;
+/** Returns a function that reads a path. A missing value is null. @param {string} path */
+export function readerOf(path) {
+  const names = path.split('.');
+  return (/** @type {Json} */ state) => {
+    for (const name of names) state = own(state, name);
+    return state ?? null;
+  };
+}
+
+/** @param {Json} value */
+const kindOf = (value) => (isNumber(value) ? 0 : typeof value === 'string' ? 1 : typeof value === 'boolean' ? 2 : 3);
 
 /** @param {Json} a @param {Json} b */
-const isLess = (a, b) => (isNumber(a) ? isNumber(b) : typeof a === typeof b) && a < b;
+const isLess = (a, b) => kindOf(a) === kindOf(b) && kindOf(a) < 3 && a < b;
+
+/** Orders numbers, strings, booleans, and then all other values, which tie. @param {Json} a @param {Json} b */
+const compareValues = (a, b) => kindOf(a) - kindOf(b) || (kindOf(a) > 2 ? 0 : a < b ? -1 : a > b ? 1 : 0);
+
+/** @param {Json} value @param {Json} wanted one value, or a list of them */
+const isAmong = (value, wanted) =>
+  Array.isArray(wanted) ? wanted.some((it) => isEqual(it, value)) : isEqual(wanted, value);
 
 /** @type {Record<string, (value: Json, operand: Json) => boolean>} */
 const OPERATORS = {
@@ -15,19 +32,25 @@ const OPERATORS = {
   lt: (value, bound) => isLess(value, bound),
   lte: (value, bound) => isLess(value, bound) || isEqual(value, bound),
   ne: (value, others) => !isAmong(value, others),
+  contains: (value, element) => Array.isArray(value) && isAmong(element, value),
 };
 
-/** @param {Json} value @param {Json} wanted one value, or a list of them */
-const isAmong = (value, wanted) => [wanted].flat().some((it) => isEqual(it, value));
+/** @param {Query['where']} where @returns {(state: Json) => boolean} */
+function testOf(where = {}) {
+  const tests = Object.entries(where).flatMap(([path, wanted]) => {
+    const read = readerOf(path);
+    if (!isObject(wanted)) return (/** @type {Json} */ state) => isAmong(read(state), wanted);
+    return Object.entries(wanted).map(
+      ([name, operand]) =>
+        (/** @type {Json} */ state) =>
+          operand === undefined || OPERATORS[name]?.(read(state), operand),
+    );
+  });
+  return (state) => tests.every((test) => test(state));
+}
 
 /** @param {Json} state @param {Query['where']} where */
-export const matches = (state, where = {}) =>
-  Object.entries(where).every(([path, wanted]) => {
-    const value = valueAt(state, path);
-    return isObject(wanted)
-      ? Object.entries(wanted).every(([name, operand]) => operand === undefined || OPERATORS[name]?.(value, operand))
-      : isAmong(value, wanted);
-  });
+export const matches = (state, where) => testOf(where)(state);
 
 /** Turns a date into the string that a write makes of it, and refuses what no state can hold. @param {Json} value */
 const operandOf = (value) => (Object(value) === value ? plain(value) : value);
@@ -44,24 +67,79 @@ function conditionOf(wanted) {
 const mapValues = (object, change) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value)]));
 
-/** Filters and sorts views, without deleted documents. @param {View[]} views @param {Query} query */
-export function select(views, query) {
-  const { type: _, prefix = '', where, orderBy, descending, locale, offset = 0, limit = Infinity, ...others } = query;
+/** Checks a query, and compiles its conditions and its order. @param {Query} query */
+export function planOf(query) {
+  const { type, prefix = '', where, orderBy, descending, locale, after, ...page } = query;
+  const { offset = 0, limit = Infinity, ...others } = page;
   demandNoMore(others);
   demand(offset >= 0 && limit >= 0, 'offset and limit must be >= 0');
+  demand(!after || (typeof after.id === 'string' && after.value), "'after' must be a row of a query result");
   const conditions = mapValues(where ?? {}, conditionOf);
+  const isMatch = testOf(conditions);
   const collator = locale && new Intl.Collator(locale);
-  /** @param {Json} a @param {Json} b */
-  const order = (a, b) =>
-    collator && typeof a === 'string' && typeof b === 'string' ? collator.compare(a, b) : compare(a, b);
-  return views
-    .filter((view) => view.id.startsWith(prefix) && view.value?.deleted !== true && matches(view.value, conditions))
-    .map((view) => ({ view, rank: orderBy ? valueAt(view.value, orderBy) : 0 }))
-    .sort(
-      (a, b) =>
-        Number(a.rank === null) - Number(b.rank === null) ||
-        (order(a.rank, b.rank) || compare(a.view.id, b.view.id)) * (descending ? -1 : 1),
-    )
-    .slice(offset, offset + limit)
-    .map(({ view }) => view);
+  const idSign = descending ? -1 : 1;
+  const keys = [orderBy || []].flat().map((key) => {
+    const { path, descending: isReversed, ...unknown } = typeof key === 'string' ? { path: key } : { ...key };
+    demandNoMore(unknown);
+    demand(typeof path === 'string', 'a sort key must be a path or { path, descending }');
+    return { path, read: readerOf(path), sign: isReversed ? -idSign : idSign };
+  });
+  /** @param {Pick<View, 'id' | 'value'>} first @param {Pick<View, 'id' | 'value'>} second */
+  const order = (first, second) => {
+    for (const { read, sign } of keys) {
+      const a = read(first.value);
+      const b = read(second.value);
+      const isText = collator && typeof a === 'string' && typeof b === 'string';
+      const result = +(a === null) - +(b === null) || sign * (isText ? collator.compare(a, b) : compareValues(a, b));
+      if (result) return result;
+    }
+    return idSign * compareValues(first.id, second.id);
+  };
+  return {
+    type,
+    prefix,
+    conditions,
+    keys,
+    idSign,
+    locale,
+    after,
+    offset,
+    /** The number of rows up to the end of the page, including those before the offset. */
+    end: Math.floor(offset + limit),
+    /** Equal for equal queries. JSON alone would confuse `undefined`, `Infinity` and null. */
+    key: JSON.stringify(query, (_, value) => (typeof value === 'object' ? value : typeof value + value)),
+    order,
+    test: (/** @type {View} */ view) =>
+      view.id.startsWith(prefix) && isMatch(view.value) && (!after || order(view, after) > 0),
+  };
+}
+
+/** Returns the first `end` views that match, in order. @param {Iterable<View>} views @param {Plan} plan */
+export function select(views, { test, order, end }) {
+  /** @type {View[]} */
+  let rows = [];
+  let last;
+  for (const view of views) {
+    if (!test(view) || (last && order(view, last) > 0) || rows.push(view) <= 2 * end) continue;
+    rows = rows.sort(order).slice(0, end);
+    last = rows.at(-1);
+  }
+  return rows.sort(order).slice(0, end);
+}
+
+/** Tells whether a subscription delivers every entity that a query can match. @param {Query} filter @param {Plan} plan */
+export const includes = ({ type, prefix = '', where = {} }, plan) =>
+  type === plan.type &&
+  plan.prefix.startsWith(prefix) &&
+  Object.entries(where).every(([path, allowed]) => [plan.conditions[path]].flat().every((it) => isAmong(it, allowed)));
+
+/** Returns the number of leading elements of a sorted array that pass a test. @template T @param {T[]} sorted @param {(element: T) => boolean} isBefore */
+export function bisect(sorted, isBefore) {
+  let low = 0;
+  for (let high = sorted.length; low < high; ) {
+    const middle = (low + high) >> 1;
+    if (isBefore(/** @type {T} */ (sorted[middle]))) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -1,10 +1,11 @@
-/** @import { Change, CodedError, Events, Identity, Json, Named, Options, Status, Storage, TabMessage } from './types.js' */
+/** @import { Change, Channel, CodedError, Events, Identity, Json, Named, Options, Status, Storage, TabMessage } from './types.js' */
 import { Election } from './election.js';
 import { failure, storageFailure } from './errors.js';
-import { Emitter } from './events.js';
+import { Emitter, once } from './events.js';
 import { Leader } from './leader.js';
 import { Mirror } from './mirror.js';
 import { modelsOf } from './models.js';
+import { keyOf } from './queue.js';
 import { backoffOf, settingsOf } from './settings.js';
 import { Writer } from './writer.js';
 
@@ -18,6 +19,9 @@ export const randomName = () =>
     .reduce((sum, part) => sum * 65536 + part, 0)
     .toString(36);
 
+/** @type {WeakMap<object, Tab>} the tab of each client, for the optional modules */
+export const tabs = new WeakMap();
+
 /** One tab of a device. Each stores its own writes, so none is lost with the leader, and broadcasts its commits. */
 export class Tab extends Emitter {
   /** @type {Leader | undefined} */
@@ -28,15 +32,15 @@ export class Tab extends Emitter {
   failures = 0;
   /** @type {Map<string, [Named, Json]>} this tab's presence by member, to tell a new leader */
   members = new Map();
-  /** @type {Map<string, Named>} the entities of this tab's watchers, likewise */
-  #watchers = new Map();
+  /** @type {Map<string, { entity: Named, watcher: string, count: number }>} the watched entities by key, likewise */
+  held = new Map();
   /** @type {Map<string, { call: TabMessage, resolve(value: Json): void, reject(error: Error): void }>} */
   #calls = new Map();
   /** @type {Set<string>} */
   #changed = new Set();
   /** Ends the pause after a failure of the database. */
   #retry = () => {};
-  /** @type {BroadcastChannel | undefined} */
+  /** @type {Channel | undefined} */
   #channel;
   #election;
 
@@ -55,24 +59,24 @@ export class Tab extends Emitter {
       device: '',
       run,
       client: options.client ?? 'converge-edge-js',
-      can: ['delta', 'gzip', 'history', 'patch', 'problems'],
+      can: ['delta', 'groups', 'gzip', 'history', 'patch', 'problems'],
       models: modelsOf(options),
       keepUsed: options.keepUsed,
       nextName: () => `${run}.${++number}`,
     };
     this.mirror = new Mirror(this.self.models, (type) => this.#touch(type));
     const name = store.name === undefined ? undefined : `converge:${store.name}`;
-    this.#election = new Election(name, (signal) => this.#lead(signal));
+    this.#election = new Election(name, (signal) => this.#lead(signal), options.locks);
   }
 
   /** @param {string} device the name for a new database */
   async start(device) {
     await this.store.open(device, this.options.user, () => this.close('the database was deleted or upgraded'));
     if (this.#election.name) {
-      this.#channel = new BroadcastChannel(this.#election.name);
+      this.#channel = new (this.options.BroadcastChannel ?? BroadcastChannel)(this.#election.name);
       this.#channel.onmessage = ({ data }) => this.#hear(data);
     }
-    this.self.device = (await this.#load()).head.device;
+    this.self.device = (await this.load()).device;
     const listeners = {
       online: () => this.leader?.step((machine) => machine.wake(true)),
       offline: () => this.leader?.step((machine) => machine.session && machine.connect()),
@@ -82,28 +86,40 @@ export class Tab extends Emitter {
     };
     for (const [name, listener] of Object.entries(listeners))
       globalThis.addEventListener?.(name, listener, { signal: this.closed.signal });
+    this.on('files', () => this.leader && this.files().then((it) => it.lead(), Boolean));
+    // A browser remembers a failed import, so the module has to load before the device goes offline.
+    if (this.options.files) await this.files().catch(() => {});
     this.#election.stand();
     this.tell('status');
     this.#considerTakeover();
   }
 
-  /** @param {string} [term] */
-  async #load(term) {
-    const contents = await this.store.load(term);
+  /** Brings the mirror up to date with the database. @param {string} [term] */
+  async load(term) {
+    const contents = await this.store.load(term, this.mirror.revision);
     this.mirror.reset(contents);
     this.leader?.step();
-    return contents;
+    return contents.head;
+  }
+
+  files() {
+    return import('./files.js').then((it) => it.filesOf(this));
   }
 
   /** @param {AbortSignal} signal */
   async #lead(signal) {
     try {
       const term = randomName();
-      const contents = await this.#load(term);
+      const { mirror } = this;
+      const head = await this.load(term);
+      // Tabs may have added writes since, which the leader takes from the mirror later.
+      const writes = mirror.queue.all().filter(({ seq }) => seq <= head.seq);
+      const states = (await mirror.lazy?.lead(term, signal)) ?? [...mirror.states.values()];
       if (signal.aborted) return;
       await new Promise((resolve, reject) => {
         signal.onabort = () => resolve(this.#resign());
-        this.leader = new Leader(this, term, contents, reject);
+        this.leader = new Leader(this, term, { head, writes, states }, reject);
+        this.store.files?.('').then((rows) => rows.length && this.emit('files', undefined), Boolean);
         this.#post({ kind: 'elected' });
       });
     } catch (thrown) {
@@ -140,17 +156,23 @@ export class Tab extends Emitter {
 
   /** @param {Change} change @param {string} [term] */
   async commit(change, term) {
-    this.#post({ kind: 'commit', revision: await this.store.commit(change, term), change });
+    const { lazy } = this.mirror;
+    if (lazy) await lazy.prepare(change);
+    const revision = await this.store.commit(change, term);
+    this.#post({ kind: 'commit', revision, change: { ...change, files: undefined } });
+    lazy?.shed(change);
   }
 
   /** Keeps an entity up to date until the returned function is called. @param {Named} entity */
   hold(entity) {
-    const watcher = randomName();
-    this.#watchers.set(watcher, entity);
-    this.#tellWatcher(watcher, entity);
-    return () => {
-      if (this.#watchers.delete(watcher)) this.#post({ kind: 'unwatch', watcher });
-    };
+    const key = keyOf(entity);
+    const held = this.held.get(key) ?? { entity, watcher: randomName(), count: 0 };
+    this.held.set(key, held);
+    if (!held.count++) this.#tellWatcher(held.watcher, entity);
+    this.mirror.lazy?.prefetch(entity);
+    return once(() => {
+      if (!--held.count && this.held.delete(key)) this.#post({ kind: 'unwatch', watcher: held.watcher });
+    });
   }
 
   /** @param {string} watcher @param {Named} entity */
@@ -188,9 +210,9 @@ export class Tab extends Emitter {
       mirror.take(message.revision, message.change);
       leader?.step();
       // A tab may die between its commit and its broadcast.
-      if (mirror.hasGap) setTimeout(() => mirror.revision < message.revision && this.#load().catch(() => {}), GAP_TIME);
+      if (mirror.hasGap) setTimeout(() => mirror.revision < message.revision && this.load().catch(() => {}), GAP_TIME);
     } else if (message.kind === 'elected') {
-      for (const [watcher, entity] of this.#watchers) this.#tellWatcher(watcher, entity);
+      for (const { watcher, entity } of this.held.values()) this.#tellWatcher(watcher, entity);
       for (const { call } of this.#calls.values()) this.#post(call);
       for (const [member, presence] of this.members) this.tell('presence', member, ...presence);
       this.tell('status');
@@ -239,7 +261,7 @@ export class Tab extends Emitter {
 
   #depart() {
     for (const [member, [room]] of this.members) this.tell('presence', member, room);
-    for (const watcher of this.#watchers.keys()) this.#post({ kind: 'unwatch', watcher });
+    for (const { watcher } of this.held.values()) this.#post({ kind: 'unwatch', watcher });
     this.#election.withdraw();
   }
 

@@ -1,7 +1,18 @@
 // The types of `EdgeClient.open<Documents>()`. They have no code.
 import type { SharedDocument } from './entities.js';
 import type { EdgeClient } from './index.js';
-import type { Condition, DocumentState, Edit, Filter, JsonObject, Query, Scalar, View, Write } from './types.js';
+import type {
+  Condition,
+  DocumentState,
+  Edit,
+  Filter,
+  JsonObject,
+  Query,
+  Scalar,
+  SortKey,
+  View,
+  Write,
+} from './types.js';
 
 /** A deeply read-only value. Views are frozen. */
 export type Frozen<T> = T extends Scalar | undefined ? T : { readonly [K in keyof T]: Frozen<T[K]> };
@@ -18,7 +29,7 @@ export type DocumentView<F> = Frozen<View<DocumentState<F>>>;
 export interface TypedQuery<N, F> extends Omit<Query, 'type' | 'where' | 'orderBy'> {
   type: N;
   where?: { [P in `fields.${Path<F>}`]?: Condition };
-  orderBy?: `fields.${Path<F>}`;
+  orderBy?: SortKey<`fields.${Path<F>}`> | readonly SortKey<`fields.${Path<F>}`>[];
 }
 
 /** A filter for a document type, or for a built-in type. */
@@ -41,10 +52,16 @@ export interface TypedDocument<F>
   update(change: (draft: Partial<F>) => void): Promise<Write | undefined>;
 }
 
+type QueryMethod = 'query' | 'watch' | 'count' | 'find' | 'findCount' | 'isComplete';
+
 /** A client that is typed with the names and fields of its document types. */
-export interface TypedClient<Documents> extends Omit<EdgeClient, 'document' | 'query' | 'watch' | 'want' | 'leave'> {
+export interface TypedClient<Documents> extends Omit<EdgeClient, 'document' | 'want' | 'leave' | QueryMethod> {
   document<N extends keyof Documents>(type: N, id: string): TypedDocument<Documents[N]>;
   query<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): readonly DocumentView<Documents[N]>[];
+  count<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): number;
+  find<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): Promise<DocumentView<Documents[N]>[]>;
+  findCount<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): Promise<number>;
+  isComplete<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): boolean;
   watch<N extends keyof Documents>(
     query: TypedQuery<N, Documents[N]>,
     listener: (views: DocumentView<Documents[N]>[]) => void,
@@ -52,5 +69,31 @@ export interface TypedClient<Documents> extends Omit<EdgeClient, 'document' | 'q
   want(filter: TypedFilter<Documents>): Promise<void>;
   leave(filter: TypedFilter<Documents>): Promise<void>;
 }
+
+interface Validation {
+  readonly issues?:
+    | readonly {
+        readonly message: string;
+        readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+      }[]
+    | undefined;
+  readonly value?: unknown;
+}
+
+/** A validator that implements Standard Schema, such as one of Zod, Valibot or ArkType. */
+export interface StandardSchema<Input = unknown> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => Validation | Promise<Validation>;
+    readonly types?: { readonly input: Input } | undefined;
+  };
+}
+
+/** The schema of each document type, or null for a type that is not validated. */
+export type Schemas = Record<string, StandardSchema | null>;
+
+/** The fields of each document type. These are the input types, because documents are stored as they were written. */
+export type DocumentsOf<S extends Schemas> = {
+  -readonly [N in keyof S]: S[N] extends StandardSchema<infer Input extends object> ? Input : JsonObject;
+};
 
 export type Opened<Documents> = [Documents] extends [never] ? EdgeClient : TypedClient<Documents>;

@@ -1,3 +1,5 @@
+import type { FileEvent } from './files-types.js';
+
 /** A JSON value whose shape is defined by its entity type. Integers beyond 2^53 are represented as `bigint`. */
 // biome-ignore lint/suspicious/noExplicitAny: states and commands have the shapes of users' own types
 export type Json = any;
@@ -40,13 +42,19 @@ export type Code =
   | 'unreadable'
   | 'erased'
   | 'not-loaded'
+  | 'lazy-type'
   // A call or a write.
   | 'invalid-argument'
   | 'invalid-value'
+  | 'invalid'
   | 'command'
   | 'too-large'
   | 'waiting'
   | 'not-queued'
+  // A file.
+  | 'file-missing'
+  | 'wrong-hash'
+  | 'quota-exceeded'
   | (string & {});
 
 /** The type of the errors that the client throws or rejects with. */
@@ -107,6 +115,19 @@ export interface Options {
   user?: string;
   /** A `MemoryStore` to use instead of IndexedDB. Outside a browser, the default is a new `MemoryStore`. */
   store?: Storage;
+  /** The locks by which tabs elect their leader; `navigator.locks` by default. */
+  locks?: Locks;
+  /** The class of the channel between tabs; the global one by default. */
+  BroadcastChannel?: new (name: string) => Channel;
+  /** The WebSocket class, such as that of the package `ws`; the global one by default. */
+  WebSocket?: new (url: string, protocols: string[]) => Json;
+  /** The function for HTTP requests; the global one by default. */
+  fetch?: (url: string, request: RequestInit) => Promise<Response>;
+  /**
+   * Fields by document type, such as `{ job: ['title'] }`. Consecutive unsent patches that each set just one of these
+   * fields become one write, so rules and history do not see the intermediate values.
+   */
+  joinPatches?: Record<string, string[]>;
   /** If false, an entity that matches no filter is deleted locally once it has no watchers or pending writes. */
   keepUsed?: boolean;
   /** The device name to use when the database is created; random by default. */
@@ -121,13 +142,34 @@ export interface Options {
   transport?: 'auto' | 'websocket' | 'http';
   /** The names of the cluster's document types. */
   documents?: string[];
+  /**
+   * The indexes of each type, each a list of paths: first those that queries compare for equality, then those that
+   * they sort by. A path that ends with `[]` indexes the elements of an array, for `contains`.
+   */
+  indexes?: Record<string, readonly (readonly string[])[]>;
+  /** The document types that stay on disk, with their indexes, and are queried with `find`. */
+  lazy?: readonly string[];
   /** The models of custom entity types, by type name. */
   types?: Record<string, Model>;
   /** With `strict`, writes survive a power failure. With the default, `relaxed`, they survive a browser crash. */
   durability?: 'relaxed' | 'strict';
   /** Starts with syncing paused, unless another tab is already syncing. */
   paused?: boolean;
+  /** Loads the attachments module at once, so that it works offline. `cache` is in bytes, 256 MiB by default. */
+  files?: true | { cache: number };
   settings?: Partial<Settings>;
+}
+
+/** The part of the Web Locks API that the client uses. */
+export interface Locks {
+  request(name: string, options: { steal?: boolean; signal?: AbortSignal }, hold: () => Promise<unknown>): Promise<unknown>;
+}
+
+/** The part of `BroadcastChannel` that the client uses. */
+export interface Channel {
+  onmessage: ((event: Json) => void) | null;
+  postMessage(message: Json): void;
+  close(): void;
 }
 
 export type Scalar = string | number | bigint | boolean | null;
@@ -138,20 +180,27 @@ export interface Filter {
   ids?: string[];
   prefix?: string;
   where?: Record<string, Scalar | Scalar[]>;
+  /** Also downloads the attached files in advance. */
+  files?: boolean;
 }
 
 /** A query condition. A `Date` is compared as the ISO 8601 string that a write would store for it. */
-export type Condition<V = Scalar | Date> = V | V[] | { lt?: V; lte?: V; gt?: V; gte?: V; ne?: V | V[] };
+export type Condition<V = Scalar | Date> = V | V[] | { lt?: V; lte?: V; gt?: V; gte?: V; ne?: V | V[]; contains?: V };
+
+export type SortKey<P = string> = P | { path: P; descending?: boolean };
 
 export interface Query {
   type: string;
   prefix?: string;
   where?: Record<string, Condition>;
-  /** The path to sort by. Entities without a value at that path are sorted last. */
-  orderBy?: string;
+  /** The paths to sort by. Entities without a value at a path are sorted last. Ties are sorted by id. */
+  orderBy?: SortKey | readonly SortKey[];
+  /** Reverses the direction of all sort keys and of the ids. */
   descending?: boolean;
   /** A locale, such as `de`, for sorting strings. By default, strings are sorted by UTF-16 code units. */
   locale?: string;
+  /** The last row of the previous page. The result starts after its position, even if the row has changed since. */
+  after?: { id: string; value: Json };
   offset?: number;
   limit?: number;
 }
@@ -213,6 +262,8 @@ export interface Write extends Named {
   /** The rule by which the write is waiting, was refused, or was overridden by a concurrent write. */
   rule?: string;
   why?: string;
+  /** With the rule `invalid`, where the document violates its schema. A path is a JSON Pointer within `fields`. */
+  errors?: { path: string; message: string }[];
   /** The id of the write's unresolved conflict. */
   conflict?: string;
 }
@@ -228,12 +279,22 @@ export interface Confirmed extends Named {
   isNamed?: boolean;
   /** Set if only a watcher or a write has named it; `left` after `leave`. */
   use?: 'used' | 'left';
+  /** Those of the user's groups that may read it. */
+  groups?: string[];
+  /** True if access rules apply, and it is foreign or absent. Its state is null. */
+  isGone?: boolean;
   problem?: Problem;
 }
 
 export interface Problem {
   code: Code;
   detail?: string;
+}
+
+/** The user's groups, and a token that makes a gateway wait until it knows of them. */
+export interface Access {
+  groups: string[];
+  token: string;
 }
 
 export interface Progress {
@@ -251,6 +312,7 @@ export interface Progress {
   versions?: Record<string, number>;
   /** The bytes of the largest command that the last gateway took. */
   largest?: number;
+  access?: Access;
 }
 
 /** One transaction. Null deletes a row. */
@@ -259,6 +321,10 @@ export interface Change {
   writes?: Map<number, Write | null>;
   states?: Map<string, Confirmed | null>;
   progress?: Progress;
+  /** Rows of attachments, by `type|id`, U+0000 and a name. */
+  files?: Map<string, Json>;
+  /** The keys of entities whose states have left the device. Their files are deleted too, except unsent ones. */
+  purged?: string[];
 }
 
 export interface Head {
@@ -285,8 +351,13 @@ export interface Storage {
   name?: string;
   /** Opens the database and creates it if necessary. Rejects if it belongs to a different owner. */
   open(device: string, owner: string | undefined, onClose: () => void): Promise<void>;
-  /** Loads all contents. If `term` is given, also fences off previous leaders. */
-  load(term?: string): Promise<Contents>;
+  /**
+   * Loads all contents. If `term` is given, also fences off previous leaders. May omit the writes and states if the
+   * database is still at `revision`.
+   */
+  load(term?: string, revision?: number): Promise<Contents>;
+  /** Returns the rows of attachments whose keys start with a prefix. */
+  files?(prefix: string): Promise<[string, Json][]>;
   /** Stores a change atomically, assigns sequence numbers to its added writes, and returns the new revision. */
   commit(change: Change, term?: string): Promise<number>;
   /** Deletes all contents and returns the writes that were not `safe`. Without `force`, rejects if there are any. */
@@ -308,6 +379,7 @@ export interface Identity {
   can?: string[];
   models: Map<string, Model>;
   keepUsed?: boolean;
+  joinPatches?: Options['joinPatches'];
   nextName(): string;
 }
 
@@ -325,6 +397,14 @@ export interface Session {
   early: Set<Write>;
   /** States that wait for those verdicts. */
   held: Map<string, JsonObject>;
+  /** The token of the newest state of each entity that the device could not take. */
+  skipped: Map<string, string>;
+  /** States that the gateway has to check, because the sum of one of their groups differs. */
+  suspects: Named[];
+  /** Applied writes whose entities were asked for, because no state had confirmed them. */
+  queried: WeakSet<Write>;
+  /** Responses to requests up to this one may be older than a removal that the device has stored. */
+  fence: number;
   /** Entities with a problem, which are not asked for: true until the next `welcome`, false until the next regular sync. */
   deferred: Map<string, boolean>;
   conflicts: Write[];
@@ -412,6 +492,8 @@ export interface Peer {
   device: string;
   run: string;
   state: Json;
+  /** The peer's user, as verified by the gateway. */
+  user?: string;
 }
 
 export interface Events {
@@ -421,7 +503,10 @@ export interface Events {
   conflict: Write;
   /** A write whose status has changed to `refused` or `asked`. */
   refused: Write;
+  /** The entities whose states were deleted from the device because the user may no longer read them. */
+  removed: Named[];
   traffic: Traffic;
+  file: FileEvent;
   /** The members of a presence room. If `room` is absent, the connection was lost and all rooms are empty. */
   peers: { room?: string; peers: Peer[]; code?: Code };
 }
@@ -429,6 +514,8 @@ export interface Events {
 export interface TabEvents extends Events {
   /** This tab has written to an entity. */
   staged: Named;
+  /** There are files for the leader to transfer. */
+  files: undefined;
 }
 
 export type TabMessage =

@@ -1,4 +1,5 @@
 // Is only compiled: each expected error fails the check if it does not occur.
+import * as v from 'valibot';
 import { EdgeClient, type SharedDocument, type View } from '../client/exports.js';
 import { Sealing } from '../client/sealed.js';
 
@@ -38,3 +39,21 @@ export const handle: SharedDocument<Job> = untyped.document<Job>('job', 'a');
 export const views: View[] = untyped.query({ type: 'counter' });
 // @ts-expect-error a wrong field
 untyped.query<Job>({ type: 'job' })[0]?.value.fields.titel;
+
+const Task = v.object({ title: v.string(), due: v.optional(v.number(), 0), tags: v.array(v.string()) });
+const inferred = await EdgeClient.open({ documents: { task: Task, note: null }, indexes: { task: [['fields.due']] } });
+const [task] = await inferred.find({
+  type: 'task',
+  where: { 'fields.tags': { contains: 'red' } },
+  orderBy: ['fields.due', { path: 'fields.title', descending: true }],
+});
+export const due: number | undefined = task?.value.fields.due;
+export const rest: number = inferred.count({ type: 'task', after: task });
+await inferred.document('task', 'a').replace({ title: 'Pump', tags: [] });
+await inferred.document('note', 'a').patch({ anything: 1 });
+// @ts-expect-error a wrong type name
+inferred.document('tasks', 'a');
+// @ts-expect-error a wrong value
+await inferred.document('task', 'a').patch({ due: 'soon' });
+// @ts-expect-error a wrong path
+inferred.query({ type: 'task', orderBy: [{ path: 'fields.dew' }] });

@@ -1,0 +1,70 @@
+/** @import { Plan } from './query.js' */
+/** @import { View } from './types.js' */
+import { isEqual } from './json.js';
+import { isSameList } from './snapshots.js';
+
+/** A watched query over a lazy type. It reads the disk again only after changes that can affect its result. */
+export class LazyWatch {
+  /** @type {Map<string, View>} the rows up to the end of the page, in order */
+  #rows = new Map();
+  /** @type {View | undefined} the last row, if the page is full */
+  #last;
+  /** @type {View[] | undefined} */
+  #reported;
+  #isRunning = false;
+  #isOutdated = false;
+  #isStopped = false;
+  #plan;
+  #find;
+  #listener;
+
+  /** @param {Plan} plan @param {() => Promise<View[] | undefined>} find gives nothing after a failure @param {(rows: View[]) => void} listener */
+  constructor(plan, find, listener) {
+    this.type = plan.type;
+    this.#plan = plan;
+    this.#find = find;
+    this.#listener = listener;
+  }
+
+  /** Takes note of a changed entity. @param {string} id @param {View} [row] */
+  notice(id, row) {
+    const { test, order } = this.#plan;
+    const enters = row && test(row) && !(this.#last && order(row, this.#last) > 0);
+    if (enters || this.#isRunning || this.#isOutdated || this.#rows.has(id)) this.run();
+  }
+
+  async run() {
+    this.#isOutdated = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    // The mirror may be in the middle of a change.
+    await undefined;
+    while (this.#isOutdated && !this.#isStopped) {
+      this.#isOutdated = false;
+      const found = await this.#find();
+      this.#isOutdated ||= !found;
+      if (!found) break;
+      if (!this.#isStopped) this.#take(found);
+    }
+    this.#isRunning = false;
+  }
+
+  /** @param {View[]} found */
+  #take(found) {
+    // Each read makes new objects. Unchanged rows keep their identity.
+    const rows = found.map((row) => {
+      const old = this.#rows.get(row.id);
+      return old && isEqual(old, row) ? old : row;
+    });
+    this.#rows = new Map(rows.map((row) => [row.id, row]));
+    this.#last = rows[this.#plan.end - 1];
+    const page = rows.slice(this.#plan.offset);
+    if (this.#reported && isSameList(page, this.#reported)) return;
+    this.#reported = page;
+    this.#listener(page);
+  }
+
+  stop() {
+    this.#isStopped = true;
+  }
+}
