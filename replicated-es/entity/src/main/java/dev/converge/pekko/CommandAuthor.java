@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import java.util.Optional;
+
 /**
  * The author of a command. The author may have read the entity from another replica, or long ago,
  * and so may not have seen all events of this replica; see {@code RunOptions.seen}.
@@ -13,4 +15,14 @@ public interface CommandAuthor<S> {
    * state, computing it requires a fold of the events in memory.
    */
   S state();
+
+  /**
+   * Returns the caller who sent the command; empty for anonymous callers, enrolled devices, timers
+   * and reactions. Only {@link ReplicatedEntity#onCommand} is told the caller, so copy into the
+   * event whatever the event handler needs. Decisions on conflicts and {@link StaleCommands} bypass
+   * checks that use it.
+   */
+  default Optional<CommandUser> user() {
+    return Optional.empty();
+  }
 }

@@ -10,6 +10,7 @@ import dev.converge.engine.conflict.Escalation;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.engine.fold.Folded;
@@ -22,6 +23,7 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
+import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
@@ -51,6 +53,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -138,8 +141,8 @@ final class LiveEntity<C, E, S> {
   }
 
   /**
-   * A command's options (see {@link dev.converge.pekko.RunOptions}), span and precondition, and
-   * this replica's floor.
+   * A command's options (see {@link dev.converge.pekko.RunOptions}), span, precondition and guard,
+   * and this replica's floor.
    */
   record Request(
       @Nullable OriginId name,
@@ -150,15 +153,56 @@ final class LiveEntity<C, E, S> {
       @Nullable String author,
       @Nullable Span span,
       @Nullable Predicate<EntityAnswer<?>> condition,
-      VersionVector floor) {
+      VersionVector floor,
+      @Nullable CommandGuard<?> guard) {
     static final Request PLAIN = new Request(null, null, null);
+
+    Request(
+        @Nullable OriginId name,
+        @Nullable VersionVector seen,
+        @Nullable Long commandHash,
+        List<OriginId> own,
+        @Nullable Long notAfter,
+        @Nullable String author,
+        @Nullable Span span,
+        @Nullable Predicate<EntityAnswer<?>> condition,
+        VersionVector floor) {
+      this(name, seen, commandHash, own, notAfter, author, span, condition, floor, null);
+    }
 
     Request(@Nullable OriginId name, @Nullable VersionVector seen, @Nullable Long commandHash) {
       this(name, seen, commandHash, List.of(), null, null, null, null, VersionVector.empty());
     }
 
     Request onlyIf(Predicate<EntityAnswer<?>> test) {
-      return new Request(name, seen, commandHash, own, notAfter, author, span, test, floor);
+      return new Request(name, seen, commandHash, own, notAfter, author, span, test, floor, guard);
+    }
+
+    Request guardedBy(CommandGuard<?> by) {
+      return new Request(
+          name, seen, commandHash, own, notAfter, author, span, condition, floor, by);
+    }
+
+    /** Returns the command's author, who saw the state that {@code seenState} computes. */
+    <T> CommandAuthor<T> authorWith(Supplier<T> seenState) {
+      return new CommandAuthor<>() {
+        @Override
+        public T state() {
+          return seenState.get();
+        }
+
+        @Override
+        public Optional<CommandUser> user() {
+          return caller();
+        }
+      };
+    }
+
+    private Optional<CommandUser> caller() {
+      Optional<CommandUser> user = guard == null ? Optional.empty() : guard.user();
+      return user.isPresent() || author == null
+          ? user
+          : Optional.of(new CommandUser(author, Set.of()));
     }
   }
 
@@ -211,7 +255,7 @@ final class LiveEntity<C, E, S> {
       return brought(counted.get(), List.of());
     }
     E event = decoded(former);
-    List<EventRecord> records = mint(List.of(event), name, former.fields(), seen, null, null);
+    List<EventRecord> records = mint(List.of(event), name, former.fields(), seen, null, null, null);
     return brought(records.get(0).dot(), records);
   }
 
@@ -292,6 +336,7 @@ final class LiveEntity<C, E, S> {
       requireSame(name, request.commandHash());
       return new Decided<>(replica().state(), replica().vector(), counted, List.of());
     }
+    CommandGuard.Check<S> check = admit(request);
     requireCondition(request);
     AuthorView<S, E> author =
         request.seen() == null
@@ -305,8 +350,9 @@ final class LiveEntity<C, E, S> {
     try {
       effect =
           author != null && isStale
-              ? decideStale(command, author)
-              : decide.apply(replica().state(), () -> stateSeenBy(author, context));
+              ? decideStale(command, author, request)
+              : decide.apply(
+                  replica().state(), request.authorWith(() -> stateSeenBy(author, context)));
     } catch (IllegalArgumentException e) {
       throw new CommandRefusedException(String.valueOf(e.getMessage()));
     }
@@ -314,13 +360,17 @@ final class LiveEntity<C, E, S> {
     if (effect instanceof Effect.Refuse<E> refusal) {
       throw new CommandRefusedException(refusal.reason());
     }
+    if (check != null && effect instanceof Effect.None<?>) {
+      check.unchanged();
+    }
     CausalContext stored =
         author != null && context != null && entity instanceof DeltaEntity
             ? author.context(false)
             : context;
     List<EventRecord> records =
         effect instanceof Effect.Persist<E> persist
-            ? mint(persist.events(), name, fields(request), stored, request.notAfter(), author)
+            ? mint(
+                persist.events(), name, fields(request), stored, request.notAfter(), author, check)
             : List.of();
     List<Dot> written = mapped(records, EventRecord::dot);
     try {
@@ -329,6 +379,14 @@ final class LiveEntity<C, E, S> {
       isSpoiled = true;
       throw notStored("folding", Objects.requireNonNullElse(e.getCause(), e));
     }
+  }
+
+  @SuppressWarnings("unchecked") // the typed reference that sent the request supplied the guard
+  private CommandGuard.@Nullable Check<S> admit(Request request) {
+    CommandGuard<S> guard = (CommandGuard<S>) request.guard();
+    return guard == null
+        ? null
+        : guard.admit(state(), !version().isEmpty() || !memory.parked().isEmpty());
   }
 
   /** Returns the name under which a request already counts, or else its own. */
@@ -408,7 +466,7 @@ final class LiveEntity<C, E, S> {
     return isNew;
   }
 
-  private Effect<E> decideStale(@Nullable C command, AuthorView<S, E> author) {
+  private Effect<E> decideStale(@Nullable C command, AuthorView<S, E> author, Request request) {
     StaleCommands<C, E, S> handler = kind.staleCommands();
     if (command == null) {
       throw stale();
@@ -418,9 +476,10 @@ final class LiveEntity<C, E, S> {
           entity.onCommand(
               state(),
               command,
-              () -> {
-                throw stale();
-              });
+              request.<S>authorWith(
+                  () -> {
+                    throw stale();
+                  }));
       if (effect instanceof Effect.Persist<E> persist
           && ContextProbe.matters(kind, replica(), persist.events(), clock.now())) {
         throw stale();
@@ -470,7 +529,8 @@ final class LiveEntity<C, E, S> {
       EventFields fields,
       @Nullable CausalContext seen,
       @Nullable Long notAfter,
-      @Nullable AuthorView<S, E> author) {
+      @Nullable AuthorView<S, E> author,
+      CommandGuard.@Nullable Check<S> check) {
     TailWanted rivals =
         seen == null ? null : memory.trimmer().wantedBy(seen, FoldLimits.END_OF_TIME);
     if (rivals != null) {
@@ -493,6 +553,12 @@ final class LiveEntity<C, E, S> {
     long last = HybridTimestamp.ofPacked(time.packed() + events.size() - 1).millis();
     if (notAfter != null && last > notAfter) {
       throw new CommandTooLateException(last - notAfter);
+    }
+    if (check != null) {
+      // Last of all checks, because the replica cannot take a minted event back.
+      HybridTimestamp at = time;
+      CausalContext after = context;
+      check.persisting(() -> preview(decoded, versions, name, fields, at, after));
     }
     for (int i = 0; i < events.size(); i++) {
       ReplicatedEvent<E> event;
@@ -525,6 +591,35 @@ final class LiveEntity<C, E, S> {
     }
     isSpoiled = false;
     return records;
+  }
+
+  /** Returns the state with events applied that are not minted yet. Changes nothing. */
+  private S preview(
+      List<E> events,
+      int[] versions,
+      @Nullable OriginId name,
+      EventFields fields,
+      HybridTimestamp time,
+      CausalContext context) {
+    S state = state();
+    Dot dot = version().next(self());
+    for (int i = 0; i < versions.length; i++) {
+      // The bytes only feed the event's hash, which an event handler cannot read.
+      ReplicatedEvent<E> event =
+          ReplicatedEvent.of(
+              dot, time, context, versions[i], name, fields, events.get(i), new byte[0]);
+      try {
+        state =
+            kind.model()
+                .apply(state, event.payload(), EventContext.of(event, Decision.apply(), List.of()));
+      } catch (Throwable e) {
+        throw notStored("folding", e);
+      }
+      context = context.with(dot);
+      dot = new Dot(dot.replica(), dot.sequence() + 1);
+      time = time.next();
+    }
+    return state;
   }
 
   /**

@@ -44,24 +44,42 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the local replica of an entity, and waits for what a level asks for. */
-public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
+public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   private final EntityRuntime hosting;
   private final PartitionId partition;
   private final EntityType<C, E, S> type;
   private final String key;
   private final String id;
+  private final @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards;
 
   /** Creates a reference to the entity of an id. */
   public LocalRef(
       EntityRuntime hosting, PartitionId partition, EntityType<C, E, S> type, String id) {
+    this(hosting, partition, type, type.key(id), id, null);
+  }
+
+  private LocalRef(
+      EntityRuntime hosting,
+      PartitionId partition,
+      EntityType<C, E, S> type,
+      String key,
+      String id,
+      @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards) {
     this.hosting = hosting;
     this.partition = partition;
     this.type = type;
-    this.key = type.key(id);
+    this.key = key;
     this.id = id;
+    this.guards = guards;
+  }
+
+  @Override
+  public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
+    return new LocalRef<>(hosting, partition, type, key, id, guards);
   }
 
   @Override
@@ -195,7 +213,15 @@ public final class LocalRef<C, E, S> implements EntityRef<C, E, S> {
                 null,
                 hosting.parts().replicas().ownFloor());
     CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
-    return give(message.apply(request, answer), answer, deadline);
+    if (guards == null) {
+      return give(message.apply(request, answer), answer, deadline);
+    }
+    return guards
+        .get()
+        .thenCompose(
+            guard ->
+                this.<EntityAnswer<Object>, EntityAnswer<S>>give(
+                    message.apply(request.guardedBy(guard), answer), answer, deadline));
   }
 
   /**

@@ -21,19 +21,35 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A reference that finds the entity's partition for each call, and so outlasts its reopening. */
-public final class RoutedRef<C, E, S> implements EntityRef<C, E, S> {
+public final class RoutedRef<C, E, S> implements Guardable<C, E, S> {
   private final EntityRoute route;
   private final EntityType<C, E, S> type;
   private final String id;
+  private final @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards;
 
   /** Creates a reference to an entity of the route's partition. */
   public RoutedRef(EntityRoute route, EntityType<C, E, S> type, String id) {
+    this(route, type, id, null);
+  }
+
+  private RoutedRef(
+      EntityRoute route,
+      EntityType<C, E, S> type,
+      String id,
+      @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards) {
     this.route = route;
     this.type = type;
     this.id = id;
+    this.guards = guards;
+  }
+
+  @Override
+  public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
+    return new RoutedRef<>(route, type, id, guards);
   }
 
   private <A> CompletionStage<A> call(Function<EntityRef<C, E, S>, CompletionStage<A>> request) {
@@ -43,7 +59,7 @@ public final class RoutedRef<C, E, S> implements EntityRef<C, E, S> {
     } catch (EntityUnavailableException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return request.apply(ref);
+    return request.apply(guards == null ? ref : Guardable.guard(ref, guards));
   }
 
   @Override
