@@ -27,6 +27,7 @@
     <module>edge/client</module>
     <module>edge/android</module>
     <module>cluster-node/core</module>
+    <module>cluster-node/access</module>
     <module>cluster-node/embedding-tests</module>
     <module>cluster-node/mqtt</module>
     <module>cluster-node/projection</module>
@@ -79,6 +80,8 @@
     <postgresql.version>42.7.13</postgresql.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.11.1</nimbus.version>
+    <cel.version>0.15.0</cel.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <caffeine.version>3.2.2</caffeine.version>
     <!-- Also in package.json, for its types, and in the class Console. -->
     <preact.version>10.26.4</preact.version>
@@ -248,6 +251,16 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.cel</groupId>
+        <artifactId>cel</artifactId>
+        <version>${cel.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -43,6 +43,11 @@
       </dependency>
       <dependency>
         <groupId>dev.converge</groupId>
+        <artifactId>converge-node-access</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.converge</groupId>
         <artifactId>converge-node-mqtt</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
+      <artifactId>converge-node-access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
       <artifactId>converge-node-mqtt</artifactId>
     </dependency>
     <!-- Libraries of the core are repeated, because Maven picks the version that is nearest to the application. -->

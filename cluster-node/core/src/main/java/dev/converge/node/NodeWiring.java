@@ -6,7 +6,10 @@ import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.LinkAddresses;
+import dev.converge.node.config.AccessSettings;
+import dev.converge.node.config.FileSettings;
 import dev.converge.node.config.IndexSettings;
+import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.PartitionSettings;
@@ -17,6 +20,7 @@ import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.Plugins;
 import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.files.FileService;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.health.HealthMonitor;
@@ -26,6 +30,7 @@ import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.admin.AdminApi;
 import dev.converge.node.http.edge.EdgeApi;
 import dev.converge.node.http.entity.EntityApi;
+import dev.converge.node.http.files.FileApi;
 import dev.converge.node.http.store.StoreApi;
 import dev.converge.node.http.stream.StreamApi;
 import dev.converge.node.index.IndexDefinition;
@@ -40,6 +45,8 @@ import dev.converge.node.metrics.NodeState;
 import dev.converge.node.metrics.NodeStates;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.NodeTls;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRulesProvider;
 import dev.converge.node.storage.Incarnations;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.storage.RestoreMark;
@@ -49,6 +56,7 @@ import dev.converge.node.store.StoreLimits;
 import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.node.sync.Edge;
 import dev.converge.node.sync.MqttProvider;
+import dev.converge.node.sync.UserGroups;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.timer.TimerIndexes;
 import dev.converge.node.timer.Timers;
@@ -116,6 +124,8 @@ final class NodeWiring {
   final PeerConnections connections;
   final NetworkConfig network;
   final ClassLoader plugins;
+  private final AccessRules rules;
+  private final Optional<FileService> files;
   private final boolean hasHttp;
   private final Readiness readiness;
   private final HealthMonitor monitor;
@@ -150,7 +160,7 @@ final class NodeWiring {
     RetirementSettings.retireAfter(raw); // an invalid value must stop the node, not one partition
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
     parts.add("data directory lock", lock::close);
-    config.tls().ifPresent(files -> NodeTls.of(files).configure(!config.peers().isEmpty(), raw));
+    config.tls().ifPresent(tls -> NodeTls.of(tls).configure(!config.peers().isEmpty(), raw));
     telemetry = Telemetry.of(config.name());
     parts.add("traces", telemetry::close);
     StoredLayout.require(config, layout);
@@ -177,6 +187,7 @@ final class NodeWiring {
     served.addAll(setup.servedTypes());
     TelemetryService.addType(served, setup.ownTypes());
     hosted = CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
+    rules = hasHttp ? startRules(raw) : AccessRules.NONE;
     List<EntityType<?, ?, ?>> types = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> types.add(type.type()));
     types.add(DeviceRegistry.TYPE);
@@ -237,6 +248,18 @@ final class NodeWiring {
     parts.add("addresses", addresses::close);
 
     StoreMembers members = new StoreMembers(partitions);
+    files =
+        FileService.start(
+            FileSettings.from(raw),
+            config.dataDir(),
+            config.name(),
+            hosted,
+            partitions,
+            questions,
+            members::names,
+            wallMillis);
+    files.ifPresent(service -> parts.add("files", service::close));
+    files.ifPresent(metrics::addFiles);
     store =
         new ReplicatedStore(
             config.name(),
@@ -270,6 +293,30 @@ final class NodeWiring {
         .getWhenTerminated()
         .thenRun(
             () -> ended.complete(new IllegalStateException("its actor system has terminated")));
+  }
+
+  /** Compiles the rules and schemas, which only HTTP callers and devices are subject to. */
+  private AccessRules startRules(Config raw) throws StartupException {
+    try {
+      AccessSettings settings = AccessSettings.from(raw, config);
+      if (settings.isEmpty()) {
+        return AccessRules.NONE;
+      }
+      BooleanSupplier isLagging = () -> false;
+      if (!settings.rules().isEmpty() && settings.maxLag().isPresent()) {
+        LagWatch watch =
+            new LagWatch(
+                settings.maxLag().get(),
+                () -> LagWatch.catchUp(partitions.open()),
+                System::nanoTime);
+        parts.add("access lag", watch.start(ended)::run);
+        isLagging = watch::isLagging;
+      }
+      return AccessRulesProvider.load(settings)
+          .compile(settings, config.documents(), hosted, isLagging);
+    } catch (InvalidConfigException e) {
+      throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
+    }
   }
 
   private static ReplicaHome openJournal(
@@ -345,12 +392,19 @@ final class NodeWiring {
       requireSameLayout();
       return new Departure(config.drainTime(), Optional.empty(), lastRows);
     }
+    UserGroups groups =
+        new UserGroups(
+            config, partitions, hosted, rules, system.executionContext()::execute, ended);
+    parts.add("groups", groups::close);
     Optional<Edge> edge =
-        config.edge().enabled() ? Optional.of(startEdge(metrics.sync())) : Optional.empty();
-    NodeBackup backup = new NodeBackup(config.name(), partitions, store::export, wallMillis);
+        config.edge().enabled() ? Optional.of(startEdge(metrics.sync(), groups)) : Optional.empty();
+    NodeBackup backup =
+        new NodeBackup(
+            config.name(), partitions, store::export, files.map(FileService::store), wallMillis);
     List<RouteGroup> routes =
         List.of(
-            new EntityApi(entities, partitions, indexes),
+            new EntityApi(entities, partitions, indexService),
+            new FileApi(files),
             new StoreApi(store),
             new StreamApi(entities, store),
             new AdminApi(
@@ -358,7 +412,7 @@ final class NodeWiring {
             new EdgeApi(edge, readings, metrics.sync()));
     HttpApi http =
         HttpApi.start(
-            system, config, hosted, entities.backlog(), metrics.http(), telemetry.api(), routes);
+            system, config, hosted, entities, groups, metrics.http(), telemetry.api(), routes);
     parts.add("HTTP", () -> StartedParts.await(http.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
     awaitWrites();
     requireSameLayout();
@@ -386,7 +440,7 @@ final class NodeWiring {
             .or(() -> readiness.isReached() ? Optional.empty() : Optional.of(Cause.STARTING)));
   }
 
-  private Edge startEdge(SyncMetrics metrics) {
+  private Edge startEdge(SyncMetrics metrics, UserGroups groups) {
     Edge edge =
         new Edge(
             config,
@@ -397,7 +451,9 @@ final class NodeWiring {
             metrics,
             MemoryBudget.of(system.settings().config()),
             system.executionContext()::execute,
-            ended);
+            ended,
+            groups,
+            files.isPresent());
     parts.add("edge", edge::close);
     return edge;
   }
@@ -409,7 +465,7 @@ final class NodeWiring {
    */
   private void awaitWrites() {
     long end = System.nanoTime() + WRITE_GRACE.toNanos();
-    while ((refusesWrites() || isForming())
+    while ((refusesWrites() || isForming() || (config.peers().isEmpty() && rules.isLagging()))
         && cluster.mismatchThatPreventsStartup().isEmpty()
         && System.nanoTime() < end) {
       LockSupport.parkNanos(POLL.toNanos());

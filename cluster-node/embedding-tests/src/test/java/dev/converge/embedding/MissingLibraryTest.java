@@ -46,6 +46,8 @@ class MissingLibraryTest {
           security.tls { certificate = a.crt, key = a.key, authorities = ca.crt } | org.bouncycastle:bcpkix-jdk18on
           security.jwt { issuer = "http://UNUSED", audience = shop } | com.nimbusds:nimbus-jose-jwt
           edge.mqtt.url = "mqtt://UNUSED" | dev.converge:converge-node-mqtt
+          access.counter.readers = "[id]" | dev.converge:converge-node-access
+          documents.job.schema { type = object } | dev.converge:converge-node-access
           database.kind = h2 | com.h2database:h2
           database { kind = postgresql, url = "jdbc:postgresql://UNUSED/a", user = a } | org.postgresql:postgresql
           """)

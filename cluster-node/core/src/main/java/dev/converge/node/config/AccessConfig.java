@@ -67,9 +67,9 @@ public record AccessConfig(
   }
 
   /** Reads it from {@code converge.security}. */
-  static AccessConfig of(Section security) {
+  static AccessConfig of(Section security, boolean hasRules) {
     Section jwtSection = security.section("jwt");
-    Optional<JwtConfig> jwt = JwtConfig.of(jwtSection);
+    Optional<JwtConfig> jwt = JwtConfig.of(jwtSection, hasRules);
     jwtSection.finish();
     // Only validated here: the HTTP API reads it from the actor system's settings.
     if (!security.flag("idempotency-per-caller")

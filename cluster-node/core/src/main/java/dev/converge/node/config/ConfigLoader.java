@@ -274,11 +274,13 @@ public final class ConfigLoader {
     Map<String, DocumentTypeConfig> documents = documents(converge.section("documents"));
     // Only validated here: the node reads them from its raw settings.
     IndexSettings.read(converge.section("indexes"), documents);
+    boolean hasRules = AccessSettings.check(converge.section("access"), documents);
     EntitiesConfig entities = StorageKeys.entities(converge.section("entities"));
     DatabaseConfig database = StorageKeys.database(converge.section("database"));
     Section partitions = converge.section("partitions");
     PartitionLayout layout = PartitionSettings.read(partitions);
     TimerSettings.read(converge.section("timers"));
+    FileSettings.read(converge.section("files"));
     RetirementSettings.read(converge.section("replicas"));
     Section store = converge.section("store");
     boolean isStoreDurable = store.flag("durability");
@@ -295,7 +297,10 @@ public final class ConfigLoader {
     Section tlsSection = security.section("tls");
     Optional<TlsConfig> tls = TlsConfig.of(tlsSection);
     tlsSection.finish();
-    AccessConfig whoMayWhat = AccessConfig.of(security);
+    AccessConfig whoMayWhat = AccessConfig.of(security, hasRules);
+    if (hasRules) {
+      AccessSettings.checkCallers(security, whoMayWhat);
+    }
     security.finish();
     Section tracingSection = converge.section("tracing");
     TracingConfig tracing = TracingConfig.of(tracingSection);
@@ -431,6 +436,7 @@ public final class ConfigLoader {
               rules.choice("on-delete-update", OnDeleteUpdate.values()),
               rules.choice("on-create-create", OnCreateCreate.values()),
               sealed(rules)));
+      AccessSettings.checkSchema(rules);
       rules.finish();
     }
     return documents;

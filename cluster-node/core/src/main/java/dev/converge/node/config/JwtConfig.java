@@ -22,7 +22,7 @@ public record JwtConfig(
   private static final String URL = "must be a URL such as https://id.example/realms/shop";
 
   /** Reads {@code converge.security.jwt}; empty where it names no issuer. */
-  static Optional<JwtConfig> of(Section jwt) {
+  static Optional<JwtConfig> of(Section jwt, boolean hasRules) {
     String roles = claim(jwt, "roles");
     String keys = claim(jwt, "keys");
     String types = claim(jwt, "types");
@@ -34,7 +34,7 @@ public record JwtConfig(
     if (!jwt.has("issuer") && !jwt.has("audience") && !jwt.has("jwks")) {
       return Optional.empty();
     }
-    if (!requiresScopes && !hasTemplates) {
+    if (!requiresScopes && !hasTemplates && !hasRules) {
       jwt.warning(
           "require-scopes",
           "is off, so a token without the claims %s and %s has access to all data; set it to on"
@@ -79,6 +79,9 @@ public record JwtConfig(
         Set.of("aud", "client_id")::contains,
         "must be one of aud, client_id",
         "aud");
+    if (jwt.has("groups")) {
+      var unused = claim(jwt, "groups");
+    }
     if (jwt.has("device-lifetime")) {
       jwt.duration(
           "device-lifetime",

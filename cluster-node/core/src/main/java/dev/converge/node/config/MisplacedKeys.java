@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 final class MisplacedKeys {
   /** Without these a node would accept every caller, so it must not start. */
   private static final String GUARDS =
-      "security\\.(tokens-file|without-token|exposed|jwt\\..+|tls\\..+)";
+      "security\\.(tokens-file|without-token|exposed|jwt\\..+|tls\\..+)"
+          + "|access\\.[^.]+\\.(readers|like)";
 
   private MisplacedKeys() {}
 

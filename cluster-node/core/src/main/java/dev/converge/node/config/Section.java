@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -285,6 +286,19 @@ final class Section {
     return value(key) != null;
   }
 
+  /** Returns whether {@code key} has the value off. */
+  boolean isOff(String key) {
+    ConfigValue value = value(key);
+    return value != null && String.valueOf(value.unwrapped()).matches("off|false");
+  }
+
+  /** Returns the object under {@code key} as JSON; empty if it is absent or something else. */
+  Optional<String> json(String key) {
+    return value(key) instanceof ConfigObject child
+        ? Optional.of(child.render(ConfigRenderOptions.concise()))
+        : Optional.empty();
+  }
+
   private @Nullable ConfigValue value(String key) {
     known.add(key);
     ConfigValue value = object.get(key);
@@ -302,8 +316,13 @@ final class Section {
   }
 
   private Problem finding(String key, String what) {
+    return new Problem(at(key), where(key), what);
+  }
+
+  /** Returns the file and line of {@code key}, or of this object if it is absent. */
+  String where(String key) {
     ConfigValue value = object.get(key);
-    return new Problem(at(key), origin(value == null ? object.origin() : value.origin()), what);
+    return origin(value == null ? object.origin() : value.origin());
   }
 
   /** Notes the keys that nobody asked for, each with the known key that it may have meant. */

@@ -1,9 +1,18 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.Problem;
+import dev.converge.node.entity.CrdtTypes;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.Plugins;
+import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRulesProvider;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +29,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Validate a node's configuration file.",
       "Reports each error with its key, file and line, and exits with code 1 if the file"
-          + " is invalid. No node is started."
+          + " is invalid. Access rules and schemas are compiled. No node is started."
     },
     mixinStandardHelpOptions = true)
 final class ConfigCommand implements Callable<Integer> {
@@ -34,9 +43,11 @@ final class ConfigCommand implements Callable<Integer> {
   private Path file = Path.of("");
 
   @Override
-  public Integer call() throws InvalidConfigException {
+  public Integer call() throws InvalidConfigException, StartupException {
     List<Problem> warnings = new ArrayList<>();
-    NodeConfig node = ConfigLoader.load(file, warnings::add).node();
+    LoadedConfig loaded = ConfigLoader.load(file, warnings::add);
+    NodeConfig node = loaded.node();
+    String rules = compile(AccessSettings.from(loaded.raw(), node), node).hash();
     PrintWriter out = spec.commandLine().getOut();
     warnings.forEach(warning -> out.println("Warning: " + warning));
     out.println(
@@ -46,8 +57,23 @@ final class ConfigCommand implements Callable<Integer> {
             + ", HTTP on "
             + node.http()
             + ", data in "
-            + node.dataDir());
+            + node.dataDir()
+            + (rules.isEmpty() ? "" : ", access rules " + rules));
     out.flush();
     return 0;
+  }
+
+  private static AccessRules compile(AccessSettings settings, NodeConfig node)
+      throws InvalidConfigException, StartupException {
+    if (settings.isEmpty()) {
+      return AccessRules.NONE;
+    }
+    List<HostedType<?, ?, ?>> served =
+        CrdtTypes.addedTo(
+            ReadyMadeTypes.with(node.documents(), Plugins.in(node.entities().plugins())),
+            List.of(),
+            node.entities());
+    return AccessRulesProvider.load(settings)
+        .compile(settings, node.documents(), served, () -> false);
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.node.security.access;
 
 import dev.converge.pekko.journal.IdOrder;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,6 +47,15 @@ public record Scopes(List<String> keys, List<String> types) {
                 "the scope '%s' is matched as a literal prefix; remove the '*' or space"
                     .formatted(each))
         .toList();
+  }
+
+  /** Returns the part of these scopes that concerns the given entity types, without any key. */
+  public Scopes onlyTypes(Collection<String> names) {
+    List<String> kept = new ArrayList<>();
+    for (String type : names) {
+      idsWithin(type, "").forEach(ids -> kept.add(ids.isEmpty() ? type : type + ":" + ids));
+    }
+    return new Scopes(List.of(), kept);
   }
 
   /** Returns whether this is everything. */

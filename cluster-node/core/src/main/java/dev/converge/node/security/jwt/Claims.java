@@ -7,6 +7,7 @@ import dev.converge.node.security.access.Credentials.RefusedException;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.User;
 import dev.converge.node.security.template.ScopeTemplates;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class Claims {
    */
   Principal principal(Map<String, Object> claims, Instant until) throws RefusedException {
     String name = name(claims);
-    checkOverage(name, claims);
+    checkOverage(name, claims, List.of(config.roles(), config.keys(), config.types()));
     List<String> roles = texts(claims, config.roles(), " ").orElse(List.of());
     Optional<Role> role = rules.role(roles);
     if (role.isEmpty()) {
@@ -50,18 +51,44 @@ final class Claims {
           "'%s' has none of the roles %s in the claim %s"
               .formatted(name, String.join(", ", rules.knownRoles()), config.roles()));
     }
+    if (!Collections.disjoint(rules.unrestricted, roles)) {
+      return new Principal(name, role.get(), Scopes.ALL, Optional.of(until));
+    }
     Scopes scopes =
-        Collections.disjoint(rules.unrestricted, roles)
-            ? Scopes.said(
-                scope(claims, config.keys(), rules.userKeys),
-                scope(claims, config.types(), rules.userTypes))
-            : Scopes.ALL;
-    return new Principal(name, role.get(), scopes, Optional.of(until));
+        Scopes.said(
+            scope(claims, config.keys(), rules.userKeys),
+            scope(claims, config.types(), rules.userTypes));
+    if (rules.ruledTypes.isEmpty()) {
+      return new Principal(name, role.get(), scopes, Optional.of(until));
+    }
+    // With these scopes, a route that knows nothing of rules denies the store and other types.
+    return new Principal(
+        name,
+        role.get(),
+        scopes.onlyTypes(rules.ruledTypes),
+        Optional.of(until),
+        Optional.empty(),
+        Optional.of(user(name, claims)));
+  }
+
+  private User user(String name, Map<String, Object> claims) throws RefusedException {
+    // A client's id is the same for all of its users, and may equal a user's subject.
+    if (!(claims.get("sub") instanceof String sub) || sub.isBlank()) {
+      throw new RefusedException(
+          "access rules require the claim sub, which the token of '%s' lacks".formatted(name));
+    }
+    if (rules.groupsClaim.isEmpty()) {
+      return User.of(name, List.of());
+    }
+    String claim = rules.groupsClaim.get();
+    checkOverage(name, claims, List.of(claim));
+    return User.of(name, texts(claims, claim, null).orElse(List.of()));
   }
 
   /** Refuses a token from which the issuer has left out a claim because of its size. */
-  private void checkOverage(String name, Map<String, Object> claims) throws RefusedException {
-    for (String claim : List.of(config.roles(), config.keys(), config.types())) {
+  private static void checkOverage(String name, Map<String, Object> claims, List<String> needed)
+      throws RefusedException {
+    for (String claim : needed) {
       if ((claims.get("_claim_names") instanceof Map<?, ?> moved && moved.containsKey(claim))
           || (claim.equals("groups") && claims.containsKey("hasgroups"))) {
         throw new RefusedException(

@@ -3,6 +3,7 @@ package dev.converge.node.security.jwt;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
+import dev.converge.node.config.AccessSettings;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.template.ScopeTemplates;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The settings of {@code converge.security.jwt} that {@link dev.converge.node.config.JwtConfig}
@@ -25,11 +27,20 @@ public final class JwtRules {
   final List<String> userKeys;
   final List<String> userTypes;
   final List<String> unrestricted;
+
+  /** The claim that lists a user's groups. */
+  final Optional<String> groupsClaim;
+
+  /** The types that have access rules; empty if the node has none. */
+  final Set<String> ruledTypes;
+
   private final Map<Role, List<String>> roleNames = new EnumMap<>(Role.class);
   private final Optional<Role> defaultRole;
   private final Optional<Duration> deviceLifetime;
 
-  private JwtRules(Config jwt) {
+  private JwtRules(Config jwt, Set<String> ruledTypes) {
+    this.ruledTypes = ruledTypes;
+    groupsClaim = jwt.hasPath("groups") ? Optional.of(jwt.getString("groups")) : Optional.empty();
     requiresScopes = jwt.getBoolean("require-scopes");
     audienceClaim = jwt.getString("audience-claim");
     userKeys = templates(jwt, "user-keys", false);
@@ -57,7 +68,8 @@ public final class JwtRules {
     Config defaults =
         ConfigFactory.parseResources(JwtRules.class.getClassLoader(), "reference-converge.conf");
     return new JwtRules(
-        settings.withOnlyPath(PATH).withFallback(defaults.withOnlyPath(PATH)).getConfig(PATH));
+        settings.withOnlyPath(PATH).withFallback(defaults.withOnlyPath(PATH)).getConfig(PATH),
+        AccessSettings.types(settings));
   }
 
   private static List<String> strings(Config jwt, String key) {

@@ -1,0 +1,112 @@
+package dev.converge.node.rules;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cel.common.values.NullValue;
+import dev.cel.runtime.CelEvaluationException;
+import dev.cel.runtime.CelVariableResolver;
+import dev.cel.runtime.Program;
+import dev.converge.node.security.access.User;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A compiled rule. It is given only the fields that it names, because CEL visits all of a value
+ * whenever it reads a part; a rule therefore costs the same on large documents. Thread-safe.
+ */
+final class Expression {
+  private final Program program;
+  private final Usage usage;
+
+  /** The values of a rule's variables. */
+  record Input(String id, JsonNode old, JsonNode doc, List<String> changed, @Nullable User user) {
+    /** Creates the input of a rule that concerns no write. */
+    Input(String id, JsonNode doc, @Nullable User user) {
+      this(id, doc, doc, List.of(), user);
+    }
+  }
+
+  Expression(Program program, Usage usage) {
+    this.program = program;
+    this.usage = usage;
+  }
+
+  /** Returns whether the result depends on the entity's state. */
+  boolean usesState() {
+    return usage.uses("doc") || usage.uses("old") || usage.uses("changed");
+  }
+
+  /** Returns whether changing these fields of {@code doc} can change the result. */
+  boolean dependsOn(List<String> changed) {
+    return usage.fieldsOf("doc").map(read -> !Collections.disjoint(read, changed)).orElse(true);
+  }
+
+  Object evaluate(Input input) throws RuleException {
+    Map<String, Object> values = new HashMap<>();
+    values.put("id", input.id());
+    values.put("changed", input.changed());
+    if (usage.uses("doc")) {
+      values.put("doc", projected("doc", input.doc()));
+    }
+    if (usage.uses("old")) {
+      values.put("old", projected("old", input.old()));
+    }
+    User user = input.user();
+    if (user != null && usage.uses("user")) {
+      values.put("user", Map.of("id", user.id(), "groups", new ArrayList<>(user.groups())));
+    }
+    CelVariableResolver variables = name -> Optional.ofNullable(values.get(name));
+    try {
+      return program.eval(variables);
+    } catch (CelEvaluationException | RuntimeException e) {
+      throw new RuleException("failed: " + e.getMessage());
+    }
+  }
+
+  private Object projected(String variable, JsonNode json) {
+    Optional<Set<String>> read = usage.fieldsOf(variable);
+    if (read.isEmpty() || !json.isObject()) {
+      return value(json);
+    }
+    Map<String, Object> fields = new HashMap<>();
+    for (String name : read.get()) {
+      JsonNode field = json.get(name);
+      if (field != null) {
+        fields.put(name, value(field));
+      }
+    }
+    return fields;
+  }
+
+  private static Object value(JsonNode json) {
+    if (json.isTextual()) {
+      return json.textValue();
+    }
+    if (json.isBoolean()) {
+      return json.booleanValue();
+    }
+    if (json.isIntegralNumber() && json.canConvertToLong()) {
+      return json.longValue();
+    }
+    if (json.isNumber()) {
+      return json.doubleValue();
+    }
+    if (json.isArray()) {
+      List<Object> elements = new ArrayList<>(json.size());
+      json.forEach(element -> elements.add(value(element)));
+      return elements;
+    }
+    if (json.isObject()) {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      json.properties().forEach(field -> fields.put(field.getKey(), value(field.getValue())));
+      return fields;
+    }
+    return NullValue.NULL_VALUE;
+  }
+}

@@ -1,0 +1,48 @@
+package dev.converge.node.rules;
+
+import dev.cel.common.types.CelKind;
+import java.util.List;
+import java.util.Locale;
+
+/** The rules that a type can have, with the variables and the result of each. */
+enum RuleKind {
+  READERS("id doc"),
+  GRANTS("id doc"),
+  CREATE("id doc changed user"),
+  UPDATE("id old doc changed user"),
+  DELETE("id old user"),
+  HISTORY("id doc user");
+
+  private final String variables;
+
+  RuleKind(String variables) {
+    this.variables = variables;
+  }
+
+  /** Returns the name of the setting. */
+  String key() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  List<String> variables() {
+    return List.of(variables.split(" "));
+  }
+
+  CelKind result() {
+    return switch (this) {
+      case READERS -> CelKind.LIST;
+      case GRANTS -> CelKind.MAP;
+      case CREATE, UPDATE, DELETE, HISTORY -> CelKind.BOOL;
+    };
+  }
+
+  /** Returns the error for a result of another type. */
+  RuleException wrongResult() {
+    return new RuleException(
+        switch (this) {
+          case READERS -> "must give a list of groups";
+          case GRANTS -> "must give a map from user ids to lists of groups";
+          case CREATE, UPDATE, DELETE, HISTORY -> "must give true or false";
+        });
+  }
+}

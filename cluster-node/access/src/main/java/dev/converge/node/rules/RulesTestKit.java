@@ -1,0 +1,179 @@
+package dev.converge.node.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.AccessSettings;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.Problem;
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.CommandRefusedException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tests access rules and schemas without a node, using the node's own checks. Entities are JSON: a
+ * document's fields, or the state of another type. Not thread-safe.
+ *
+ * <pre>{@code
+ * RulesTestKit kit = RulesTestKit.load(Path.of("node.conf"));
+ * kit.given("job", "j1", "{\"team\": \"a\", \"assignee\": \"bob\"}");
+ * assertTrue(kit.as("bob").mayWrite("job", "j1", "{\"state\": \"done\"}"));
+ * assertFalse(kit.as("eve").mayRead("job", "j1"));
+ * }</pre>
+ *
+ * <p>Methods throw an {@link IllegalArgumentException} for a type with neither rules nor a schema,
+ * so that a misspelled name cannot pass as a denial.
+ */
+public final class RulesTestKit {
+  private final RuleBook book;
+  private final Map<Name, Content> entities = new HashMap<>();
+
+  private record Name(String type, String id) {}
+
+  private RulesTestKit(LoadedConfig config) throws InvalidConfigException {
+    List<Problem> problems = new ArrayList<>();
+    AccessSettings settings = AccessSettings.from(config.raw(), config.node());
+    book = new RuleBook(settings, config.node().documents(), problems::add);
+    AccessSettings.requireNone(problems);
+  }
+
+  /**
+   * Compiles the rules and schemas of a node's configuration file.
+   *
+   * @throws InvalidConfigException if the file, a rule or a schema is invalid
+   */
+  public static RulesTestKit load(Path file) throws InvalidConfigException {
+    return new RulesTestKit(ConfigLoader.load(file));
+  }
+
+  /** Works like {@link #load} on parsed settings, which need no node name. */
+  public static RulesTestKit of(Config settings) throws InvalidConfigException {
+    Config name = ConfigFactory.parseString("converge.node.name = test");
+    return new RulesTestKit(ConfigLoader.load(settings.withFallback(name)));
+  }
+
+  /** Stores or replaces an entity without any check, and returns this kit. */
+  public RulesTestKit given(String type, String id, String json) {
+    entities.put(new Name(known(type), id), Content.live(parse(json)));
+    return this;
+  }
+
+  /** Returns a user whose token lists these groups. Stored entities grant further ones. */
+  public Caller as(String user, String... groups) {
+    return new Caller(User.of(user, List.of(groups)));
+  }
+
+  /** Returns the schema's errors for a new document, each as {@code PATH: MESSAGE}. */
+  public List<String> errors(String type, String json) {
+    return book.schemaOf(known(type)).stream()
+        .flatMap(schema -> schema.violations(null, parse(json)).stream())
+        .map(Object::toString)
+        .toList();
+  }
+
+  private String known(String type) {
+    if (!book.types().contains(type) && book.schemaOf(type).isEmpty()) {
+      throw new IllegalArgumentException(
+          "type '" + type + "' has neither rules nor a schema; rules exist for " + book.types());
+    }
+    return type;
+  }
+
+  private static JsonNode parse(String json) {
+    return Json.read(json.getBytes(UTF_8));
+  }
+
+  private Content stored(String type, String id) {
+    return entities.getOrDefault(new Name(known(type), id), Content.ABSENT);
+  }
+
+  /** A user's rights on the stored entities. Asking changes nothing. */
+  public final class Caller {
+    private final User withToken;
+
+    private Caller(User withToken) {
+      this.withToken = withToken;
+    }
+
+    /** Returns the user's groups, including those that stored entities grant. */
+    public Set<String> groups() {
+      return user().groups();
+    }
+
+    /** Returns whether the user is a reader of an entity. */
+    public boolean mayRead(String type, String id) {
+      String deciding = book.decidingType(type);
+      return book.rulesOf(deciding).mayRead(user(), id, stored(deciding, id));
+    }
+
+    /** Returns whether the user may read an entity's history. */
+    public boolean mayReadHistory(String type, String id) {
+      String deciding = book.decidingType(type);
+      return book.rulesOf(deciding).mayReadHistory(user(), id, stored(deciding, id));
+    }
+
+    /**
+     * Returns whether the rules and the schema allow a patch. It creates an entity that is not
+     * stored, and updates one that is.
+     *
+     * @param fields a JSON object of the fields to set; null values remove fields
+     */
+    public boolean mayWrite(String type, String id, String fields) {
+      JsonNode patch = parse(fields);
+      if (!patch.isObject()) {
+        throw new IllegalArgumentException("a patch must be a JSON object, but was " + fields);
+      }
+      ObjectNode next = Json.object();
+      stored(type, id).doc().properties().forEach(it -> next.set(it.getKey(), it.getValue()));
+      for (Map.Entry<String, JsonNode> field : patch.properties()) {
+        if (field.getValue().isNull()) {
+          next.remove(field.getKey());
+        } else {
+          next.set(field.getKey(), field.getValue());
+        }
+      }
+      return allows(type, id, Content.live(next));
+    }
+
+    /** Returns whether the user may delete a stored document. */
+    public boolean mayDelete(String type, String id) {
+      return allows(type, id, new Content(Status.DELETED, stored(type, id).doc()));
+    }
+
+    private boolean allows(String type, String id, Content next) {
+      User user = user();
+      Content old = stored(type, id);
+      try {
+        book.admit(
+            type, id, user, stored(book.decidingType(type), id), old.status() != Status.ABSENT);
+        book.check(type, id, user, old, next);
+        return true;
+      } catch (CommandRefusedException e) {
+        return false;
+      }
+    }
+
+    private User user() {
+      List<String> granted = new ArrayList<>();
+      entities.forEach(
+          (name, content) ->
+              granted.addAll(
+                  book.rulesOf(name.type())
+                      .grants(name.id(), content)
+                      .getOrDefault(withToken.id(), Set.of())));
+      return withToken.with(granted);
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package dev.converge.node.rules;
+
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.rules.Expression.Input;
+import dev.converge.node.security.access.AccessDeniedException;
+import dev.converge.node.security.access.User;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The rules of one type. A rule that is missing or fails denies. Thread-safe. */
+final class TypeRules {
+  /** Each group of an entity is a row in an index, so a document must not name any number. */
+  static final int MAX_GROUPS = 1_000;
+
+  private static final int MAX_GROUP_LENGTH = 300;
+
+  private final String type;
+  private final Map<RuleKind, Expression> rules;
+  private final FailureLog failures;
+
+  TypeRules(String type, Map<RuleKind, Expression> rules) {
+    this.type = type;
+    this.rules = rules;
+    this.failures = new FailureLog(type);
+  }
+
+  boolean hasGrants() {
+    return rules.containsKey(RuleKind.GRANTS);
+  }
+
+  /** Returns whether any rule depends on the entity's state. */
+  boolean usesState() {
+    return rules.values().stream().anyMatch(Expression::usesState);
+  }
+
+  Set<String> readers(String id, Content content) {
+    try {
+      return content.status() == Status.ABSENT ? Set.of() : evaluateReaders(id, content);
+    } catch (RuleException e) {
+      failures.report(RuleKind.READERS, id, e);
+      return Set.of();
+    }
+  }
+
+  Map<String, Set<String>> grants(String id, Content content) {
+    try {
+      return content.status() == Status.LIVE ? evaluateGrants(id, content) : Map.of();
+    } catch (RuleException e) {
+      failures.report(RuleKind.GRANTS, id, e);
+      return Map.of();
+    }
+  }
+
+  boolean mayRead(User user, String id, Content content) {
+    return user.isInAny(readers(id, content));
+  }
+
+  boolean mayReadHistory(User user, String id, Content content) {
+    return mayRead(user, id, content)
+        && holds(RuleKind.HISTORY, new Input(id, content.doc(), user));
+  }
+
+  /** Returns whether a user may write to an entity of another type that is like this one. */
+  boolean mayWriteLike(User user, String id, Content content) {
+    return content.status() == Status.LIVE
+        && mayRead(user, id, content)
+        && holds(RuleKind.UPDATE, new Input(id, content.doc(), user));
+  }
+
+  /**
+   * Returns whether the condition for a write holds. The user must also be a reader of an entity
+   * that exists, which the caller checks earlier.
+   *
+   * @param old absent if the write creates the entity
+   */
+  boolean allows(User user, String id, Content old, Content next, List<String> changed) {
+    Input input = new Input(id, old.doc(), next.doc(), changed, user);
+    if (old.status() == Status.ABSENT) {
+      return next.status() == Status.LIVE && holds(RuleKind.CREATE, input);
+    }
+    return holds(next.status() == Status.LIVE ? RuleKind.UPDATE : RuleKind.DELETE, input);
+  }
+
+  /**
+   * Rejects a write after which the entity's groups could not be computed, since no user could read
+   * or repair it then.
+   *
+   * @param changed the fields that the write changes
+   */
+  void requireGroups(String id, Content old, Content next, List<String> changed) {
+    boolean isNew = old.status() != Status.LIVE;
+    for (RuleKind kind : List.of(RuleKind.READERS, RuleKind.GRANTS)) {
+      Expression rule = rules.get(kind);
+      if (rule == null || !(isNew || rule.dependsOn(changed))) {
+        continue;
+      }
+      try {
+        Object unused =
+            kind == RuleKind.READERS ? evaluateReaders(id, next) : evaluateGrants(id, next);
+      } catch (RuleException e) {
+        failures.report(kind, id, e);
+        throw new AccessDeniedException(
+            ("the rule %s of '%s' would fail after this write; set the fields that it uses, and"
+                    + " name at most %d groups")
+                .formatted(kind.key(), type, MAX_GROUPS));
+      }
+    }
+  }
+
+  /** Logs that a rule has failed. */
+  void report(RuleKind kind, String id, RuleException failure) {
+    failures.report(kind, id, failure);
+  }
+
+  private boolean holds(RuleKind kind, Input input) {
+    Expression rule = rules.get(kind);
+    if (rule == null) {
+      return false;
+    }
+    try {
+      if (rule.evaluate(input) instanceof Boolean result) {
+        return result;
+      }
+      throw kind.wrongResult();
+    } catch (RuleException e) {
+      failures.report(kind, input.id(), e);
+      return false;
+    }
+  }
+
+  private Set<String> evaluateReaders(String id, Content content) throws RuleException {
+    Expression rule = rules.get(RuleKind.READERS);
+    return rule == null
+        ? Set.of()
+        : groups(RuleKind.READERS, rule.evaluate(new Input(id, content.doc(), null)));
+  }
+
+  private Map<String, Set<String>> evaluateGrants(String id, Content content) throws RuleException {
+    Expression rule = rules.get(RuleKind.GRANTS);
+    if (rule == null) {
+      return Map.of();
+    }
+    if (!(rule.evaluate(new Input(id, content.doc(), null)) instanceof Map<?, ?> byUser)) {
+      throw RuleKind.GRANTS.wrongResult();
+    }
+    Map<String, Set<String>> grants = new HashMap<>();
+    int count = 0;
+    for (Map.Entry<?, ?> entry : byUser.entrySet()) {
+      Set<String> groups = groups(RuleKind.GRANTS, entry.getValue());
+      grants.put(name(RuleKind.GRANTS, entry.getKey()), groups);
+      count += groups.size();
+      requireFew(count);
+    }
+    return Map.copyOf(grants);
+  }
+
+  private static Set<String> groups(RuleKind kind, Object value) throws RuleException {
+    if (!(value instanceof Collection<?> list)) {
+      throw kind.wrongResult();
+    }
+    Set<String> groups = new HashSet<>();
+    for (Object each : list) {
+      groups.add(name(kind, each));
+      requireFew(groups.size());
+    }
+    return Set.copyOf(groups);
+  }
+
+  private static String name(RuleKind kind, Object value) throws RuleException {
+    if (!(value instanceof String name)) {
+      throw kind.wrongResult();
+    }
+    if (name.isEmpty() || name.length() > MAX_GROUP_LENGTH) {
+      throw new RuleException("must give names of 1 to " + MAX_GROUP_LENGTH + " characters");
+    }
+    if (name.chars().anyMatch(c -> c < ' ')) {
+      throw new RuleException("must give names without control characters");
+    }
+    return name;
+  }
+
+  private static void requireFew(int groups) throws RuleException {
+    if (groups > MAX_GROUPS) {
+      throw new RuleException("must give at most " + MAX_GROUPS + " groups");
+    }
+  }
+}

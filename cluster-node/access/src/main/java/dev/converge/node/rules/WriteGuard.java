@@ -1,0 +1,78 @@
+package dev.converge.node.rules;
+
+import dev.converge.node.entity.Document;
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.CommandUser;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.CommandGuard;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the rules and the schema to one caller's write.
+ *
+ * @param caller null for a caller who is not subject to the rules
+ * @param followed the entity that decides for a user, if the type is like another one
+ */
+record WriteGuard<S>(
+    RuleBook book,
+    States states,
+    BooleanSupplier isLagging,
+    String type,
+    String id,
+    @Nullable User caller,
+    @Nullable Content followed)
+    implements CommandGuard<S> {
+  @Override
+  public Optional<CommandUser> user() {
+    return Optional.ofNullable(caller).map(it -> new CommandUser(it.id(), it.groups()));
+  }
+
+  @Override
+  public Check<S> admit(S state, boolean exists) {
+    Content old = exists ? states.of(type, state) : Content.ABSENT;
+    if (caller != null) {
+      if (isLagging.getAsBoolean()) {
+        throw new EntityUnavailableException(
+            "this node has not caught up with a majority within converge.access.max-lag;"
+                + " retry, or use another node",
+            null);
+      }
+      book.admit(type, id, caller, followed == null ? old : followed, exists);
+    }
+    return new Check<>() {
+      @Override
+      public void persisting(Supplier<S> after) {
+        if (followed == null || book.schemaOf(type).isPresent()) {
+          S next = after.get();
+          Content before = isRecreated(state, next) ? Content.ABSENT : old;
+          book.check(type, id, caller, before, states.of(type, next));
+        }
+      }
+
+      @Override
+      public void unchanged() {
+        // Success would tell a missing entity from one that the user may not read.
+        if (caller != null && followed == null && !exists) {
+          throw RuleBook.denied(type, id);
+        }
+      }
+    };
+  }
+
+  /**
+   * Returns whether a write starts a deleted document anew. One whose author had not seen the
+   * deletion keeps the old fields, and is an update.
+   */
+  private static boolean isRecreated(Object before, Object after) {
+    return before instanceof Document.State old
+        && after instanceof Document.State next
+        && old.status() == Status.DELETED
+        && next.status() == Status.LIVE
+        && next.fields().entrySet().stream()
+            .noneMatch(field -> field.getValue().equals(old.fields().get(field.getKey())));
+  }
+}

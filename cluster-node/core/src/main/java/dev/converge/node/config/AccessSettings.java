@@ -1,0 +1,235 @@
+package dev.converge.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigResolveOptions;
+import dev.converge.node.config.AccessConfig.WithoutToken;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Resolver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The access rules of {@code converge.access} and the schemas of {@code converge.documents}, not
+ * compiled yet.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ *
+ * @param rules the rules by type and key, such as {@code readers} or {@code like}; both sorted
+ * @param schemas the JSON Schemas by document type
+ * @param maxLag how long a node without a majority serves users; empty for no limit
+ */
+public record AccessSettings(
+    Map<String, Map<String, Source>> rules, Map<String, Source> schemas, Optional<Duration> maxLag) {
+  /** The key that names the type whose rules a type follows. */
+  public static final String LIKE = "like";
+
+  private static final String PATH = "converge.access";
+  private static final String MAX_LAG = "max-lag";
+  private static final String SCHEMA = "schema";
+  private static final String SCHEMA_VALUES = "must be a JSON Schema object or the path of its file";
+  private static final List<String> EXPRESSIONS =
+      List.of("readers", "grants", "create", "update", "delete", "history");
+
+  /** The text of a setting, with its full key and its file and line. */
+  public record Source(String key, String where, String text) {
+    /** Describes an error in this setting. */
+    public Problem problem(String what) {
+      return new Problem(key, where, what);
+    }
+  }
+
+  /**
+   * Reads a node's settings and schema files. As in the node's actor system, keys that {@code raw}
+   * lacks come from system properties and {@code application.conf}.
+   */
+  public static AccessSettings from(Config raw, NodeConfig node) throws InvalidConfigException {
+    Config all =
+        raw.withFallback(ConfigFactory.load().withOnlyPath("converge"))
+            .withFallback(ConfigFactory.parseString("converge {}"))
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    List<Problem> problems = new ArrayList<>();
+    Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
+    Section access = converge.section("access");
+    AccessSettings settings =
+        new AccessSettings(
+            rules(access, node.documents()),
+            schemas(converge.section("documents"), node.documents().keySet()),
+            maxLag(access));
+    if (!settings.rules().isEmpty()) {
+      checkCallers(converge.section("security"), node.access());
+    }
+    requireNone(problems);
+    return settings;
+  }
+
+  /** Returns the types that have rules in the resolved settings of a node. */
+  public static Set<String> types(Config settings) {
+    Set<String> types = new TreeSet<>();
+    if (settings.hasPath(PATH) && settings.getValue(PATH) instanceof ConfigObject access) {
+      access.forEach(
+          (type, rules) -> {
+            if (rules instanceof ConfigObject) {
+              types.add(type);
+            }
+          });
+    }
+    return types;
+  }
+
+  /** Throws if there are problems, such as those that compiling has found. */
+  public static void requireNone(List<Problem> problems) throws InvalidConfigException {
+    if (!problems.isEmpty()) {
+      throw new InvalidConfigException("converge.*", problems);
+    }
+  }
+
+  /** Returns whether there are neither rules nor schemas. */
+  public boolean isEmpty() {
+    return rules.isEmpty() && schemas.isEmpty();
+  }
+
+  /** Validates {@code converge.access}, and returns whether any type has rules. */
+  static boolean check(Section access, Map<String, DocumentTypeConfig> documents) {
+    boolean hasRules = !rules(access, documents).isEmpty();
+    if (maxLag(access).isPresent() && !hasRules) {
+      access.warning(MAX_LAG, "has no effect, because no type has rules");
+    }
+    return hasRules;
+  }
+
+  /** Validates a document type's {@code schema}. The file is not read: most commands need none. */
+  static void checkSchema(Section document) {
+    if (document.has(SCHEMA) && document.json(SCHEMA).isEmpty()) {
+      var unused = document.path(SCHEMA, SCHEMA_VALUES);
+    }
+  }
+
+  /** Checks that a user cannot escape the rules by omitting the token. */
+  static void checkCallers(Section security, AccessConfig callers) {
+    if (callers.jwt().isEmpty()) {
+      security.warning(
+          "jwt", "has no issuer, so converge.access applies to no caller; set issuer and audience");
+    } else if (callers.withoutToken() != WithoutToken.AUTO
+        && callers.withoutToken() != WithoutToken.NONE) {
+      security.problem(
+          "without-token",
+          "must be auto or none with converge.access, because rules do not restrict anonymous"
+              + " callers");
+    }
+  }
+
+  private static Optional<Duration> maxLag(Section access) {
+    return !access.has(MAX_LAG) || access.isOff(MAX_LAG)
+        ? Optional.empty()
+        : Optional.of(
+            access.duration(
+                MAX_LAG,
+                Duration.ofSeconds(1),
+                Duration.ofDays(365),
+                "must be off or a duration from 1s to 365d"));
+  }
+
+  private static Map<String, Map<String, Source>> rules(
+      Section access, Map<String, DocumentTypeConfig> documents) {
+    Map<String, Map<String, Source>> types = new TreeMap<>();
+    for (String type : access.names()) {
+      if (!type.equals(MAX_LAG) && access.has(type)) {
+        types.put(type, rulesOf(access.section(type), type, documents));
+      }
+    }
+    types.forEach(
+        (type, rules) -> {
+          Source like = rules.get(LIKE);
+          if (like == null && !rules.containsKey("readers")) {
+            access.problem(type, "must have readers, or follow another type with like");
+          } else if (like != null && rules.size() > 1) {
+            access.problem(type, "must have either like or rules of its own, not both");
+          } else if (like != null
+              && !types.getOrDefault(like.text(), Map.of()).containsKey("readers")) {
+            access.problem(
+                type, "is like '%s', which has no readers of its own".formatted(like.text()));
+          }
+        });
+    return types;
+  }
+
+  private static Map<String, Source> rulesOf(
+      Section section, String type, Map<String, DocumentTypeConfig> documents) {
+    Map<String, Source> rules = new TreeMap<>();
+    for (String key : EXPRESSIONS) {
+      if (section.has(key)) {
+        rules.put(key, source(section, key, "must be a CEL expression in quotes"));
+      }
+    }
+    if (section.has(LIKE)) {
+      rules.put(LIKE, source(section, LIKE, "must be the name of a type with rules"));
+    }
+    section.finish();
+    DocumentTypeConfig document = documents.get(type);
+    if (document == null && rules.containsKey("delete")) {
+      section.problem("delete", "applies only to document types; use update for other types");
+    }
+    if (rules.containsKey("grants") && (document == null || !keepsRemovals(document))) {
+      section.problem(
+          "grants",
+          ("requires converge.documents.%s with resolver = field-merge or last-writer-wins,"
+                  + " on-delete-update = delete-wins and on-create-create = first-wins; otherwise"
+                  + " a concurrent write could restore or change a membership")
+              .formatted(type));
+    }
+    return rules;
+  }
+
+  /** Under the other resolvers, a concurrent edit can beat a deletion or hold it back. */
+  private static boolean keepsRemovals(DocumentTypeConfig document) {
+    return (document.resolver() == Resolver.FIELD_MERGE
+            || document.resolver() == Resolver.LAST_WRITER_WINS)
+        && document.onDeleteUpdate() == OnDeleteUpdate.DELETE_WINS
+        && document.onCreateCreate() == OnCreateCreate.FIRST_WINS;
+  }
+
+  private static Source source(Section section, String key, String description) {
+    String text = section.text(key, it -> !it.isBlank(), description, "invalid");
+    return new Source(section.at(key), section.where(key), text);
+  }
+
+  private static Map<String, Source> schemas(Section documents, Set<String> declared) {
+    Map<String, Source> schemas = new TreeMap<>();
+    for (String type : documents.names()) {
+      Section document = documents.section(type);
+      if (document.has(SCHEMA) && !declared.contains(type)) {
+        document.problem(SCHEMA, "belongs to no document type of this node's configuration");
+      } else if (document.has(SCHEMA)) {
+        String json = document.json(SCHEMA).orElseGet(() -> schemaFile(document));
+        schemas.put(type, new Source(document.at(SCHEMA), document.where(SCHEMA), json));
+      }
+    }
+    return schemas;
+  }
+
+  private static String schemaFile(Section document) {
+    Path file = document.path(SCHEMA, SCHEMA_VALUES).toAbsolutePath();
+    try {
+      return Files.readString(file);
+    } catch (NoSuchFileException e) {
+      document.problem(SCHEMA, "names the file " + file + ", which does not exist");
+    } catch (IOException e) {
+      document.problem(SCHEMA, "names the file " + file + ", which cannot be read: " + e);
+    }
+    return "";
+  }
+}

@@ -1,0 +1,47 @@
+package dev.converge.node.security.access;
+
+import dev.converge.node.config.AccessSettings;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.node.lifecycle.StartupException;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The service that compiles rules and schemas. It is loaded at run time, so that a node without
+ * them needs neither CEL nor a schema validator.
+ */
+public interface AccessRulesProvider {
+  /**
+   * Finds the provider on the class path.
+   *
+   * @throws StartupException if there is none
+   */
+  static AccessRulesProvider load(AccessSettings settings) throws StartupException {
+    String feature = settings.rules().isEmpty() ? "a document schema" : "converge.access";
+    return ServiceLoader.load(AccessRulesProvider.class, AccessRulesProvider.class.getClassLoader())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new StartupException(
+                    OptionalLibrary.message(feature, "dev.converge:converge-node-access")));
+  }
+
+  /**
+   * Compiles the settings.
+   *
+   * @param served the types that the node serves
+   * @param isLagging answers {@link AccessRules#isLagging}
+   * @throws InvalidConfigException with every invalid rule and schema
+   */
+  AccessRules compile(
+      AccessSettings settings,
+      Map<String, DocumentTypeConfig> documents,
+      List<HostedType<?, ?, ?>> served,
+      BooleanSupplier isLagging)
+      throws InvalidConfigException;
+}
