@@ -1,9 +1,16 @@
+/** @import { Locks } from './types.js' */
+
 /** One tab's part in choosing the leader, by a Web Lock, which the browser passes on when its holder dies. */
 export class Election {
   #candidacy = new AbortController();
 
-  /** @param {string | undefined} name none for a store that tabs do not share @param {(signal: AbortSignal) => Promise<unknown>} lead runs until the signal, or a failure */
-  constructor(name, lead) {
+  /**
+   * @param {string | undefined} name none for a store that tabs do not share
+   * @param {(signal: AbortSignal) => Promise<unknown>} lead runs until the signal, or a failure
+   * @param {Locks} locks
+   */
+  constructor(name, lead, locks = globalThis.navigator?.locks) {
+    this.locks = locks;
     this.name = name;
     this.lead = lead;
   }
@@ -15,7 +22,7 @@ export class Election {
     const { signal } = this.#candidacy;
     try {
       const lead = () => this.lead(signal);
-      await (this.name ? navigator.locks.request(this.name, steal ? { steal } : { signal }, lead) : lead());
+      await (this.name ? this.locks.request(this.name, steal ? { steal } : { signal }, lead) : lead());
     } catch (error) {
       if (/** @type {Error} */ (error).name !== 'AbortError') throw error;
     }

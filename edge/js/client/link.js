@@ -6,6 +6,8 @@ import { decode, encode } from './frames.js';
 import { utf8 } from './json.js';
 
 const SOCKET_TIME = 4000;
+/** The value of `WebSocket.OPEN`, which Node.js 20 lacks. */
+const OPEN = 1;
 /** A load balancer may pick a node that cannot reach the session's gateway, and the next time one that can. */
 const REPEATS = 4;
 const CLOSED = 'the connection was closed';
@@ -35,11 +37,14 @@ export class Link {
   #can;
   #sent = new Deltas();
   #gateway;
+  #fetch;
   #listener;
 
   /** @param {string} gateway @param {Options} options @param {Listener} listener */
   constructor(gateway, options, listener) {
     this.#gateway = gateway.replace(/\/$/, '');
+    /** @type {(url: string, request: RequestInit) => Promise<Response>} */
+    this.#fetch = (url, request) => (options.fetch ?? fetch)(url, request);
     this.#listener = listener;
     this.#open(options).then(listener.opened, this.#lose);
   }
@@ -49,7 +54,7 @@ export class Link {
     this.#listener.lost(typeof code === 'string' ? code : 'offline', message, after);
 
   /** @param {Options} options */
-  async #open({ token: given, transport }) {
+  async #open({ token: given, transport, WebSocket: Socket = globalThis.WebSocket }) {
     let token;
     try {
       token = `${(await (typeof given === 'function' ? given() : given)) || ''}`.trim();
@@ -60,8 +65,8 @@ export class Link {
       throw failure('unauthenticated', `cannot get a token: ${error}`);
     }
     // A subprotocol cannot carry all characters.
-    if (transport === 'http' || !globalThis.WebSocket || /[^\w.~+-]/.test(token) || this.#abort.signal.aborted) return;
-    const socket = new WebSocket(`${this.#gateway.replace(/^http/, 'ws')}/v1/sync`, [
+    if (transport === 'http' || !Socket || /[^\w.~+-]/.test(token) || this.#abort.signal.aborted) return;
+    const socket = new Socket(`${this.#gateway.replace(/^http/, 'ws')}/v1/sync`, [
       'converge-sync.1',
       ...(token ? [`bearer.${token}`] : []),
     ]);
@@ -71,7 +76,7 @@ export class Link {
       if (transport !== 'websocket') timer = setTimeout(resolve, SOCKET_TIME);
     });
     clearTimeout(timer);
-    if (socket.readyState === WebSocket.OPEN && !this.#abort.signal.aborted) return this.#listen(socket);
+    if (socket.readyState === OPEN && !this.#abort.signal.aborted) return this.#listen(socket);
     socket.close();
     if (transport !== 'websocket') return;
     await this.#post('[]'); // scripts cannot see why a WebSocket was refused
@@ -110,7 +115,7 @@ export class Link {
     }
     this.#report('up', (packed ?? bytes).length, [frame], text);
     if (!this.socket) this.#post(packed ?? text).then(this.#listener.received, this.#lose);
-    else if (this.socket.readyState === WebSocket.OPEN) this.socket.send(packed ?? text);
+    else if (this.socket.readyState === OPEN) this.socket.send(packed ?? text);
   }
 
   /** @param {string | Uint8Array<ArrayBuffer>} body @returns {Promise<Frame[]>} */
@@ -118,7 +123,7 @@ export class Link {
     const headers = new Headers(this.#headers);
     const { signal } = this.#abort;
     if (typeof body !== 'string') headers.set('Content-Encoding', 'gzip');
-    const response = await fetch(`${this.#gateway}/v1/sync`, { method: 'POST', headers, body, signal }).catch(
+    const response = await this.#fetch(`${this.#gateway}/v1/sync`, { method: 'POST', headers, body, signal }).catch(
       async (error) => {
         throw (await this.#originProblem()) ?? error;
       },
@@ -139,7 +144,7 @@ export class Link {
   async #originProblem() {
     const origin = globalThis.location?.origin;
     if (this.#can || !origin || origin === new URL(this.#gateway).origin) return;
-    return fetch(`${this.#gateway}/health/live`, { mode: 'no-cors', signal: this.#abort.signal }).then(
+    return this.#fetch(`${this.#gateway}/health/live`, { mode: 'no-cors', signal: this.#abort.signal }).then(
       () => failure('origin-not-allowed', `${this.#gateway} does not allow ${origin}; see converge.http.origins`),
       () => undefined,
     );

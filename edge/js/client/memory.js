@@ -1,7 +1,24 @@
 // The client loads this module only where there is no IndexedDB.
-/** @import { Change, Confirmed, Head, Storage, Write } from './types.js' */
+/** @import { Change, Confirmed, Head, Json, Options, Storage, Write } from './types.js' */
 import { demand } from './errors.js';
-import { claimed, unsentOf } from './store.js';
+import { MemoryLocks, newChannelClass } from './memory-tabs.js';
+import { claimed, isPurged, unsentOf } from './store.js';
+
+class Database {
+  /** @type {Head | undefined} */
+  head;
+  /** @type {Map<number, Write>} */
+  writes = new Map();
+  /** @type {Map<string, Confirmed>} */
+  states = new Map();
+  /** @type {Map<string, Json>} */
+  files = new Map();
+  /** @type {Map<MemoryStore, (() => void) | undefined>} the open stores, each with the function that closes its client */
+  users = new Map();
+}
+
+/** @type {WeakMap<MemoryStore, Database>} */
+const databases = new WeakMap();
 
 /**
  * An in-memory database for Node.js and for tests. Only one client can use it at a time. Its contents outlive the
@@ -9,53 +26,96 @@ import { claimed, unsentOf } from './store.js';
  * @implements {Storage}
  */
 export class MemoryStore {
-  /** @type {Head | undefined} */
-  #head;
-  /** @type {Map<number, Write>} */
-  #writes = new Map();
-  /** @type {Map<string, Confirmed>} */
-  #states = new Map();
-  #isOpen = false;
+  /** @type {string | undefined} set only for the tabs of a `MemoryDevice` */
+  name;
 
-  /** @param {string} device @param {string} [owner] */
-  async open(device, owner) {
-    demand(!this.#isOpen, 'the store is in use by another client; close it first', 'in-use', Error);
-    this.#head = claimed(this.#head, device, owner);
-    this.#isOpen = true;
+  constructor() {
+    databases.set(this, new Database());
+  }
+
+  get #database() {
+    return /** @type {Database} */ (databases.get(this));
+  }
+
+  /** @param {string} device @param {string} [owner] @param {() => void} [onClose] */
+  async open(device, owner, onClose) {
+    const database = this.#database;
+    demand(!database.users.has(this), 'the store is in use by another client; close it first', 'in-use', Error);
+    database.head = claimed(database.head, device, owner);
+    database.users.set(this, onClose);
   }
 
   #openHead() {
-    demand(this.#isOpen && this.#head, 'the client is closed', 'closed', Error);
-    return this.#head;
+    const { users, head } = this.#database;
+    demand(users.has(this) && head, 'the client is closed', 'closed', Error);
+    return head;
   }
 
-  async load() {
-    const [writes, states] = [[...this.#writes.values()], [...this.#states.values()]];
-    return structuredClone({ head: this.#openHead(), writes, states });
-  }
-
-  /** @param {Change} change */
-  async commit(change) {
+  /** @param {string} [term] @param {number} [revision] */
+  async load(term, revision) {
     const head = this.#openHead();
+    if (term) head.term = term;
+    const { writes, states } = head.revision === revision ? new Database() : this.#database;
+    return structuredClone({ head, writes: [...writes.values()], states: [...states.values()] });
+  }
+
+  /** @param {Change} change @param {string} [term] */
+  async commit(change, term) {
+    const head = this.#openHead();
+    const database = this.#database;
+    demand(!term || term === head.term, 'another tab is the leader', 'superseded', Error);
     for (const write of change.added ?? []) write.seq = ++head.seq;
-    const { added = [], writes, states, progress = head.progress } = structuredClone(change);
-    for (const write of added) this.#writes.set(write.seq, write);
-    for (const [seq, write] of writes ?? []) write ? this.#writes.set(seq, write) : this.#writes.delete(seq);
-    for (const [key, state] of states ?? []) state ? this.#states.set(key, state) : this.#states.delete(key);
+    const { added = [], writes, states, files, purged, progress = head.progress } = structuredClone(change);
+    for (const write of added) database.writes.set(write.seq, write);
+    apply(database.writes, writes);
+    apply(database.states, states);
+    apply(database.files, files);
+    const keys = new Set(purged);
+    for (const entry of purged ? database.files : []) if (isPurged(keys, entry)) database.files.delete(entry[0]);
     head.progress = progress;
     return ++head.revision;
   }
 
+  /** @param {string} prefix */
+  async files(prefix) {
+    this.#openHead();
+    const rows = [...this.#database.files].filter(([key]) => key.startsWith(prefix));
+    return structuredClone(rows.sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
   /** @param {boolean} force */
   async wipe(force) {
-    const unsent = unsentOf([...this.#writes.values()], force);
-    this.#head = undefined;
-    this.#writes.clear();
-    this.#states.clear();
+    const database = this.#database;
+    const unsent = unsentOf([...database.writes.values()], force);
+    database.head = undefined;
+    for (const table of [database.writes, database.states, database.files]) table.clear();
+    for (const [store, onClose] of database.users) if (store !== this) onClose?.();
     return unsent;
   }
 
   close() {
-    this.#isOpen = false;
+    this.#database.users.delete(this);
+  }
+}
+
+/** @template K, V @param {Map<K, V>} table @param {Map<K, V | null>} [rows] */
+function apply(table, rows) {
+  for (const [key, row] of rows ?? []) row ? table.set(key, row) : table.delete(key);
+}
+
+/** A browser profile in memory, for tests of several tabs: its clients share a database and elect a leader. */
+export class MemoryDevice {
+  #database = new Database();
+  #locks = new MemoryLocks();
+  #Channel = newChannelClass();
+
+  /**
+   * Returns the options of `EdgeClient.open` for one more tab.
+   * @returns {Required<Pick<Options, 'store' | 'locks' | 'BroadcastChannel'>>}
+   */
+  options() {
+    const store = Object.assign(new MemoryStore(), { name: 'memory' });
+    databases.set(store, this.#database);
+    return { store, locks: this.#locks, BroadcastChannel: this.#Channel };
   }
 }

@@ -1,5 +1,5 @@
 /** @import { Tab } from './tab.js' */
-/** @import { Command, Model, Named, Write } from './types.js' */
+/** @import { Change, Command, Json, Model, Named, Write } from './types.js' */
 import { demand, storageFailure } from './errors.js';
 import { plain, stringify, utf8 } from './json.js';
 import { moment } from './leader.js';
@@ -27,6 +27,8 @@ export class Writer {
   saved = Promise.resolve();
   /** @type {Write[]} */
   #added = [];
+  /** @type {[string, Json][]} */
+  #files = [];
   #tab;
 
   /** @param {Tab} tab */
@@ -34,8 +36,11 @@ export class Writer {
     this.#tab = tab;
   }
 
-  /** Shows a write at once and resolves when it is stored. @param {Named} entity @param {Command} given */
-  write({ type, id }, given) {
+  /**
+   * Shows a write at once and resolves when it is stored, in one transaction with the rows of its files.
+   * @param {Named} entity @param {Command} given @param {Change['files']} [files]
+   */
+  write({ type, id }, given, files) {
     const { closed, mirror, self } = this.#tab;
     const entity = { type, id };
     closed.signal.throwIfAborted();
@@ -52,7 +57,8 @@ export class Writer {
       if (error instanceof Error && !('code' in error)) Reflect.set(error, 'code', 'command');
       throw error;
     }
-    if (!this.#added.length) this.saved = this.saved.catch(() => {}).then(() => this.#save(this.#added.splice(0)));
+    if (!this.#added.length) this.saved = this.saved.catch(() => {}).then(() => this.#save());
+    this.#files.push(...(files ?? []));
     const stored = this.saved.then(() => /** @type {Write} */ (writes.at(-1)));
     // A controlled input of React loses its caret unless it learns of its own write within the event.
     if (this.#added.push(...writes) <= EAGER_WRITES) this.#tab.emitChanges();
@@ -60,10 +66,10 @@ export class Writer {
     return stored;
   }
 
-  /** @param {Write[]} added */
-  async #save(added) {
+  async #save() {
+    const [added, files] = [this.#added.splice(0), new Map(this.#files.splice(0))];
     try {
-      await this.#tab.commit({ added });
+      await this.#tab.commit(files.size ? { added, files } : { added });
     } catch (error) {
       for (const write of added) this.#tab.mirror.unstage(write);
       throw storageFailure(error);

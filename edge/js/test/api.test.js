@@ -34,10 +34,11 @@ async function surface(folder) {
   return names;
 }
 
-/** Returns TypeScript that compiles only if the current types have all that the released ones had. */
-function typeChecks() {
+/** Returns TypeScript that compiles only if the current types have all that the released ones had. @param {string} folder */
+function typeChecks(folder) {
+  const { exports } = JSON.parse(readFileSync(join(folder, 'package/package.json'), 'utf8'));
   return [
-    `import type * as Old from './package/target/types.js';`,
+    `import type * as Old from './package/${exports['./types'].types.replace('.d.ts', '.js')}';`,
     `import type * as New from ${JSON.stringify(join(CURRENT, 'client/types.js'))};`,
     'type Fits<A extends B, B> = A;',
     ...[...INPUTS, ...OUTPUTS].map((name) => `export type Keys${name} = Fits<keyof Old.${name}, keyof New.${name}>;`),
@@ -68,7 +69,7 @@ for (const release of releases) {
   });
 
   test(`the client's types have every property of ${release}, and accept its options`, () => {
-    writeFileSync(join(folder, 'check.mts'), typeChecks());
+    writeFileSync(join(folder, 'check.mts'), typeChecks(folder));
     const compilerOptions = { strict: true, noEmit: true, module: 'preserve', target: 'es2022', types: [] };
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['check.mts'] }));
     const { status, stdout } = spawnSync(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder], { encoding: 'utf8' });
