@@ -1,5 +1,6 @@
 /** @import { Ledger } from './ledger.js' */
 /** @import { JsonObject, Named, Problem, Session } from './types.js' */
+import { isGoverned, takeGone } from './groups.js';
 import { isEqual } from './json.js';
 import { UNLOADED } from './ledger.js';
 import { patched } from './patches.js';
@@ -13,6 +14,7 @@ export function takeItem(ledger, session, item, finalTo = 0) {
   if (!ledger.states.has(keyOf(entity)) && (item.gone || !ledger.filtersOf(entity).length)) return;
   try {
     if (item.problem) takeProblem(ledger, session, entity, item.problem);
+    else if (item.gone && isGoverned(session)) takeGone(ledger, session, entity, item.seen);
     else takeState(ledger, session, entity, item, finalTo);
   } catch (error) {
     takeProblem(ledger, session, entity, { code: 'unreadable', detail: /** @type {Error} */ (error).message });
@@ -38,7 +40,7 @@ export function takeProblem(ledger, session, entity, problem) {
  * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {JsonObject} item @param {number} finalTo
  */
 function takeState(ledger, session, entity, item, finalTo) {
-  const { seen, time = 0, erased } = item;
+  const { seen, time = 0, erased, groups } = item;
   const key = keyOf(entity);
   // The answer to a request from before the last `hello` may bring what that has denied.
   if (session.deferred.get(key)) return;
@@ -46,13 +48,20 @@ function takeState(ledger, session, entity, item, finalTo) {
   positions(seen); // refuses a broken token before it is stored
   const held = session.held.get(key);
   let state = item.state;
+  // The gateway repeats a state that the device has: that still ends being behind, and may change its groups.
+  if (item.patch && known && known.seen === seen && !held) {
+    const isBehind = staysBehind(ledger, session, entity, seen);
+    if (!known.isBehind === !isBehind && isEqual(known.groups, groups)) return;
+    return ledger.confirm(entity, { groups, isBehind, problem: undefined });
+  }
+  if (held && held.seen === seen) held.groups = groups;
   if (item.patch) {
     if ([known, held].some((it) => it && covers(it.seen, seen))) return;
     const base = [known, held].find((it) => it?.seen === item.base && it?.state !== undefined);
     if (!base) {
       session.held.delete(key);
       session.isThrough = false;
-      return ledger.confirm(entity, { isBehind: true });
+      return skip(ledger, session, entity, seen);
     }
     state = patched(base.state, item.patch, item.form);
   }
@@ -63,21 +72,41 @@ function takeState(ledger, session, entity, item, finalTo) {
   if (isAmbiguous || !(isNewer || (known.time && known.time <= finalTo)) || (item.gone && known?.isNamed)) {
     // Live states often overtake verdicts. Holding them saves fetching them again, whole.
     if (isAmbiguous && session.flying.size) session.held.set(key, { ...item, state, patch: undefined });
-    return ledger.confirm(entity, { isBehind: true });
+    return skip(ledger, session, entity, seen);
   }
   // The gateway still sends by id what the device has released since its last `hello`.
   const isWanted = known?.isNamed || ledger.filtersOf(entity).some((filter) => matches(state, filter.where));
   const isGone = item.gone || (!isWanted && erased === undefined);
   const isKnown = known?.seen === seen && known?.erased === erased && isEqual(known?.state, state);
-  if (isKnown && !known?.isBehind && !isGone) return;
-  const isBehind = (ledger.isStale || ledger.untold.has(key)) && known?.isBehind;
-  ledger.confirm(entity, isGone ? null : { seen: seen || NOTHING, time, state, erased, isBehind, problem: undefined });
+  if (isKnown && !known?.isBehind && !isGone && isEqual(known?.groups, groups)) return;
+  if (erased !== undefined || isGone) session.skipped.delete(key);
+  const isBehind = staysBehind(ledger, session, entity, seen);
+  const fields = { seen: seen || NOTHING, time, state, erased, isBehind, problem: undefined };
+  // Without access rules, no state is stored with their fields.
+  const access = (groups || known?.groups || known?.isGone) && { groups, isGone: undefined };
+  ledger.confirm(entity, isGone ? null : { ...fields, ...access });
   for (const write of ledger.queue.of(entity)) {
     const isIn = !!write.place && ((isNewer && write.isIn) || covers(seen, write.place));
     if (erased !== undefined && !lacksVerdict(write) && !session.flying.has(write))
       ledger.update(write, hasFailed(write) ? ERASED : null);
     else if (write.place && isIn !== write.isIn) ledger.update(write, { isIn });
   }
+}
+
+/** Notes a state that the device could not take. @param {Ledger} ledger @param {Session} session @param {Named} entity @param {string} seen */
+function skip(ledger, { skipped }, entity, seen) {
+  if (!covers(skipped.get(keyOf(entity)) ?? NOTHING, seen)) skipped.set(keyOf(entity), seen);
+  ledger.confirm(entity, { isBehind: true });
+}
+
+/**
+ * Responses can overtake each other, so a late one must not hide that a newer state was skipped.
+ * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {string} seen
+ */
+function staysBehind(ledger, { skipped }, entity, seen) {
+  if (!covers(seen, skipped.get(keyOf(entity)) ?? NOTHING)) return true;
+  skipped.delete(keyOf(entity));
+  return ledger.staysBehind(entity);
 }
 
 /**

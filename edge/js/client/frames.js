@@ -77,6 +77,7 @@ const state = shape(
     form: maybeNumber,
     version: maybeText,
     erased: maybeText,
+    groups: optional(list(text)),
     problem: optional(problem),
   },
   (it) =>
@@ -104,7 +105,11 @@ const verdict = shape({
   why: maybeText,
   conflict: maybeText,
   after: maybeNumber,
+  errors: optional(list(shape({ path: text, message: text }))),
 });
+const sums = list(
+  shape({ group: text, filter: (value) => number(value ?? 0, 'filter'), sum: (value) => number(value ?? 0, 'sum') }),
+);
 // A depth of 41 leaves the 32 levels that nodes take.
 export const presence = is('at most 1,024 bytes', (value) => utf8(stringify(value ?? null, false, 41)).length <= 1024);
 
@@ -125,7 +130,7 @@ const FRAMES = {
     history: maybeText,
   }),
   write: shape(
-    { batch: number, until: number, run: text, seen: list(text), items: list(item, 500) },
+    { batch: number, until: number, run: text, seen: list(text), items: list(item, 500), access: optional(text, '') },
     ({ items, seen }) => {
       for (const { s = 0 } of items) if (s >= seen.length) malformed('s', "an index into 'seen'");
     },
@@ -143,6 +148,7 @@ const FRAMES = {
     delay: maybeNumber,
     room: maybeNumber,
     digest: optional(list(number)),
+    holds: filters,
   }),
   presence: shape({ ...entity, state: presence }),
   welcome: shape({
@@ -161,9 +167,22 @@ const FRAMES = {
   mark: shape({ history: text, now: maybeNumber }),
   reset: shape({ history: text, kept: maybeText, removed: flag }),
   verdicts: shape({ batch: maybeNumber, run: text, items: list(verdict), safe: names }),
-  changes: shape({ ask: number, items: list(state), from: text, finalTo: maybeNumber, more: flag }),
+  changes: shape({
+    ask: number,
+    items: list(state),
+    from: text,
+    finalTo: maybeNumber,
+    more: flag,
+    access: optional(shape({ groups: list(text), token: (value) => text(value ?? '', 'token') })),
+    // An empty list says that the device should hold nothing.
+    sums: (value, field) => value && sums(value, field),
+  }),
   answer: shape({ ask: number, item: optional(state), problem: optional(problem) }),
-  peers: shape({ ...entity, peers: list(shape({ device: text, run: text, state: any })), denied: flag }),
+  peers: shape({
+    ...entity,
+    peers: list(shape({ device: text, run: text, state: any, user: maybeText })),
+    denied: flag,
+  }),
   part: shape({ ask: number, sum: like(/^[0-9a-f]{64}$/), size: number, at: maybeNumber, bytes: maybeText }),
   have: shape({ ask: number, upTo: maybeNumber, size: number }),
   slow: shape({ ms: maybeNumber, items: maybeNumber }),

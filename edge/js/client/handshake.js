@@ -3,6 +3,7 @@
 /** @import { Machine } from './machine.js' */
 /** @import { Filter, Frame, Named, Session, SetAside, Write } from './types.js' */
 import { takeProblem } from './download.js';
+import { isGoverned } from './groups.js';
 import { own } from './json.js';
 import { hasPrefixOf } from './ledger.js';
 import { keyOf, lacksVerdict } from './queue.js';
@@ -39,7 +40,11 @@ export const newSession = (welcome) => ({
   flying: new Map(),
   early: new Set(),
   held: new Map(),
+  skipped: new Map(),
   deferred: new Map(),
+  suspects: [],
+  queried: new WeakSet(),
+  fence: 0,
   conflicts: [],
   batch: 0,
   asked: 0,
@@ -67,6 +72,12 @@ export function takeWelcome(ledger, session) {
   const { denied, want, types, limits, user = ledger.progress.user } = session.welcome;
   const [isRefused, isGranted] = [namedBy(denied), namedBy(want)];
   session.deferred.clear();
+  session.suspects = [];
+  // Without rules, entities that were gone may be readable.
+  if (ledger.progress.access && !isGoverned(session)) {
+    ledger.advance({ access: undefined });
+    ledger.reload(() => true);
+  }
   const emptied = new Set();
   for (const entity of denied ? [...ledger.states.values(), ...ledger.queue.all()] : []) {
     if (!isRefused(entity) || isGranted(entity) || session.deferred.has(keyOf(entity))) continue;

@@ -35,7 +35,12 @@ export class Leader {
     this.#term = term;
     this.#onFailure = onFailure;
     this.#seq = contents.head.seq;
-    this.#machine = new Machine(tab.self, tab.settings, contents, moment());
+    this.#machine = new Machine(
+      { ...tab.self, joinPatches: tab.options.joinPatches },
+      tab.settings,
+      contents,
+      moment(),
+    );
     if (tab.status.phase === 'paused') this.#machine.end('paused', 'paused', 'paused');
     this.step();
   }
@@ -90,6 +95,11 @@ export class Leader {
       }),
   };
 
+  /** The sync's copies of the confirmed states. It replaces them, and never modifies one. */
+  get states() {
+    return this.#machine.ledger.states;
+  }
+
   #noAnswer() {
     const { code, error } = this.#machine.failure;
     return { problem: { code, detail: error } };
@@ -135,6 +145,8 @@ export class Leader {
     input?.(machine);
     const change = machine.ledger.takeChange();
     if (change) await this.#tab.commit(change, this.#term);
+    const removed = machine.ledger.removed.splice(0);
+    if (removed.length) this.#tab.announce('removed', removed);
     // Before the effects, so that the status is current when `sync` resolves.
     if (!this.#isStopped && !isEqual(this.#status(), this.#tab.status)) this.calls.status();
     for (const effect of machine.effects.splice(0)) if (!this.#isStopped) await this.#perform(effect);

@@ -6,10 +6,20 @@ import { NOTHING } from './tokens.js';
 
 export const MAX_IDS = 10_000;
 /** What is left of an entity whose state is deleted. */
-export const UNLOADED = { seen: NOTHING, time: 0, state: undefined, erased: undefined, isBehind: true };
+export const UNLOADED = {
+  seen: NOTHING,
+  time: 0,
+  state: undefined,
+  erased: undefined,
+  groups: undefined,
+  isGone: undefined,
+  isBehind: true,
+};
 
 /** @param {Confirmed | undefined} known */
 export const isDenied = (known) => known?.problem?.code === 'not-allowed';
+/** Tells whether scopes or access rules keep an entity from the device. @param {Confirmed | undefined} known */
+export const isWithheld = (known) => known?.isGone || isDenied(known);
 /** Tells whether `want` has named an entity. @param {Confirmed | undefined} known */
 const isPinned = (known) => known?.isNamed && !known.use;
 /** @param {Filter} filter @param {Named} entity */
@@ -25,6 +35,8 @@ export class Ledger {
   untold = new Set();
   /** True if the gateway was told of entities that the device does not keep. */
   isNarrower = false;
+  /** @type {Named[]} entities whose states were deleted for lack of access, until the application is told */
+  removed = [];
   /** @type {Map<string, number>} the number of watchers in all tabs, by key */
   #watchers = new Map();
   /** @type {Set<string>} */
@@ -66,7 +78,13 @@ export class Ledger {
   /** @param {Named} entity @param {Partial<Confirmed> | null} fields null forgets it */
   confirm({ type, id }, fields) {
     const key = keyOf({ type, id });
-    const state = fields && { type, id, seen: NOTHING, time: 0, ...this.states.get(key), ...fields };
+    const known = this.states.get(key);
+    const state = fields && { type, id, seen: NOTHING, time: 0, ...known, ...fields };
+    if (known?.time && state && isWithheld(state)) this.removed.push({ type, id });
+    if (known?.time && (!state?.time || state.erased !== undefined)) {
+      this.#change.purged ??= [];
+      this.#change.purged.push(key);
+    }
     if (state) this.states.set(key, state);
     else this.states.delete(key);
     this.#touched.add(key);
@@ -82,6 +100,11 @@ export class Ledger {
   /** @param {Named} entity */
   filtersOf(entity) {
     return this.progress.areas.map((area) => area.filter).filter((filter) => hasPrefixOf(filter, entity));
+  }
+
+  /** Tells whether an entity has to stay behind, as cursors skip what the last `hello` omits. @param {Named} entity */
+  staysBehind(entity) {
+    return (this.isStale || this.untold.has(keyOf(entity))) && this.states.get(keyOf(entity))?.isBehind;
   }
 
   /** Tells whether a filter brings an entity whatever its state. @param {Named} entity */
@@ -143,7 +166,7 @@ export class Ledger {
     this.isStale = true;
     for (const known of this.states.values()) {
       if (ids.has(known.id) ? known.type === filter.type : hasPrefixOf(filter, known) && !isPinned(known))
-        this.confirm(known, { isNamed: true, use: 'left' });
+        this.confirm(known, { isNamed: true, use: 'left', isBehind: known.isBehind || !('state' in known) });
     }
   }
 
@@ -152,14 +175,16 @@ export class Ledger {
    * and the next `hello` need not name it. @param {Confirmed | undefined} known
    */
   #release(known, isBeforeHello = false) {
-    if (!known || isPinned(known) || !(known.use || isDenied(known)) || this.isInUse(known)) return;
+    if (!known || isPinned(known) || !(known.use || isWithheld(known)) || this.isInUse(known)) return;
+    if (known.isGone && known.isBehind) return;
     // Its writes go first: they hold its contents too.
-    if (isDenied(known) && this.queue.of(known).some((write) => write.status === 'safe')) return;
+    if (isWithheld(known) && this.queue.of(known).some((write) => write.status === 'safe')) return;
     const filters = this.filtersOf(known);
+    // A state of a lazy type is only in the database.
     const stays = filters.length
-      ? known.isBehind || filters.some((filter) => matches(known.state, filter.where))
+      ? known.isBehind || !('state' in known) || filters.some((filter) => matches(known.state, filter.where))
       : this.#keepUsed && known.use === 'used';
-    if (isDenied(known) || !stays) {
+    if (isWithheld(known) || !stays) {
       this.confirm(known, null);
       this.isNarrower = true;
     } else if (filters.length && isBeforeHello) this.confirm(known, { isNamed: false, use: undefined });

@@ -1,7 +1,9 @@
-/** @import { Code, Contents, Effect, Filter, Frame, Identity, Moment, Named, Phase, Session, SetAside, Settings, Write } from './types.js' */
+/** @import { Code, Contents, Effect, Filter, Frame, Identity, JsonObject, Moment, Named, Phase, Session, SetAside, Settings, Write } from './types.js' */
 import { takeItem } from './download.js';
 import { guarded } from './errors.js';
+import { isGoverned, MAX_HOLDS, review, takeAccess } from './groups.js';
 import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
+import { joinedPatch } from './joins.js';
 import { byType, isDenied, Ledger, MAX_IDS } from './ledger.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
 import { hasFailed, isDone, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
@@ -94,7 +96,10 @@ export class Machine {
         if (other.conflict === write.command.conflict) ledger.update(other, { conflict: undefined, why: undefined });
       }
     } else if (last?.status === 'pending' && runOf(last) === runOf(write) && !this.#isPartOfRound(last)) {
-      const command = guarded(() => this.self.models.get(write.type)?.coalesce?.(last.command, write.command));
+      const { models, joinPatches } = this.self;
+      const command = guarded(
+        () => joinedPatch(joinPatches, last, write) ?? models.get(write.type)?.coalesce?.(last.command, write.command),
+      );
       if (command) {
         ledger.update(last, null);
         ledger.update(write, { command });
@@ -241,7 +246,9 @@ export class Machine {
     // A busy gateway is still working on the answer.
     if (!frames.length && (this.phase === 'syncing' || this.phase === 'handshake'))
       this.due = Math.max(this.due, now.steady + this.settings.answer);
-    const isNews = frames.some((frame) => frame.items?.length || frame.safe || frame.peers || frame.more);
+    const isNews = frames.some(
+      (frame) => frame.items?.length || frame.safe || frame.peers || frame.more || frame.access,
+    );
     for (const frame of frames) {
       const { session } = this;
       const kind = frame.frame;
@@ -257,7 +264,7 @@ export class Machine {
       if (kind === 'mark' && frame.now) session.lead = frame.now - now.steady;
       if (kind === 'changes') this.#changes(session, frame, isNews);
       if (kind === 'slow') session.slow = { until: now.steady + (frame.ms ?? 0), items: frame.items };
-      if (kind === 'answer' && frame.item) takeItem(ledger, session, frame.item);
+      if (kind === 'answer' && frame.item) this.#answer(session, frame);
       if (kind === 'answer' || kind === 'peers') this.effects.push({ kind, frame });
       if (kind === 'have') {
         takeHave(this, session, frame);
@@ -301,12 +308,31 @@ export class Machine {
     this.#start(session);
   }
 
+  /** @param {Session} session @param {Frame} answer */
+  #answer(session, { ask, item }) {
+    // A state of a group that the cursor does not know of would not be removed with that group.
+    const mine = this.ledger.progress.access?.groups ?? [];
+    const isTracked = (item.groups ?? []).every((/** @type {string} */ group) => mine.includes(group));
+    if (isTracked && ask > session.fence) takeItem(this.ledger, session, item);
+    if (item.gone) item.state = this.self.models.get(item.t)?.empty;
+  }
+
   /** @param {Session} session @param {Frame} changes @param {boolean} isNews */
-  #changes(session, { ask, items, from, finalTo, more }, isNews) {
+  #changes(session, changes, isNews) {
     const { ledger, now } = this;
+    const { ask, from, finalTo, more, access } = changes;
     const isAsked = ask === session.asked;
+    const isOvertaken = ask <= session.fence;
     // The answer to a long poll must not move the checkpoint of a listing.
-    const advances = !ledger.isStale && (isAsked || (ask === session.poll && this.phase === 'idle'));
+    const advances = !ledger.isStale && !isOvertaken && (isAsked || (ask === session.poll && this.phase === 'idle'));
+    // Groups are stored only together with the cursor that records them.
+    /** @type {JsonObject[]} */
+    const items = isOvertaken || (access && !advances) ? [] : changes.items;
+    if (advances && isGoverned(session) && (access || items.some((item) => item.gone))) session.fence = this.counter;
+    if (advances && access) {
+      session.held.clear();
+      takeAccess(ledger, access, items);
+    }
     if (isAsked) Object.assign(session, { asked: 0, isThrough: !more, uploads: 0, turnAt: now.steady });
     else if (ask !== session.poll && session.abandoned) session.abandoned--;
     for (const item of items) takeItem(ledger, session, item, finalTo);
@@ -319,12 +345,14 @@ export class Machine {
       const hasMoreIds = session.behind > MAX_IDS && ledger.behind(session.deferred).length < session.behind;
       session.isThrough &&= !hasMoreIds && !ledger.unlisted().length;
     }
+    if (advances && !more && isGoverned(session) && review(ledger, session, changes, isAsked))
+      session.isThrough = false;
     if (ask !== session.poll) return;
     session.poll = 0;
     if (this.phase !== 'idle') return;
     if (items.length && session.deferred.size) this.notSynced = setAsideOf(this, session);
     if (session.lacking.size || !session.isThrough || ledger.isStale) this.due = now.steady;
-    else if (isNews || now.steady >= session.pollAt + this.settings.poll / 2) this.#poll(session);
+    else if (isNews || isOvertaken || now.steady >= session.pollAt + this.settings.poll / 2) this.#poll(session);
     else this.due = Math.min(this.due, now.steady + this.settings.firstBackoff);
   }
 
@@ -336,7 +364,8 @@ export class Machine {
       if (write.status === 'applied' && age > RESEND_UNSAFE_AFTER) session.verified.delete(write);
       if (write.status !== 'safe') continue;
       const isOld = !write.conflict && age > settings.keepSynced && ledger.queue.of(write).every(isDone);
-      if (isOld || isDenied(ledger.states.get(keyOf(write)))) {
+      const known = ledger.states.get(keyOf(write));
+      if (isOld || isDenied(known) || (known?.isGone && write.isIn)) {
         ledger.update(write, null);
         session.verified.delete(write);
       }
@@ -384,14 +413,16 @@ export class Machine {
     const ids = ledger.behind(session.deferred);
     const behind = [...byType(ids.slice(0, MAX_IDS)), ...ledger.unlisted()];
     const from = ledger.progress.checkpoint;
-    if (this.#isQuick && session.poll && !behind.length && !session.conflicts.length) return this.#finish(session);
+    const holds = byType(session.suspects.slice(0, MAX_HOLDS));
+    if (this.#isQuick && session.poll && !behind.length && !holds.length && !session.conflicts.length)
+      return this.#finish(session);
     this.#isQuick = false;
-    const isDue = from && offers(session, 'history') && now.steady >= this.#digestAt;
+    const isDue = from && offers(session, 'history') && !isGoverned(session) && now.steady >= this.#digestAt;
     if (isDue && !this.recovery) this.effects.push({ kind: 'audit' });
     const digest = isDue ? this.recovery?.sampleDigest(ledger, session, now.chance) : undefined;
     if (digest) this.#digestAt = now.steady + DIGEST_INTERVAL;
     Object.assign(session, { asked: ++this.counter, behind: ids.length });
-    this.request({ frame: 'got', ask: session.asked, from, behind, digest });
+    this.request({ frame: 'got', ask: session.asked, from, behind, digest, holds });
   }
 
   /** @param {Session} session */

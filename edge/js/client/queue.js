@@ -8,12 +8,13 @@ export const UNSENT = {
   place: undefined,
   rule: undefined,
   why: undefined,
+  errors: undefined,
   tried: 0,
   tries: 0,
   notBefore: 0,
 };
 /** What is left of a failed write to an erased entity. */
-export const ERASED = { command: { command: '~erased' }, rule: 'erased' };
+export const ERASED = { command: { command: '~erased' }, rule: 'erased', errors: undefined };
 
 /** @param {Named} entity */
 export const keyOf = ({ type, id }) => `${type}|${id}`;

@@ -3,6 +3,7 @@
 /** @import { Ledger } from './ledger.js' */
 /** @import { Machine } from './machine.js' */
 /** @import { Confirmed, Frame, Session } from './types.js' */
+import { hash } from './groups.js';
 import { namedBy } from './handshake.js';
 import { UNLOADED } from './ledger.js';
 import { keyOf } from './queue.js';
@@ -30,7 +31,7 @@ export function takeReset(machine, { history, kept, removed }) {
   for (const known of ledger.states.values()) {
     ledger.confirm(known, known.isNamed || ledger.isInUse(known) ? UNLOADED : null);
   }
-  ledger.advance({ history, checkpoint: undefined, isPaging: false });
+  ledger.advance({ history, checkpoint: undefined, isPaging: false, access: undefined });
   ledger.reload(() => true);
 }
 
@@ -51,13 +52,6 @@ export function meet(token, other) {
   });
   const bytes = `\x01${varint(BigInt(entries.length))}${entries.join('')}`;
   return btoa(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-}
-
-/** Computes 32-bit FNV-1a over UTF-16 units. @param {string} text */
-function hash(text) {
-  let sum = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++) sum = Math.imul(sum ^ text.charCodeAt(at), 0x01000193);
-  return sum >>> 0;
 }
 
 /** @param {Confirmed[]} states @param {number} part @param {number} parts */

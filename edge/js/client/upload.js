@@ -101,7 +101,8 @@ function sendBatch(machine, session, batch, run) {
   session.batch = ++machine.counter;
   session.early.clear();
   session.slow = undefined;
-  machine.request({ frame: 'write', batch: session.batch, until, run, seen, items });
+  const access = ledger.progress.access?.token;
+  machine.request({ frame: 'write', batch: session.batch, until, run, seen, items, access });
 }
 
 /** Returns the earlier writes on which a write was made and which its token does not cover. @param {Machine} machine @param {Session} session @param {Write} write */

@@ -31,7 +31,7 @@ export function takeVerdicts(machine, session, { batch, run, items, safe = [] })
 }
 
 /** @param {Machine} machine @param {Session} session @param {Write} write @param {JsonObject} verdict */
-function judge(machine, session, write, { is, rule, why, place = NOTHING, conflict }) {
+function judge(machine, session, write, { is, rule, why, errors, place = NOTHING, conflict }) {
   const { ledger, result } = machine;
   session.verified.add(write);
   session.lacking.delete(write);
@@ -42,6 +42,7 @@ function judge(machine, session, write, { is, rule, why, place = NOTHING, confli
     ledger.update(write, { status: 'safe', isIn: true, place: undefined, rule: rule ?? 'no-effect', why });
   } else if (is === 'refused') {
     result.refused++;
+    if (errors) ledger.update(write, { errors });
     machine.setAside(write, 'refused', rule, why);
     if (rule === 'erased') ledger.update(write, ERASED);
   } else {

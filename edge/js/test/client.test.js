@@ -188,6 +188,7 @@ test('splices tell where a text or a list was changed', async () => {
     'peer:2': { text: '!', after: text.anchor(10) },
   };
   await text.write({ command: 'merge', runs, deletions: { [text.anchor(4)]: 4 } });
+  await client.sync(); // the leader joins the two writes, which changes `pending` but not the text
   assert.deepEqual(calls, [
     [],
     [
@@ -195,6 +196,7 @@ test('splices tell where a text or a list was changed', async () => {
       { index: 4, count: 4, inserted: '' },
       { index: 7, count: 0, inserted: '!' },
     ],
+    [],
   ]);
 
   const list = client.list('l');

@@ -135,3 +135,33 @@ test('values that JSON would change are refused', () => {
   for (const value of [Infinity, [undefined], new Map(), () => {}, '\ud800'])
     assert.throws(() => stringify({ value }), TypeError);
 });
+
+/** Returns what the device asks for by name in its next request. @param {ScriptedDevice} device */
+async function nextBehind(device) {
+  await device.play({ pass: 30_000 });
+  return device.said.at(-1)?.behind;
+}
+
+test('a patch that repeats the present state ends being behind', async () => {
+  const device = new ScriptedDevice(25_000, 'counter');
+  await device.play({ want: 'c' }, ...CONNECT, changes(1, { seen: TWO, state: { value: 2 } }));
+  await device.play(changes(2, { seen: ONE, state: { value: 1 } }));
+  await device.play(changes(3, { seen: TWO, base: TWO, patch: [[['value'], 2]] }));
+  assert.deepEqual([await nextBehind(device), device.mirror.view(COUNTER).value], [[], { value: 2 }]);
+});
+
+test('a late patch does not hide that a newer one was skipped', async () => {
+  const device = await listeningDevice();
+  const skipped = changes(9, { seen: THREE, base: TWO, patch: [[['value'], 3]] });
+  await device.play(skipped, changes(2, { seen: TWO, base: ONE, patch: [[['value'], 2]] }));
+  assert.deepEqual(await nextBehind(device), [{ type: 'counter', ids: ['c'] }]);
+});
+
+test('a response that a removal has overtaken does not bring the state back', async () => {
+  const device = new ScriptedDevice(25_000, 'counter');
+  const state = { seen: TWO, state: { value: 2 }, groups: ['a'] };
+  const welcome = { in: [{ ...WELCOME, can: ['groups'] }] };
+  await device.play({ wantAll: '' }, { pass: 1000 }, { connected: true }, welcome, changes(1, state), { pass: 30_000 });
+  await device.play(changes(3, { seen: THREE, gone: true }), changes(2, state));
+  assert.equal(device.machine.ledger.states.size, 0);
+});

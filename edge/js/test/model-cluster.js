@@ -12,7 +12,7 @@ const PAGE = 4;
 const CAN = ['delta', 'history', 'parts', 'runs'];
 
 /** @param {Vector} vector */
-function tokenOf(vector) {
+export function tokenOf(vector) {
   /** @param {number} number @returns {number[]} */
   const varint = (number) => (number < 128 ? [number] : [128 + (number % 128), ...varint(number >> 7)]);
   const entries = GATEWAYS.filter((it) => vector[it]).map((it) => [1, 97 + it, 0, ...varint(Number(vector[it]))]);

@@ -5,13 +5,17 @@ import { test } from 'node:test';
 import { Deltas } from '../client/deltas.js';
 import { between, edited } from '../client/edits.js';
 import { decode, encode, writeName } from '../client/frames.js';
+import { suspectsOf, takeAccess } from '../client/groups.js';
 import { canonical, checksum, frozen, parse, stringify } from '../client/json.js';
+import { Ledger } from '../client/ledger.js';
 import { modelsOf } from '../client/models.js';
 import { patched } from '../client/patches.js';
 import { matches } from '../client/query.js';
+import { keyOf } from '../client/queue.js';
 import { digestOf } from '../client/recovery.js';
 import { Sealing } from '../client/sealed.js';
 import { covers, positions } from '../client/tokens.js';
+import { checkQueryVector } from './query-vectors.js';
 import { ScriptedDevice } from './scripted-device.js';
 
 const FOLDER = new URL('../../vectors/', import.meta.url);
@@ -42,6 +46,19 @@ const RUNNERS = {
     const held = states.map((/** @type {JsonObject} */ { t, k, ...state }) => ({ type: t, id: k, ...state }));
     assert.deepEqual(digestOf(held, digest[0], digest[1]), digest);
   },
+  groups({ want, held, access, sums, kept, suspects }) {
+    const states = held.map((/** @type {JsonObject} */ { t, k, ...state }) => ({ type: t, id: k, ...state }));
+    const head = { device: 'phone', revision: 0, seq: 0, progress: { areas: [], lastSync: 0 } };
+    const ledger = new Ledger({ head, writes: [], states });
+    if (access) takeAccess(ledger, { groups: access, token: '' });
+    ledger.takeChange();
+    assert.deepEqual(
+      [...ledger.states.values()].map(({ type, id, groups }) => ({ t: type, k: id, groups })),
+      kept,
+    );
+    assert.deepEqual(sums ? suspectsOf(ledger.states, want, sums).map(keyOf).sort() : [], suspects);
+  },
+  queries: checkQueryVector,
   backoff({ failures, chance, wait }) {
     const { machine } = new ScriptedDevice();
     machine.now.chance = chance;
