@@ -1,16 +1,23 @@
-// Builds the modules that nodes serve at /client/. With --check, only verifies that they are up to date.
+// Builds the modules that nodes serve at /client/. With --check, only verifies that they are up to date. With --size,
+// only prints their compressed sizes.
 //
 // index.js contains its static imports, because one file compresses better than its parts and takes one request. The
-// other modules import those parts from index.js, so that a page never loads a second copy of one.
+// other modules import what they need of those parts from index.js, so that a page never loads a second copy of one.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
 const SOURCE = fileURLToPath(new URL('client', import.meta.url));
 const TARGET = fileURLToPath(new URL('bundle', import.meta.url));
 const ENTRY = 'index.js';
+/** Lists all modules for service workers. It is a classic script, so that `importScripts` can load it. */
+const LIST = 'modules.js';
+/** The most bytes, compressed, that an application without optional features loads. */
+const BUDGET = 30_000;
+const PART = /(?:\{([^{}]*)\}from)?"part:([^"]+)"/g;
 
 /** Builds one module. `external` returns the path to import at run time, or nothing to include the import. */
 async function compile(input, external) {
@@ -24,9 +31,8 @@ async function compile(input, external) {
     bundle: true,
     format: 'esm',
     charset: 'utf8',
-    // Identifiers stay, so that stack traces remain readable.
-    minifySyntax: true,
-    minifyWhitespace: true,
+    // The names of public methods and properties stay. The npm package has the sources, for debugging.
+    minify: true,
     metafile: true,
     write: false,
     plugins: [{ name: 'external', setup: (plugin) => plugin.onResolve({ filter: /^\.\// }, resolve) }],
@@ -34,27 +40,45 @@ async function compile(input, external) {
   return { text: outputFiles[0].text, inputs: Object.keys(metafile.inputs) };
 }
 
-const ifDynamic = ({ kind, path }) => (kind === 'dynamic-import' ? path : undefined);
-const parts = (await compile({ entryPoints: [`./${ENTRY}`] }, ifDynamic)).inputs;
-const exported = new Set([ENTRY]);
+const { inputs: parts } = await compile({ entryPoints: [`./${ENTRY}`] }, ({ kind, path }) =>
+  kind === 'dynamic-import' ? path : undefined,
+);
+
+/** Keeps dynamic imports. One of a part would load that part's source beside its copy in index.js. */
+function ifDynamic({ kind, path, importer }) {
+  if (kind !== 'dynamic-import') return undefined;
+  if (parts.includes(basename(path))) throw new Error(`${importer} loads ${path}, which ${ENTRY} already contains`);
+  return path;
+}
+
+const markPart = (request) =>
+  ifDynamic(request) ?? (parts.includes(basename(request.path)) ? `part:${basename(request.path)}` : request.path);
+
 const modules = {};
-
-function fromEntry({ path }) {
-  if (!parts.includes(basename(path))) return path;
-  exported.add(basename(path));
-  return `./${ENTRY}`;
+const shared = new Set();
+const optional = readdirSync(SOURCE).filter((name) => name.endsWith('.js') && !parts.includes(name));
+for (const name of optional.sort()) {
+  const { text } = await compile({ entryPoints: [`./${name}`] }, markPart);
+  if (/\*(?:as \S+ )?from"part:/.test(text)) throw new Error(`${name} must import the parts of ${ENTRY} by name`);
+  modules[name] = text.replace(PART, (_, names, part) => {
+    // The build fails if two parts export one of these names.
+    for (const it of names ? names.split(',') : []) shared.add(`export { ${it.split(' ')[0]} } from './${part}';`);
+    return `${names === undefined ? '' : `{${names}}from`}"./${ENTRY}"`;
+  });
 }
-
-for (const name of readdirSync(SOURCE).filter((it) => it.endsWith('.js') && !parts.includes(it))) {
-  modules[name] = (await compile({ entryPoints: [`./${name}`] }, fromEntry)).text;
-}
-const contents = [...exported]
-  .sort()
-  .map((name) => `export * from './${name}';`)
-  .join('\n');
+const contents = [`export * from './${ENTRY}';`, ...[...shared].sort()].join('\n');
 modules[ENTRY] = (await compile({ stdin: { contents, resolveDir: SOURCE } }, ifDynamic)).text;
+modules[LIST] = `globalThis.convergeModules=${JSON.stringify([...Object.keys(modules), LIST].sort())};\n`;
 
-if (process.argv.includes('--check')) {
+const sizeOf = (name) => gzipSync(modules[name]).length;
+if (sizeOf(ENTRY) > BUDGET) {
+  console.error(`${ENTRY} has ${sizeOf(ENTRY)} compressed bytes, more than ${BUDGET}; load features with import().`);
+  process.exitCode = 1;
+}
+
+if (process.argv.includes('--size')) {
+  for (const name of Object.keys(modules).sort()) console.log(`${sizeOf(name)}\t${name}`);
+} else if (process.argv.includes('--check')) {
   const committed = readdirSync(TARGET).map((name) => [name, readFileSync(join(TARGET, name), 'utf8')]);
   if (!isDeepStrictEqual(Object.fromEntries(committed), modules)) {
     console.error('edge/js/bundle is outdated; run "npm run bundle" and commit the result.');

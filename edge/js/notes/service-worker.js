@@ -4,12 +4,18 @@ const CACHE = 'converge-notes';
 const PATIENCE = 5000;
 const REFERENCE = /(?:^(?:import .*|\}) from '|(?:href|src)=")(\.[^'"]+\.\w+)/gm;
 
+// The client loads some of its modules with import(), so no link leads to them.
+importScripts('../client/modules.js');
+/** @type {string[]} */
+const MODULES = Reflect.get(worker, 'convergeModules');
+
 /** Set by a visit that did not reach the node, so that its other files do not wait as well. */
 let isOffline = false;
 
 /** Follows links and imports from the page, and stores nothing unless all files have come. */
 async function storePage() {
-  const urls = new Set([worker.registration.scope]);
+  const { scope } = worker.registration;
+  const urls = new Set([scope, ...MODULES.map((name) => new URL(`../client/${name}`, scope).href)]);
   const responses = new Map();
   for (const url of urls) {
     const response = await fetch(url);

@@ -17,7 +17,8 @@ const TRANSPORTS = /** @type {const} */ (['websocket', 'http']);
 const folder = mkdtempSync(join(tmpdir(), 'converge-client-'));
 after(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
-for (const file of ['index.js', 'memory.js', 'recovery.js'])
+const modules = await (await fetch(`${NODE}/client/modules.js`)).text();
+for (const [file] of modules.matchAll(/[\w-]+\.js/g))
   writeFileSync(join(folder, file), await (await fetch(`${NODE}/client/${file}`)).text());
 /** @type {typeof import('../client/index.js') & typeof import('../client/memory.js')} */
 const { EdgeClient, MemoryStore } = {

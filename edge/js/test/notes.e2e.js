@@ -46,6 +46,14 @@ test('a note written offline survives a killed browser, loads without a node, an
   [laptop] = devicesOf(await visit());
   await awaitValue(laptop, 'textarea', 'written in the dark');
   assert.ok(!(await atNode('text', id))?.text);
+  const loaded = await laptop.page().evaluate(async (folder) => {
+    await import(`${folder}modules.js`);
+    /** @type {string[]} */
+    const names = Reflect.get(globalThis, 'convergeModules');
+    await Promise.all(names.map((name) => import(folder + name)));
+    return names;
+  }, '/client/');
+  assert.ok(loaded.includes('recovery.js'), 'the modules that the client loads on demand are available offline');
   proxy.isDown = false;
   await awaitState(laptop, 'Synced');
   assert.equal((await atNode('text', id)).text, 'written in the dark');

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,16 +41,18 @@ class BrowserClientTest {
   @Test
   void the_client_passes_all_vectors_and_its_unit_tests() throws Exception {
     assumeNpmPackages();
-    for (String name : List.of("vectors", "core", "client", "faults", "simulation")) {
-      run(Map.of(), name + ".test.js");
+    List<String> scripts;
+    try (Stream<Path> files = Files.list(Path.of("../../edge/js/test"))) {
+      scripts =
+          files
+              .map(file -> file.getFileName().toString())
+              .filter(name -> name.endsWith(".test.js"))
+              .sorted()
+              .toList();
     }
-  }
-
-  @Test
-  void long_texts_and_the_bindings_for_react_and_codemirror_pass_their_tests() throws Exception {
-    assumeNpmPackages();
-    for (String name : List.of("text", "react", "codemirror", "package")) {
-      run(Map.of(), name + ".test.js");
+    assertThat(scripts).contains("vectors.test.js");
+    for (String script : scripts) {
+      run(Map.of(), script);
     }
   }
 
