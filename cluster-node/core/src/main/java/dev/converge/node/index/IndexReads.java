@@ -36,6 +36,14 @@ final class IndexReads {
     boolean has(int index, byte[] key) {
       return StoredKeys.parse(keys).contains(StoredKeys.of(index, key));
     }
+
+    /** Returns its keys and markers in one index. */
+    List<byte[]> keysIn(int index) {
+      return StoredKeys.parse(keys).stream()
+          .filter(stored -> StoredKeys.indexOf(stored) == index)
+          .map(StoredKeys::withoutIndex)
+          .toList();
+    }
   }
 
   /** Returns the first entries of a range whose ids start with one of the prefixes. */

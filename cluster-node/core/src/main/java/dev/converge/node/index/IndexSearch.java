@@ -6,10 +6,7 @@ import dev.converge.node.index.IndexReads.EntityRow;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.pekko.entity.StateReader;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +18,13 @@ import java.util.Optional;
  * states. Single-threaded; blocks.
  */
 final class IndexSearch {
-  private static final long PAGE_BYTES = 4 << 20;
+  static final long PAGE_BYTES = 4 << 20;
 
   private final List<IndexView> views;
   private final IndexQuery query;
   private final KeyRange range;
   private final Map<String, EntityRow> rows = new HashMap<>();
   private long bytes;
-
-  private record Found(IndexView view, Position entry) {}
 
   IndexSearch(List<IndexView> views, IndexQuery query, KeyRange range) {
     this.views = views;
@@ -76,8 +71,7 @@ final class IndexSearch {
         all.add(new Found(view, entry));
       }
     }
-    Comparator<Found> ascending = Comparator.comparing(Found::entry, Position.ORDER);
-    all.sort(query.isDescending() ? ascending.reversed() : ascending);
+    all.sort(Found.order(query));
     return all;
   }
 
@@ -111,26 +105,10 @@ final class IndexSearch {
 
   /** Returns the hit if the entity's present state has its key. */
   private Optional<Hit> checked(Found found) {
-    IndexDefinition index = found.view().index();
-    StateReader states = found.view().owner().partition().entities().stateReader();
-    Position entry = found.entry();
-    try {
-      Object state = states.read(index.type(), entry.id(), () -> true).state();
-      if (state == null) {
-        return Optional.empty();
-      }
-      JsonNode json = index.json(state);
-      if (index.keys(state, json).stream().noneMatch(key -> Arrays.equals(key, entry.key()))) {
-        return Optional.empty();
-      }
-      if (!query.hasStates()) {
-        return Optional.of(new Hit(entry.id(), null));
-      }
-      bytes += Json.write(json).length;
-      return Optional.of(new Hit(entry.id(), json));
-    } catch (Throwable e) {
-      IndexedType.rethrowUnlessCausedByEntity(e);
-      return Optional.empty(); // the index will count it as unreadable
+    Optional<JsonNode> state = found.present().map(Found.Present::json);
+    if (state.isPresent() && query.hasStates()) {
+      bytes += Json.write(state.get()).length;
     }
+    return state.map(json -> new Hit(found.entry().id(), query.hasStates() ? json : null));
   }
 }

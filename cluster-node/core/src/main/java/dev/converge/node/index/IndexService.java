@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -126,19 +127,48 @@ public final class IndexService implements Indexes, AutoCloseable {
 
   @Override
   public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
-    return search(type, query, query.token() != null, IndexSearch::page);
+    return search(
+        type,
+        query,
+        query.token() != null,
+        (views, range) -> new IndexSearch(views, query, range).page());
+  }
+
+  /**
+   * Works like {@link Indexes#find} among candidates, in O(their number).
+   *
+   * @param among must lie within the query's prefixes
+   */
+  public CompletionStage<IndexPage> find(
+      EntityType<?, ?, ?> type, IndexQuery query, Candidates among) {
+    return search(
+        type,
+        query,
+        query.token() != null,
+        (views, range) -> new CandidateSearch(views, query, range, among).page());
   }
 
   @Override
   public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
-    return search(type, query, true, IndexSearch::count);
+    return search(
+        type, query, true, (views, range) -> new IndexSearch(views, query, range).count());
+  }
+
+  /** Works like {@link Indexes#count} among candidates, and reads the state of each match. */
+  public CompletionStage<IndexCount> count(
+      EntityType<?, ?, ?> type, IndexQuery query, Candidates among) {
+    return search(
+        type,
+        query,
+        true,
+        (views, range) -> new CandidateSearch(views, query, range, among).count());
   }
 
   private <T> CompletionStage<T> search(
       EntityType<?, ?, ?> type,
       IndexQuery query,
       boolean mustBeCurrent,
-      Function<IndexSearch, T> result) {
+      BiFunction<List<IndexView>, KeyRange, T> result) {
     return staged(
         () -> {
           IndexDefinition index = named(type.name(), query.index());
@@ -153,7 +183,7 @@ public final class IndexService implements Indexes, AutoCloseable {
               .thenApplyAsync(
                   done -> {
                     List<IndexView> all = views.stream().map(CompletableFuture::join).toList();
-                    return result.apply(new IndexSearch(all, query, range));
+                    return result.apply(all, range);
                   },
                   orCaller(queries));
         });

@@ -13,6 +13,10 @@ record KeyRange(Position after, Position before) {
     return new KeyRange(new Position(low, ""), new Position(high, ""));
   }
 
+  boolean contains(Position entry) {
+    return Position.ORDER.compare(entry, after) > 0 && Position.ORDER.compare(entry, before) < 0;
+  }
+
   /** Returns the part of this range that follows a position in the given direction. */
   KeyRange following(Position last, boolean isDescending) {
     if (isDescending) {

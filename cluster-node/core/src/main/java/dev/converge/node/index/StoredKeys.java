@@ -19,6 +19,10 @@ final class StoredKeys {
     return stored.array();
   }
 
+  static int indexOf(byte[] stored) {
+    return ByteBuffer.wrap(stored).getInt();
+  }
+
   static byte[] withoutIndex(byte[] stored) {
     return Arrays.copyOfRange(stored, Integer.BYTES, stored.length);
   }

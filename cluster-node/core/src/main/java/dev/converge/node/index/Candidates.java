@@ -1,0 +1,22 @@
+package dev.converge.node.index;
+
+import java.util.List;
+
+/**
+ * The entities to which a query is confined, such as those that one user may read. Both methods may
+ * block.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public interface Candidates {
+  /**
+   * Returns the next ids that may belong to the set, sorted; fewer than {@code limit} only at the
+   * end.
+   *
+   * @param after empty to start at the beginning
+   */
+  List<String> ids(String after, int limit);
+
+  /** Returns whether an entity with this present state belongs to the set. */
+  boolean includes(String id, Object state);
+}

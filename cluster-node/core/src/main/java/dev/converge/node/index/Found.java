@@ -1,0 +1,38 @@
+package dev.converge.node.index;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.index.KeyRange.Position;
+import dev.converge.pekko.entity.StateReader;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** An entry that a query found in the index of one partition. */
+record Found(IndexView view, Position entry) {
+  /** The present state of an entry's entity. */
+  record Present(Object state, JsonNode json) {}
+
+  static Comparator<Found> order(IndexQuery query) {
+    Comparator<Found> ascending = Comparator.comparing(Found::entry, Position.ORDER);
+    return query.isDescending() ? ascending.reversed() : ascending;
+  }
+
+  /** Returns the entity's state if that still has the entry's key. Blocks. */
+  Optional<Present> present() {
+    IndexDefinition index = view.index();
+    StateReader states = view.owner().partition().entities().stateReader();
+    try {
+      Object state = states.read(index.type(), entry.id(), () -> true).state();
+      if (state == null) {
+        return Optional.empty();
+      }
+      JsonNode json = index.json(state);
+      return index.keys(state, json).stream().anyMatch(key -> Arrays.equals(key, entry.key()))
+          ? Optional.of(new Present(state, json))
+          : Optional.empty();
+    } catch (Throwable e) {
+      IndexedType.rethrowUnlessCausedByEntity(e);
+      return Optional.empty(); // the index will count it as unreadable
+    }
+  }
+}
