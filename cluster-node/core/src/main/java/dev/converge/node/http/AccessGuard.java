@@ -164,6 +164,7 @@ public final class AccessGuard {
               }
               known.accept(who);
               check(who, route);
+              UserRoutes.check(who, route);
               checkScopes(who, match);
               rates.count(request, who);
               return who;
@@ -269,10 +270,20 @@ public final class AccessGuard {
     if (key != null) {
       ScopeCheck.key(who, key);
     } else if (type != null && id != null) {
-      ScopeCheck.entity(who, type, id);
+      if (!mayBeMerge(who, match.route(), type, id)) {
+        ScopeCheck.entity(who, type, id);
+      }
     } else if (match.route().access() == Access.OPERATE) {
       ScopeCheck.all(who, match.route().method() + " " + match.route().pattern());
     }
+  }
+
+  /** Access rules narrow a user's scopes, which must not stop sessions; the route checks itself. */
+  private static boolean mayBeMerge(Principal who, Router.Route route, String type, String id) {
+    return who.user().isPresent()
+        && ClientContext.isMergeTarget(type, id)
+        && route.method().equals("GET")
+        && route.pattern().equals("/v1/entities/{type}/{id}");
   }
 
   /**

@@ -71,7 +71,10 @@ public record Allowance(CallerLimits limits, String caller) {
 
   /** Returns whether a list of entities takes its own turn, by {@link #list}. */
   private static boolean isScan(Call call) {
-    return call.query().containsKey("index") || call.query("states", "").equals("true");
+    return call.query().containsKey("index")
+        || call.query("states", "").equals("true")
+        || call.query("count", "").equals("true")
+        || call.who().user().isPresent();
   }
 
   /**

@@ -15,6 +15,11 @@ public record ClientContext(SessionToken entities, StoreSession store) {
   /** The least length of the four header lines that the Java client fills before it merges. */
   private static final int FULL_LENGTH = 7_900;
 
+  /** Returns whether the Java client reads this entity to have a large session's tokens merged. */
+  public static boolean isMergeTarget(String type, String id) {
+    return type.equals("counter") && id.equals("-");
+  }
+
   /** Returns whether the request carries as many tokens as a client can send at once. */
   public static boolean isFull(Call call) {
     String header = call.header(Answers.CONTEXT_HEADER).orElse("");

@@ -4,9 +4,11 @@ import com.typesafe.config.Config;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.HttpMetrics;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
-import dev.converge.pekko.threads.Backlog;
+import dev.converge.node.sync.UserGroups;
+import dev.converge.pekko.Entities;
 import dev.converge.pekko.threads.Daemon;
 import io.opentelemetry.api.OpenTelemetry;
 import java.time.Duration;
@@ -44,7 +46,7 @@ public final class HttpApi {
    * Listens on the configured endpoint.
    *
    * @param system the node's own actor system
-   * @param backlog the node's unfinished work, for admission control
+   * @param userGroups the access rules, and the groups that documents grant
    * @param telemetry where spans of requests go
    * @param groups the routes, in the order in which they are matched
    * @throws java.io.UncheckedIOException if the port is taken
@@ -54,7 +56,8 @@ public final class HttpApi {
       ActorSystem<?> system,
       NodeConfig config,
       Collection<HostedType<?, ?, ?>> types,
-      Backlog backlog,
+      Entities entities,
+      UserGroups userGroups,
       HttpMetrics metrics,
       OpenTelemetry telemetry,
       List<RouteGroup> groups) {
@@ -71,15 +74,26 @@ public final class HttpApi {
     Connections connections = new Connections(limits, fitting, metrics, watch);
     AdmissionControl admission =
         new AdmissionControl(
-            settings, backlog, metrics, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            settings,
+            entities.backlog(),
+            metrics,
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    AccessRules rules = userGroups.rules();
+    RuleCheck check =
+        new RuleCheck(
+            rules,
+            rules.isEnabled()
+                ? Optional.of(
+                    new Readers(userGroups, watch(userGroups, system), entities, hosted, blocking))
+                : Optional.empty());
     RouteContext context =
         new RouteContext(
-            system, config, hosted, access, connections, watch, admission.bytes(), blocking);
+            system, config, hosted, access, check, connections, watch, admission.bytes(), blocking);
     Router router = new Router();
     groups.forEach(group -> group.addTo(router, context));
-    new SessionRoutes(access).addTo(router);
+    new SessionRoutes(access, check).addTo(router);
     NotesRoutes.addTo(router);
-    OpenApi.addTo(router, hosted);
+    OpenApi.addTo(router, hosted, rules);
     HttpServer server =
         new HttpServer(
             system,
@@ -94,6 +108,15 @@ public final class HttpApi {
             admission,
             limits.underWay());
     return new HttpApi(server, access, connections, List.copyOf(groups), blocking);
+  }
+
+  private static GroupWatch watch(UserGroups groups, ActorSystem<?> system) {
+    GroupWatch watch = new GroupWatch(user -> groups.of(user));
+    system
+        .scheduler()
+        .scheduleAtFixedRate(
+            GroupWatch.EVERY, GroupWatch.EVERY, watch::look, system.executionContext());
+    return watch;
   }
 
   /** Returns the connection limit to configure in Pekko HTTP. */

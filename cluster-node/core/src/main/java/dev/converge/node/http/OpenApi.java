@@ -1,17 +1,21 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.node.security.access.AccessRules;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The route {@code GET /v1/openapi.json}. It completes {@link ApiSpec} with what only a running
@@ -25,16 +29,17 @@ public final class OpenApi {
   private OpenApi() {}
 
   /** Adds the route. */
-  public static void addTo(Router router, HostedTypes types) {
-    router.add("GET", PATH, Access.READ, call -> answer(call, router, types));
+  public static void addTo(Router router, HostedTypes types, AccessRules rules) {
+    router.add("GET", PATH, Access.READ, call -> answer(call, router, types, rules));
   }
 
-  private static CompletionStage<HttpResponse> answer(Call call, Router router, HostedTypes types) {
+  private static CompletionStage<HttpResponse> answer(
+      Call call, Router router, HostedTypes types, AccessRules rules) {
     call.onlyQuery();
-    return CompletableFuture.completedFuture(Answers.json(document(router, types)));
+    return CompletableFuture.completedFuture(Answers.json(document(router, types, rules)));
   }
 
-  private static ObjectNode document(Router router, HostedTypes types) {
+  private static ObjectNode document(Router router, HostedTypes types, AccessRules rules) {
     ObjectNode document = ApiSpec.document();
     ObjectNode paths = enabledPaths(document, router);
     document.remove("security"); // Each operation now has its own.
@@ -48,6 +53,7 @@ public final class OpenApi {
       HostedType<?, ?, ?> type = types.named(name);
       if (!type.commands().isEmpty()) {
         schemas.putAll(TypeForms.of(type));
+        rules.schema(name).ifPresent(fields -> addFieldsSchema(schemas, name, fields));
         if (paths.has(ENTITY_PATH)) {
           JsonNode path = paths.path(ENTITY_PATH).deepCopy();
           path.forEach(operation -> specialize((ObjectNode) operation, name));
@@ -55,8 +61,28 @@ public final class OpenApi {
         }
       }
     }
+    if (rules.isEnabled()) {
+      makeStateOptional(schemas.get("Entity"));
+      types.names().forEach(it -> makeStateOptional(schemas.get(TypeForms.className(it, "entity"))));
+    }
     components.putObject("schemas").setAll(schemas);
     return document;
+  }
+
+  /** A write returns no state that its caller may not read. */
+  private static void makeStateOptional(@Nullable JsonNode entity) {
+    if (entity != null && entity.path("required") instanceof ArrayNode required) {
+      required.removeIf(name -> name.asText().equals("state"));
+    }
+  }
+
+  /** Uses an extension, because the schemas of OpenAPI 3.0 lack much of JSON Schema 2020-12. */
+  private static void addFieldsSchema(Map<String, JsonNode> schemas, String type, JsonNode fields) {
+    String name = TypeForms.className(type, "state");
+    ObjectNode state = Json.object();
+    state.setAll((ObjectNode) Objects.requireNonNull(schemas.get(name)));
+    state.set("x-fields-schema", fields);
+    schemas.put(name, state);
   }
 
   /** Returns the operations that the router has, each with its access rule. */

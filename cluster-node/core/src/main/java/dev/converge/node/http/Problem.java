@@ -1,6 +1,7 @@
 package dev.converge.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -8,7 +9,9 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.Credentials;
+import dev.converge.node.security.access.InvalidDocumentException;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
@@ -195,6 +198,12 @@ public final class Problem extends RuntimeException {
     if (e instanceof StaleContextException) {
       return new Problem(ProblemType.STALE_CONTEXT, String.valueOf(e.getMessage()));
     }
+    if (e instanceof AccessDeniedException) {
+      return new Problem(ProblemType.FORBIDDEN, String.valueOf(e.getMessage()));
+    }
+    if (e instanceof InvalidDocumentException invalid) {
+      return invalid(invalid);
+    }
     if (e instanceof CommandRefusedException) {
       return new Problem(ProblemType.REFUSED, String.valueOf(e.getMessage()));
     }
@@ -243,6 +252,16 @@ public final class Problem extends RuntimeException {
       return badRequest("the request body is incomplete");
     }
     return null;
+  }
+
+  private static Problem invalid(InvalidDocumentException e) {
+    ArrayNode errors = Json.array();
+    for (InvalidDocumentException.Violation one : e.errors()) {
+      errors.addObject().put("path", one.path()).put("message", one.message());
+    }
+    return new Problem(ProblemType.INVALID, String.valueOf(e.getMessage()))
+        .with("rule", TextNode.valueOf("invalid"))
+        .with("errors", errors);
   }
 
   public ObjectNode json() {

@@ -21,6 +21,8 @@ public enum ProblemType {
   /** The request is restricted to other nodes. */
   NODES_ONLY(403, "Restricted to cluster nodes"),
   NOT_FOUND(404, "Not found"),
+  /** An entity names the file, but no node has its bytes yet. */
+  FILE_MISSING(404, "File not uploaded"),
   METHOD_NOT_ALLOWED(405, "Method not allowed"),
   REQUEST_TIMEOUT(408, "Request timeout"),
   CONFLICT(409, "Conflict"),
@@ -28,6 +30,8 @@ public enum ProblemType {
   DONE_ALREADY(409, "Request already executed"),
   /** The context of a command lacks changes from before the offline horizon. */
   STALE_CONTEXT(409, "Context beyond the offline horizon"),
+  FILE_NOT_REFERENCED(409, "File not referenced"),
+  WRONG_OFFSET(409, "Wrong upload offset"),
   ERASED(410, "Erased"),
   /**
    * A feed cursor's events have left the journal, or the history that a client saw was abandoned.
@@ -40,8 +44,12 @@ public enum ProblemType {
   BODY_TOO_LARGE(413, "Body too large"),
   VALUE_TOO_LARGE(413, "Value too large"),
   UNSUPPORTED_MEDIA_TYPE(415, "Unsupported media type"),
+  RANGE_NOT_SATISFIABLE(416, "Range not satisfiable"),
   /** The rules of an entity refuse the command. */
   REFUSED(422, "Command rejected"),
+  /** The document would violate the JSON Schema of its type. */
+  INVALID(422, "Invalid document"),
+  WRONG_HASH(422, "Hash mismatch"),
   NOT_ENOUGH_RIGHTS(422, "Insufficient counter rights"),
   /** An {@code Idempotency-Key} that came with another request before. */
   KEY_REUSED(422, "Idempotency key reused"),
@@ -63,6 +71,7 @@ public enum ProblemType {
   /** The node is still building a secondary index; another node may have it. */
   INDEX_BUILDING(503, "Index not ready"),
   DAMAGED(503, "Entity damaged at this node"),
+  QUOTA_EXCEEDED(507, "File quota exceeded"),
   STORE_FULL(507, "Store full");
 
   private final int status;

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * What the server shares with each {@link RouteGroup}.
  *
  * @param system the node's own actor system
+ * @param rules applies the access rules to a request
  * @param watch ends a stream when its caller loses access
  * @param bytes the memory for request bodies
  * @param blocking for work that blocks on the database
@@ -18,6 +19,7 @@ public record RouteContext(
     NodeConfig config,
     HostedTypes types,
     AccessGuard access,
+    RuleCheck rules,
     Connections connections,
     StreamWatch watch,
     ByteLimit bytes,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -15,9 +16,11 @@ final class SessionRoutes {
   private static final String PATH = "/v1/session";
 
   private final AccessGuard access;
+  private final RuleCheck rules;
 
-  SessionRoutes(AccessGuard access) {
+  SessionRoutes(AccessGuard access, RuleCheck rules) {
     this.access = access;
+    this.rules = rules;
   }
 
   void addTo(Router router) {
@@ -42,7 +45,17 @@ final class SessionRoutes {
 
   private CompletionStage<HttpResponse> who(Call call) {
     call.onlyQuery();
-    return CompletableFuture.completedFuture(Answers.json(shown(call.who())));
+    ObjectNode body = shown(call.who());
+    if (!RuleCheck.applies(call)) {
+      return CompletableFuture.completedFuture(Answers.json(body));
+    }
+    return rules
+        .user(call)
+        .thenApply(
+            user -> {
+              body.set("groups", Json.tree(new TreeSet<>(user.groups())));
+              return Answers.json(body);
+            });
   }
 
   private CompletionStage<HttpResponse> signOut(Call call) {

@@ -18,6 +18,7 @@ import dev.converge.node.http.entity.ListRoutes;
 import dev.converge.node.http.entity.TypeRoutes;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;
@@ -95,13 +96,13 @@ class OpenApiTest {
             StoreLimits.DEFAULT,
             ForkJoinPool.commonPool());
     new StoreRoutes(store, new RequestMemory(System::nanoTime)).addTo(router);
-    new EntityRoutes(entities, types, Optional.empty()).addTo(router);
-    new ListRoutes(entities, new FakeLists(), types, Runnable::run).addTo(router);
-    new ConflictRoutes(entities, types).addTo(router);
+    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.empty()).addTo(router);
+    new ListRoutes(entities, new FakeLists(), types, RuleCheck.NONE, Runnable::run).addTo(router);
+    new ConflictRoutes(entities, types, RuleCheck.NONE).addTo(router);
     new HookRoutes(new OneFailingHook(), entities.names()).addTo(router);
-    new TypeRoutes(types).addTo(router);
-    new SessionRoutes(AccessGuard.NONE).addTo(router);
-    OpenApi.addTo(router, types);
+    new TypeRoutes(types, AccessRules.NONE).addTo(router);
+    new SessionRoutes(AccessGuard.NONE, RuleCheck.NONE).addTo(router);
+    OpenApi.addTo(router, types, AccessRules.NONE);
   }
 
   @AfterEach
@@ -255,6 +256,7 @@ class OpenApiTest {
       {"GET", "/v1/entities/counter?states=true", "", "/v1/entities/{type}"},
       {"GET", "/v1/entities/counter?index=i&equal=1", "", "/v1/entities/{type}"},
       {"GET", "/v1/entities/counter?index=i&count=true", "", "/v1/entities/{type}"},
+      {"GET", "/v1/entities/counter?count=true", "", "/v1/entities/{type}"},
       {"GET", "/v1/types/counter/indexes", "", "/v1/types/{type}/indexes"},
       {"GET", "/v1/conflicts", "", "/v1/conflicts"},
       {"GET", "/v1/entities/counter/c/conflicts", "", "/v1/entities/{type}/{id}/conflicts"},

@@ -58,7 +58,8 @@ public final class AdminApi implements RouteGroup {
     new NodeRoutes(cluster, context.types().names(), health, drain)
         .addTo(router, context.config().faultsEnabled());
     new MetricsRoutes(metrics).addTo(router);
-    new StatusRoutes(metrics::state, cluster.faults()::cutOff, names, access::warnings)
+    String rulesHash = context.rules().rules().hash();
+    new StatusRoutes(metrics::state, cluster.faults()::cutOff, names, access::warnings, rulesHash)
         .addTo(router);
     new RelayRoutes(context.system(), context.config(), access, cluster::httpPeer).addTo(router);
   }

@@ -43,12 +43,17 @@ final class StatusRoutes {
   private final ReplicaNames names;
   private final Supplier<List<String>> warnings;
 
+  /** The hash of the access rules; empty without rules. */
+  private final String rulesHash;
+
   StatusRoutes(
       Supplier<CompletionStage<NodeState>> states,
       Supplier<Set<String>> cutOff,
       ReplicaNames names,
-      Supplier<List<String>> warnings) {
+      Supplier<List<String>> warnings,
+      String rulesHash) {
     this.warnings = warnings;
+    this.rulesHash = rulesHash;
     this.states = states;
     this.cutOff = cutOff;
     this.names = names;
@@ -94,6 +99,9 @@ final class StatusRoutes {
     state.replicas().ifPresent(set -> node.set("replicas", ReplicaRoutes.shown(set, names)));
     PartitionJson.addTo(node, state.partitions());
     state.tls().ifPresent(tls -> node.put("certificateExpires", tls.expires().toString()));
+    if (!rulesHash.isEmpty()) {
+      node.put("accessRules", rulesHash);
+    }
     ArrayNode differences = node.putArray("typeDifferences");
     if (scopes.isAll()) { // They name every type.
       for (TypesStatus.Difference one : state.types().differences()) {

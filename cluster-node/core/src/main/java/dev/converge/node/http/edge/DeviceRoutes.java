@@ -59,7 +59,7 @@ final class DeviceRoutes {
   }
 
   private CompletionStage<HttpResponse> list(Call call) {
-    call.onlyQuery("online", "prefix", "after", "limit");
+    call.onlyQuery("online", "prefix", "after", "limit", "user");
     ScopeCheck.all(call.who(), "reading the device list");
     String online = call.query("online", "false");
     if (!List.of("", "true", "false").contains(online)) {
@@ -71,7 +71,8 @@ final class DeviceRoutes {
             call.query("prefix", ""),
             call.query("after", ""),
             !online.equals("false"),
-            call.number("limit", 100, 1, DeviceDirectory.MAX_PAGE))
+            call.number("limit", 100, 1, DeviceDirectory.MAX_PAGE),
+            Optional.ofNullable(call.query().get("user")))
         .thenApply(Answers::json);
   }
 

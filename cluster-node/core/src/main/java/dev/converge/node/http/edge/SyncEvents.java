@@ -79,9 +79,7 @@ final class SyncEvents {
 
   /** Only a caller that cannot write may share the readers' name with an enrolled device. */
   private static Principal reader(Principal who) {
-    return who.device().isPresent()
-        ? who
-        : new Principal(who.name(), Role.READ, who.scopes(), who.until());
+    return who.device().isPresent() ? who : who.withRole(Role.READ);
   }
 
   private static CompletionStage<?> greet(SyncLink link, Call call) {

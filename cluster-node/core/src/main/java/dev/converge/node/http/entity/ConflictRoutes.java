@@ -14,9 +14,11 @@ import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.ScopeCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.access.User;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityKey;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
@@ -43,14 +46,16 @@ public final class ConflictRoutes {
 
   private final EntityHost entities;
   private final HostedTypes types;
+  private final RuleCheck rules;
   private final EntityJson json;
   private final EntityWrites writes;
 
-  public ConflictRoutes(EntityHost entities, HostedTypes types) {
+  public ConflictRoutes(EntityHost entities, HostedTypes types, RuleCheck rules) {
     this.entities = entities;
     this.types = types;
+    this.rules = rules;
     this.json = new EntityJson(entities.names());
-    this.writes = new EntityWrites(entities, types, json);
+    this.writes = new EntityWrites(entities, types, rules, json);
   }
 
   public void addTo(Router router) {
@@ -61,27 +66,44 @@ public final class ConflictRoutes {
   }
 
   /**
-   * Returns a page of whole entities; those of types without an HTTP form, or outside the caller's
-   * scopes, are left out.
+   * Returns a page of whole entities; those of types without an HTTP form, or that the caller may
+   * not read, are left out.
    */
   private CompletionStage<HttpResponse> list(Call call) {
     call.onlyQuery("after", "limit", "read", "consistency", "timeout");
     int limit = call.number("limit", 100, 1, MAX_PAGE);
     EntityKey after = EntityKey.of(call.query("after", ""));
     return EntityLevels.awaitList(call, entities, List.of(""))
-        .thenCompose(here -> page(call, after, limit));
+        .thenCompose(here -> keys(call, after, limit))
+        .thenCompose(keys -> page(call, keys, limit));
   }
 
-  private CompletionStage<HttpResponse> page(Call call, EntityKey after, int limit) {
-    List<EntityKey> page =
+  private CompletionStage<List<EntityKey>> keys(Call call, EntityKey after, int limit) {
+    Stream<EntityKey> inScope =
         entities.conflicted().stream()
             .filter(key -> key.compareTo(after) > 0)
             .filter(key -> types.find(key.type()).isPresent())
-            .filter(key -> call.who().scopes().hasEntity(key.type(), key.id()))
-            .limit(limit)
-            .toList();
+            .filter(key -> call.who().scopes().hasEntity(key.type(), key.id()));
+    if (!RuleCheck.applies(call)) {
+      return CompletableFuture.completedFuture(inScope.limit(limit).toList());
+    }
+    return rules
+        .user(call)
+        .thenApplyAsync(
+            user -> inScope.filter(key -> isReadable(user, key)).limit(limit).toList(),
+            rules.readers().blocking());
+  }
+
+  private boolean isReadable(User user, EntityKey key) {
+    return rules
+        .readers()
+        .readable(user, types.named(key.type()).type(), List.of(key.id()))
+        .contains(key.id());
+  }
+
+  private CompletionStage<HttpResponse> page(Call call, List<EntityKey> page, int limit) {
     ObjectNode body = Json.object();
-    return fill(body.putArray("conflicts"), page, 0, new PageBudget())
+    return fill(call, body.putArray("conflicts"), page, 0, new PageBudget())
         .thenApply(
             count -> {
               boolean isLast = count == page.size() && count < limit;
@@ -91,25 +113,43 @@ public final class ConflictRoutes {
 
   /** Adds the conflicts of entities until the budget is spent; returns the number of entities. */
   private CompletionStage<Integer> fill(
-      ArrayNode conflicts, List<EntityKey> keys, int from, PageBudget budget) {
+      Call call, ArrayNode conflicts, List<EntityKey> keys, int from, PageBudget budget) {
     if (from == keys.size() || budget.isSpent()) {
       return CompletableFuture.completedFuture(from);
     }
     List<CompletableFuture<ArrayNode>> asked =
         keys.subList(from, Math.min(keys.size(), from + AT_ONCE)).stream()
-            .map(key -> of(types.find(key.type()).orElseThrow(), key.id()).toCompletableFuture())
+            .map(key -> listed(call, key).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenCompose(
             done -> {
               asked.forEach(each -> conflicts.addAll(budget.spend(each.join())));
-              return fill(conflicts, keys, from + asked.size(), budget);
+              return fill(call, conflicts, keys, from + asked.size(), budget);
             });
+  }
+
+  /** Returns no conflicts if the caller has lost access since the page was selected. */
+  private CompletionStage<ArrayNode> listed(Call call, EntityKey key) {
+    HostedType<?, ?, ?> type = types.named(key.type());
+    CompletionStage<ArrayNode> conflicts = of(type, key.id());
+    if (!RuleCheck.applies(call)) {
+      return conflicts;
+    }
+    return conflicts.thenCompose(
+        open ->
+            rules
+                .readers()
+                .mayRead(call.who(), type.type(), key.id())
+                .thenApply(isReader -> isReader ? open : Json.array()));
   }
 
   private CompletionStage<HttpResponse> ofEntity(Call call) {
     call.onlyQuery();
-    return of(types.of(call), call.key("id"))
+    HostedType<?, ?, ?> type = types.of(call);
+    String id = call.key("id");
+    return rules
+        .<ArrayNode>reading(call, type.type(), id, () -> of(type, id))
         .thenApply(open -> Answers.json(Json.object().putNull("next").set("conflicts", open)));
   }
 
@@ -153,17 +193,14 @@ public final class ConflictRoutes {
             EntityLevels.write(call, types.levels(type)),
             IdempotencyKey.of(call),
             Json.object().put("conflict", id.text()).set("choose", choose),
-            types.hasKeysPerCaller());
+            writes.hasOwnKeys(call));
     RunOptions seen = EntityLevels.session(call).map(options::withSeen).orElse(options);
-    EntityRef<C, E, S> ref = entities.get(type.type(), id.entity());
+    Function<OpenConflict<E>, Choice<C>> choice = one -> ConflictChoice.of(type, choose, one, json);
     return writes.answered(
         call,
         type,
-        ref.conflicts()
-            .thenCompose(
-                open ->
-                    decide(
-                        ref, open, id, seen, one -> ConflictChoice.of(type, choose, one, json))));
+        id.entity(),
+        ref -> ref.conflicts().thenCompose(open -> decide(ref, open, id, seen, choice)));
   }
 
   private static <C, E, S> CompletionStage<EntityAnswer<S>> decide(

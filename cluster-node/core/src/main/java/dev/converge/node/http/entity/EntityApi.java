@@ -4,7 +4,8 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.RouteContext;
 import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
-import dev.converge.node.index.Indexes;
+import dev.converge.node.http.RuleCheck;
+import dev.converge.node.index.IndexService;
 import dev.converge.node.sync.Conflicts;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
@@ -14,10 +15,10 @@ import java.util.Optional;
 public final class EntityApi implements RouteGroup {
   private final Entities entities;
   private final Partitions partitions;
-  private final Indexes indexes;
+  private final IndexService indexes;
 
   /** Serves {@code entities}, and exports their histories from the journals of their partitions. */
-  public EntityApi(Entities entities, Partitions partitions, Indexes indexes) {
+  public EntityApi(Entities entities, Partitions partitions, IndexService indexes) {
     this.entities = entities;
     this.partitions = partitions;
     this.indexes = indexes;
@@ -32,13 +33,15 @@ public final class EntityApi implements RouteGroup {
   public void addTo(Router router, RouteContext context) {
     EntityHost host = EntityHost.of(entities);
     HostedTypes types = context.types();
+    RuleCheck rules = context.rules();
     HistoryExport export =
         new HistoryExport(id -> partitions.of(id).database()::entityRows, context.blocking());
-    new EntityRoutes(host, types, Optional.of(export)).addTo(router);
-    new ListRoutes(host, ListHost.of(entities, indexes), types, context.blocking()).addTo(router);
-    new ConflictRoutes(host, types).addTo(router);
+    new EntityRoutes(host, types, rules, Optional.of(export)).addTo(router);
+    new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())
+        .addTo(router);
+    new ConflictRoutes(host, types, rules).addTo(router);
     new HookRoutes(entities.hooks(), entities.names()).addTo(router);
     new FeedRoutes(FeedHost.of(entities), types, entities.names()).addTo(router);
-    new TypeRoutes(types).addTo(router);
+    new TypeRoutes(types, rules.rules()).addTo(router);
   }
 }

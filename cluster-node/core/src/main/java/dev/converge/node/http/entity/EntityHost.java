@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityRef;
@@ -17,7 +18,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The routes' view of a node's entities: in a node, {@link Entities}. */
-public interface EntityHost {
+public interface EntityHost extends EntitySource {
+  @Override
   <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
 
   /** Blocks on the database. */

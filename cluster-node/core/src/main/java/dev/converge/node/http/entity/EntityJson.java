@@ -62,7 +62,7 @@ public final class EntityJson {
     return answer.parked() == 0 ? node : node.put("parked", answer.parked());
   }
 
-  /** Renders an answer whose state does not fit the response. */
+  /** Renders an answer whose state does not fit the response, or that the caller may not read. */
   ObjectNode withoutState(HostedType<?, ?, ?> type, EntityAnswer<?> answer) {
     ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
     return withVersion(node.put("stateOmitted", true), answer);

@@ -10,6 +10,7 @@ import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ReadParameter;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
@@ -75,7 +76,8 @@ final class EntityLevels {
   private static OriginId ofCaller(OriginId key, String author) {
     if (key.isPart() || key.value().length() > CallerKeys.MAX_KEY) {
       throw Problem.badRequest(
-          "an idempotency key must have at most %d characters and no U+001F when %s is on"
+          ("an idempotency key must have at most %d characters and no U+001F when %s is on, or"
+                  + " for a user under access rules")
               .formatted(CallerKeys.MAX_KEY, IdempotencyKey.PER_CALLER));
     }
     return CallerKeys.of(key, author);
@@ -125,6 +127,10 @@ final class EntityLevels {
   static CompletionStage<Void> awaitList(Call call, EntityHost entities, List<String> prefixes) {
     Optional<SessionToken> token = listSession(call);
     Duration limit = limit(call);
+    if (token.isPresent() && RuleCheck.applies(call)) {
+      // The memberships that the session has seen can be in any partition.
+      return entities.awaitSession(token.get(), "", limit);
+    }
     List<CompletableFuture<Void>> waits = new ArrayList<>();
     if (token.isPresent()) {
       for (String prefix : prefixes) {

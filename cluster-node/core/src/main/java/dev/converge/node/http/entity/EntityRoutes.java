@@ -11,6 +11,8 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
+import dev.converge.node.http.ScopeCheck;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -35,12 +37,9 @@ public final class EntityRoutes {
   /** The stored size of a page of history, which is several times larger once decoded. */
   private static final long PAGE_BYTES = PageBudget.MAX_CHARS / 2;
 
-  // The Java client reads this entity only to have the tokens of a large session merged.
-  private static final String MERGE_TYPE = "counter";
-  private static final String MERGE_ID = "-";
-
   private final EntityHost entities;
   private final HostedTypes types;
+  private final RuleCheck rules;
   private final Optional<HistoryExport> export;
   private final EntityJson json;
   private final EntityWrites writes;
@@ -50,12 +49,14 @@ public final class EntityRoutes {
    *
    * @param export without it there is no route for it
    */
-  public EntityRoutes(EntityHost entities, HostedTypes types, Optional<HistoryExport> export) {
+  public EntityRoutes(
+      EntityHost entities, HostedTypes types, RuleCheck rules, Optional<HistoryExport> export) {
     this.entities = entities;
     this.types = types;
+    this.rules = rules;
     this.export = export;
     this.json = new EntityJson(entities.names());
-    this.writes = new EntityWrites(entities, types, json);
+    this.writes = new EntityWrites(entities, types, rules, json);
   }
 
   public void addTo(Router router) {
@@ -104,16 +105,22 @@ public final class EntityRoutes {
     call.onlyQuery("read", "consistency", "timeout");
     EntityRef<C, E, S> ref = ref(type, call.key("id"));
     ReadLevel level = EntityLevels.read(call, types.levels(type));
+    boolean isMerge =
+        ClientContext.isMergeTarget(type.type().name(), call.key("id"))
+            && level instanceof ReadLevel.Local
+            && ClientContext.isFull(call);
+    if (RuleCheck.applies(call)) {
+      if (isMerge) {
+        return merged(call);
+      }
+      ScopeCheck.entity(call.who(), type.type().name(), ref.id());
+    }
     CompletionStage<HttpResponse> response =
-        ref.get(level, EntityLevels.limit(call))
+        rules
+            .state(call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
             .thenApply(
                 answer ->
                     Answers.seen(call, Answers.json(json.answer(type, answer)), answer.token()));
-    boolean isMerge =
-        call.key("id").equals(MERGE_ID)
-            && type.type().name().equals(MERGE_TYPE)
-            && level instanceof ReadLevel.Local
-            && ClientContext.isFull(call);
     return isMerge ? response.exceptionallyCompose(error -> mergeOnly(call, error)) : response;
   }
 
@@ -122,6 +129,10 @@ public final class EntityRoutes {
     if (!(Failures.cause(error) instanceof PartitionUnavailableException)) {
       return CompletableFuture.failedFuture(error);
     }
+    return merged(call);
+  }
+
+  private static CompletionStage<HttpResponse> merged(Call call) {
     return CompletableFuture.completedFuture(
         Answers.seen(call, Answers.noContent(), SessionToken.EMPTY));
   }
@@ -131,6 +142,36 @@ public final class EntityRoutes {
     int from = call.number("from", 0, -MAX_PAGE, Integer.MAX_VALUE);
     int limit = call.number("limit", 1_000, 1, MAX_PAGE);
     EntityRef<C, E, S> ref = ref(type, call.key("id"));
+    return rules.reading(
+        call,
+        type.type(),
+        ref.id(),
+        () ->
+            requireHistory(call, type.type().name(), ref.id())
+                .thenCompose(allowed -> historyPage(type, ref, from, limit)));
+  }
+
+  /** A history shows values from before a user became a reader, so it has a rule of its own. */
+  private CompletionStage<Void> requireHistory(Call call, String type, String id) {
+    if (!RuleCheck.applies(call)) {
+      return CompletableFuture.allOf();
+    }
+    return rules
+        .user(call)
+        .thenCompose(user -> rules.rules().mayReadHistory(type, id, user, entities))
+        .thenAccept(
+            isAllowed -> {
+              if (!isAllowed) {
+                throw new Problem(
+                    ProblemType.FORBIDDEN,
+                    "the access rule 'history' does not let you read the history of %s '%s'"
+                        .formatted(type, id));
+              }
+            });
+  }
+
+  private <C, E, S> CompletionStage<HttpResponse> historyPage(
+      HostedType<C, E, S> type, EntityRef<C, E, S> ref, int from, int limit) {
     if (from < 0) {
       // Where the history begins is not asked for: that can cost a look at all of it.
       return ref.history(Integer.MAX_VALUE, 1)
@@ -149,24 +190,28 @@ public final class EntityRoutes {
 
   /**
    * Streams an entity's changes, starting with a state that covers the client's session; a slow
-   * client gets only the newest. An erased entity is refused up front, since a browser would take
-   * an error in the stream for a disconnect and retry for ever.
+   * client gets only the newest. An erased or foreign entity is refused up front, since a browser
+   * would take an error in the stream for a disconnect and retry for ever.
    */
   private <C, E, S> CompletionStage<HttpResponse> changes(Call call, HostedType<C, E, S> type) {
     call.onlyQuery("timeout");
     EntityRef<C, E, S> ref = ref(type, call.key("id"));
     Optional<SessionToken> session = EntityLevels.session(call);
     CompletionStage<?> seen =
-        session.isPresent() || entities.isErased(type.type(), ref.id())
-            ? ref.get(
-                session.map(ReadLevel::session).orElseGet(ReadLevel::local),
-                EntityLevels.limit(call))
+        session.isPresent() || RuleCheck.applies(call) || entities.isErased(type.type(), ref.id())
+            ? rules.state(
+                call,
+                type.type(),
+                ref.id(),
+                ref.get(
+                    session.map(ReadLevel::session).orElseGet(ReadLevel::local),
+                    EntityLevels.limit(call)))
             : CompletableFuture.completedFuture(null);
     return seen.thenApply(
         here ->
             EventStream.of(
                 call,
-                JavaFlowSupport.Source.fromPublisher(ref.changes())
+                JavaFlowSupport.Source.fromPublisher(rules.changes(call.who(), type.type(), ref))
                     .map(answer -> () -> json.streamed(type, answer))));
   }
 

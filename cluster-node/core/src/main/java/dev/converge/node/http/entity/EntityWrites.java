@@ -14,6 +14,7 @@ import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.ScopeCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -52,11 +53,13 @@ final class EntityWrites {
 
   private final EntityHost entities;
   private final HostedTypes types;
+  private final GuardedWrites guarded;
   private final EntityJson json;
 
-  EntityWrites(EntityHost entities, HostedTypes types, EntityJson json) {
+  EntityWrites(EntityHost entities, HostedTypes types, RuleCheck rules, EntityJson json) {
     this.entities = entities;
     this.types = types;
+    this.guarded = new GuardedWrites(entities, rules);
     this.json = json;
   }
 
@@ -103,18 +106,24 @@ final class EntityWrites {
     C command = command(type, "the body", body);
     RunOptions options =
         EntityLevels.named(
-            type.type(), how.options(), IdempotencyKey.of(call), body, types.hasKeysPerCaller());
-    EntityRef<C, E, S> ref = entities.get(type.type(), id);
+            type.type(), how.options(), IdempotencyKey.of(call), body, hasOwnKeys(call));
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {
-      return answered(call, type, how.run(ref, given -> ref.run(command, given), options));
+      return answered(
+          call, type, id, ref -> how.run(ref, given -> ref.run(command, given), options));
     }
     Predicate<EntityAnswer<S>> holds =
         now ->
             conditions.holdFor(
                 json.answer(type, now), !now.version().isEmpty() || now.parked() > 0);
-    return answered(call, type, how.run(ref, given -> ref.runIf(holds, command, given), options))
+    return answered(
+            call, type, id, ref -> how.run(ref, given -> ref.runIf(holds, command, given), options))
         .thenApply(Preconditions::tagged);
+  }
+
+  /** Users under access rules never share keys: a match would reveal another user's write. */
+  boolean hasOwnKeys(Call call) {
+    return types.hasKeysPerCaller() || RuleCheck.applies(call);
   }
 
   private static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
@@ -124,29 +133,39 @@ final class EntityWrites {
     return command;
   }
 
-  /** Converts the result of a command or decision to a response. */
-  <S> CompletionStage<HttpResponse> answered(
-      Call call, HostedType<?, ?, S> type, CompletionStage<EntityAnswer<S>> written) {
+  /** Runs a command or decision on the guarded entity, and converts its result to a response. */
+  <C, E, S> CompletionStage<HttpResponse> answered(
+      Call call,
+      HostedType<C, E, S> type,
+      String id,
+      Function<EntityRef<C, E, S>, CompletionStage<EntityAnswer<S>>> write) {
+    CompletionStage<EntityAnswer<S>> written = guarded.run(call, type, id, write);
     return written.handle(
         (answer, error) -> {
           if (error == null) {
             return Answers.seen(
-                call, Answers.afterWrite(call, json.answer(type, answer)), answer.token());
+                call, Answers.afterWrite(call, rendered(call, type, answer)), answer.token());
           }
           EntityAnswer<S> late = late(error);
           if (late == null || !LateWrite.isAccepted(call)) {
             throw Problem.ofCommand(error);
           }
           return Answers.seen(
-              call, LateWrite.accepted(call, json.answer(type, late)), late.token());
+              call, LateWrite.accepted(call, rendered(call, type, late)), late.token());
         });
+  }
+
+  private <S> ObjectNode rendered(Call call, HostedType<?, ?, S> type, EntityAnswer<S> answer) {
+    return GuardedWrites.isHidden(call, answer)
+        ? json.withoutState(type, answer)
+        : json.answer(type, answer);
   }
 
   /**
    * Returns the local result of a command that reached too few replicas; null for other failures.
    */
   @SuppressWarnings("unchecked") // the failure is that of a command to this type
-  private static <S> @Nullable EntityAnswer<S> late(Throwable error) {
+  static <S> @Nullable EntityAnswer<S> late(Throwable error) {
     Throwable cause = Failures.cause(error);
     return cause instanceof WriteLevelNotReachedException late
         ? (EntityAnswer<S>) late.answer()
@@ -167,7 +186,7 @@ final class EntityWrites {
     boolean isLocal = how.options().level() instanceof WriteLevel.Local && how.session().isEmpty();
     Iterable<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);
     // Others wait for rows or replicas before they reach the entity, and could change places.
-    boolean isPipelined = isLocal && pipelines.tryAcquire();
+    boolean isPipelined = isLocal && !guarded.mayWait(call, type) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
     List<CompletableFuture<Done>> results = new ArrayList<>();
     PageBudget budget = new PageBudget();
@@ -216,23 +235,22 @@ final class EntityWrites {
       JsonNode body = fields.any("body");
       fields.end();
       C command = command(type, "'body' of " + where, body);
-      EntityRef<C, E, S> ref = entities.get(type.type(), id);
+      RunOptions options =
+          EntityLevels.named(type.type(), how.options(), key, body, hasOwnKeys(call));
       written =
-          how.run(
-              ref,
-              given -> ref.run(command, given),
-              EntityLevels.named(type.type(), how.options(), key, body, types.hasKeysPerCaller()));
+          guarded.run(
+              call, type, id, ref -> how.run(ref, given -> ref.run(command, given), options));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
     return written.handle(
         (answer, error) -> {
           if (error == null) {
-            return new Done(shown(type, answer, budget), answer.token(), false);
+            return new Done(shown(call, type, answer, budget), answer.token(), false);
           }
           EntityAnswer<S> late = late(error);
           if (late != null && LateWrite.isAccepted(call)) {
-            Supplier<ObjectNode> shown = shown(type, late, budget);
+            Supplier<ObjectNode> shown = shown(call, type, late, budget);
             return new Done(() -> LateWrite.marked(shown.get()), late.token(), true);
           }
           ObjectNode problem = Problem.ofCommand(error).json();
@@ -245,8 +263,8 @@ final class EntityWrites {
    * whole batch. A state that does not fit the response is released at once.
    */
   private <S> Supplier<ObjectNode> shown(
-      HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
-    if (budget.isSpent()) {
+      Call call, HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
+    if (budget.isSpent() || GuardedWrites.isHidden(call, answer)) {
       ObjectNode omitted = json.withoutState(type, answer).put("context", answer.token().text());
       return () -> omitted;
     }

@@ -38,9 +38,6 @@ final class FindParameters {
         throw needsIndex(call, name);
       }
     }
-    if (flag(call, "count")) {
-      throw needsIndex(call, "count");
-    }
   }
 
   private static Problem needsIndex(Call call, String name) {

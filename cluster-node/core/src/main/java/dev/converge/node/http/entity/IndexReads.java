@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.RuleCheck;
+import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexBuildingException;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexPage;
@@ -16,19 +18,22 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Queries of secondary indexes, and the description of a type's indexes. */
 final class IndexReads {
   private final EntityHost entities;
   private final ListHost host;
+  private final RuleCheck rules;
 
-  IndexReads(EntityHost entities, ListHost host) {
+  IndexReads(EntityHost entities, ListHost host, RuleCheck rules) {
     this.entities = entities;
     this.host = host;
+    this.rules = rules;
   }
 
   CompletionStage<HttpResponse> describe(Call call, EntityType<?, ?, ?> type) {
@@ -51,7 +56,7 @@ final class IndexReads {
 
   /** The progress of an index reveals how many entities exist outside a narrower scope. */
   private static boolean seesAll(Call call, IndexStatus index) {
-    return call.who().scopes().hasEntity(index.type(), "");
+    return !RuleCheck.applies(call) && call.who().scopes().hasEntity(index.type(), "");
   }
 
   /**
@@ -68,19 +73,32 @@ final class IndexReads {
             .orElse(scoped);
     boolean isCount = FindParameters.flag(call, "count");
     boolean hasStates = FindParameters.flag(call, "states");
-    Supplier<CompletionStage<HttpResponse>> read =
-        () -> {
+    Function<Optional<Candidates>, CompletionStage<HttpResponse>> read =
+        among -> {
           CompletionStage<ObjectNode> body =
               isCount
-                  ? host.count(type, query).thenApply(IndexReads::counted)
-                  : host.find(type, query).thenApply(page -> matches(page, hasStates));
+                  ? host.count(type, query, among).thenApply(IndexReads::counted)
+                  : host.find(type, query, among).thenApply(page -> matches(page, hasStates));
           return body.exceptionallyCompose(
                   error -> CompletableFuture.failedFuture(explained(call, index, error)))
               .thenApply(Answers::json);
         };
     // Events of an unreachable node are awaited first, so that the wait does not occupy a turn.
     return EntityLevels.awaitList(call, entities, prefixes)
-        .thenCompose(reached -> call.allowance().list(read));
+        .thenCompose(
+            reached ->
+                call.allowance().list(() -> candidates(call, type, prefixes).thenCompose(read)));
+  }
+
+  private CompletionStage<Optional<Candidates>> candidates(
+      Call call, EntityType<?, ?, ?> type, List<String> prefixes) {
+    if (!RuleCheck.applies(call)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return rules
+        .readers()
+        .user(call.who())
+        .thenApply(user -> Optional.<Candidates>of(rules.readers().readable(user, type, prefixes)));
   }
 
   private List<IndexStatus> indexesOf(EntityType<?, ?, ?> type) {
@@ -118,7 +136,7 @@ final class IndexReads {
             .formatted(index.name(), index.type()));
   }
 
-  private static ObjectNode counted(IndexCount count) {
+  static ObjectNode counted(IndexCount count) {
     ObjectNode body = Json.object().put("count", count.count());
     // Clients that were generated for the list of ids require these fields.
     body.putArray("ids");

@@ -1,8 +1,10 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
+import dev.converge.node.index.IndexService;
 import dev.converge.node.index.IndexStatus;
 import dev.converge.node.index.Indexes;
 import dev.converge.pekko.Entities;
@@ -16,16 +18,18 @@ public interface ListHost {
   /** See {@link Entities#peek}. Blocks on the database. */
   <S> Optional<S> peek(EntityType<?, ?, S> type, String id);
 
-  /** See {@link Indexes#find}. */
-  CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query);
+  /** See {@link Indexes#find}; {@code among} confines the query, if it is present. */
+  CompletionStage<IndexPage> find(
+      EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among);
 
   /** See {@link Indexes#count}. */
-  CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query);
+  CompletionStage<IndexCount> count(
+      EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among);
 
   /** Returns the declared indexes of all types, without accessing the database. */
   List<IndexStatus> indexes();
 
-  static ListHost of(Entities entities, Indexes indexes) {
+  static ListHost of(Entities entities, IndexService indexes) {
     return new ListHost() {
       @Override
       public <S> Optional<S> peek(EntityType<?, ?, S> type, String id) {
@@ -33,13 +37,19 @@ public interface ListHost {
       }
 
       @Override
-      public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
-        return indexes.find(type, query);
+      public CompletionStage<IndexPage> find(
+          EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among) {
+        return among.isPresent()
+            ? indexes.find(type, query, among.get())
+            : indexes.find(type, query);
       }
 
       @Override
-      public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
-        return indexes.count(type, query);
+      public CompletionStage<IndexCount> count(
+          EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among) {
+        return among.isPresent()
+            ? indexes.count(type, query, among.get())
+            : indexes.count(type, query);
       }
 
       @Override

@@ -6,13 +6,17 @@ import dev.converge.node.http.Access;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Readers;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
+import dev.converge.node.index.IndexCount;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The routes that list entities, by id or by a secondary index, and the indexes of a type. */
@@ -23,6 +27,7 @@ public final class ListRoutes {
   private final EntityHost entities;
   private final ListHost host;
   private final HostedTypes types;
+  private final RuleCheck rules;
   private final Executor blocking;
   private final IndexReads indexes;
 
@@ -31,12 +36,14 @@ public final class ListRoutes {
    *
    * @param blocking runs the calls that block on the database
    */
-  public ListRoutes(EntityHost entities, ListHost host, HostedTypes types, Executor blocking) {
+  public ListRoutes(
+      EntityHost entities, ListHost host, HostedTypes types, RuleCheck rules, Executor blocking) {
     this.entities = entities;
     this.host = host;
     this.types = types;
+    this.rules = rules;
     this.blocking = blocking;
-    this.indexes = new IndexReads(entities, host);
+    this.indexes = new IndexReads(entities, host, rules);
   }
 
   public void addTo(Router router) {
@@ -75,13 +82,59 @@ public final class ListRoutes {
     boolean hasStates = FindParameters.flag(call, "states");
     int limit = call.number("limit", DEFAULT_PAGE, 1, MAX_PAGE);
     String after = call.query("after", "");
+    boolean isCount = FindParameters.flag(call, "count");
     CompletionStage<Void> session = EntityLevels.awaitList(call, entities, prefixes);
+    if (RuleCheck.applies(call)) {
+      Function<UserList, ObjectNode> read =
+          list -> {
+            if (isCount) {
+              return counted(list.count());
+            }
+            return hasStates ? list.states(host, type, after, limit) : list.ids(after, limit);
+          };
+      return session.thenCompose(
+          reached -> call.allowance().list(() -> ofUser(call, type, prefixes, read)));
+    }
+    if (isCount) {
+      return session.thenCompose(
+          reached -> call.allowance().list(() -> count(type, prefixes, "", 0)));
+    }
     if (!hasStates) {
       return session.thenApplyAsync(
           reached -> idPage(ids(type, prefixes, after, limit), limit), blocking);
     }
     return session.thenCompose(
         reached -> call.allowance().list(() -> statePage(type, prefixes, after, limit)));
+  }
+
+  private CompletionStage<HttpResponse> ofUser(
+      Call call,
+      HostedType<?, ?, ?> type,
+      List<String> prefixes,
+      Function<UserList, ObjectNode> read) {
+    Readers readers = rules.readers();
+    return readers
+        .user(call.who())
+        .thenApply(user -> new UserList(readers.readable(user, type.type(), prefixes)))
+        .thenApplyAsync(list -> Answers.json(read.apply(list)), blocking);
+  }
+
+  /** Counts the ids page by page, so that other requests get the shared threads in between. */
+  private CompletionStage<HttpResponse> count(
+      HostedType<?, ?, ?> type, List<String> prefixes, String after, long before) {
+    return CompletableFuture.supplyAsync(() -> ids(type, prefixes, after, MAX_PAGE), blocking)
+        .thenCompose(
+            ids -> {
+              long count = before + ids.size();
+              if (ids.size() < MAX_PAGE) {
+                return CompletableFuture.completedFuture(Answers.json(counted(count)));
+              }
+              return count(type, prefixes, ids.get(MAX_PAGE - 1), count);
+            });
+  }
+
+  private static ObjectNode counted(long count) {
+    return IndexReads.counted(new IndexCount(count, 0));
   }
 
   private static HttpResponse idPage(List<String> ids, int limit) {

@@ -8,22 +8,23 @@ import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.ReadableEntities;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.IncompatibleDataException;
-import dev.converge.pekko.journal.JournalException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A page of a list with states. For one thread at a time. */
 final class StatePage {
   /** Ends a page of slow folds, so that a request holds a shared thread only briefly. */
-  private static final Duration MAX_TIME = Duration.ofSeconds(1);
+  static final Duration MAX_TIME = Duration.ofSeconds(1);
 
   private final ObjectNode body = Json.object();
   private final PageBudget budget = new PageBudget();
+  private final long start = System.nanoTime();
 
   StatePage() {
     body.putArray("ids");
@@ -39,12 +40,11 @@ final class StatePage {
   static <S> ObjectNode read(
       ListHost host, HostedType<?, ?, S> type, List<String> ids, boolean hasMore) {
     StatePage page = new StatePage();
-    long start = System.nanoTime();
     int count = 0;
     for (String id : ids) {
-      page.load(host, type, id);
+      page.load(type, id, () -> host.peek(type.type(), id));
       count++;
-      if (page.budget.isSpent() || System.nanoTime() - start > MAX_TIME.toNanos()) {
+      if (page.isFull()) {
         break;
       }
     }
@@ -52,16 +52,24 @@ final class StatePage {
     return page.end(isLast ? Optional.empty() : Optional.of(ids.get(count - 1)));
   }
 
-  /** An entity that cannot be read must not hide those after it, so the page reports it. */
-  private <S> void load(ListHost host, HostedType<?, ?, S> type, String id) {
+  boolean isFull() {
+    return budget.isSpent() || System.nanoTime() - start > MAX_TIME.toNanos();
+  }
+
+  /**
+   * Adds an entity. One that cannot be read must not hide those after it, so the page reports it.
+   *
+   * @return false if {@code read} gave no state
+   */
+  <S> boolean load(HostedType<?, ?, S> type, String id, Supplier<Optional<S>> read) {
     try {
-      host.peek(type.type(), id)
-          .filter(state -> !isDeleted(state))
-          .ifPresent(state -> add(id, type.state(state)));
+      Optional<S> state = read.get();
+      state.filter(it -> !isDeleted(it)).ifPresent(it -> add(id, type.state(it)));
+      return state.isPresent();
     } catch (EntityDamagedException e) {
       report(id, Problem.of(e));
     } catch (EntityUnavailableException e) {
-      if (!concernsOnlyEntity(e)) {
+      if (!ReadableEntities.isCausedByEntity(e)) {
         throw e;
       }
       report(id, Problem.of(e));
@@ -69,12 +77,7 @@ final class StatePage {
       // Problem.of would log a stack trace for each of thousands of entities.
       report(id, new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage())));
     }
-  }
-
-  /** Tells an incompatible or oversized history from a failure of the journal or partition. */
-  private static boolean concernsOnlyEntity(EntityUnavailableException e) {
-    return e instanceof IncompatibleDataException
-        || (e.getCause() != null && !(e.getCause() instanceof JournalException));
+    return true;
   }
 
   private static boolean isDeleted(Object state) {

@@ -9,6 +9,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.TypeForms;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityType;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +19,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** {@code /v1/types}: what can be asked of each type, with its fields. */
 public final class TypeRoutes {
   private final HostedTypes types;
+  private final AccessRules rules;
 
-  public TypeRoutes(HostedTypes types) {
+  public TypeRoutes(HostedTypes types, AccessRules rules) {
     this.types = types;
+    this.rules = rules;
   }
 
   public void addTo(Router router) {
@@ -48,6 +51,7 @@ public final class TypeRoutes {
             type -> {
               node.putObject("commands").setAll(TypeForms.commands(type));
               node.set("state", type.stateSchema());
+              rules.schema(name).ifPresent(schema -> node.set("schema", schema));
               putSideEffects(node, type.type());
             });
     StoreType.find(name)

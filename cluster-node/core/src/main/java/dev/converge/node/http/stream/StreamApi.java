@@ -22,7 +22,8 @@ public final class StreamApi implements RouteGroup {
   public void addTo(Router router, RouteContext context) {
     Materializer materializer = Materializer.matFromSystem(context.system().classicSystem());
     EntityHost host = EntityHost.of(entities);
-    new StreamRoutes(store, host, context.types(), context.connections(), materializer)
+    new StreamRoutes(
+            store, host, context.types(), context.rules(), context.connections(), materializer)
         .addTo(router);
   }
 }

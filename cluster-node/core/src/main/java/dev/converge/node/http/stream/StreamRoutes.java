@@ -11,6 +11,7 @@ import dev.converge.node.http.Outflow;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.entity.EntityHost;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
@@ -48,6 +49,7 @@ final class StreamRoutes {
   private final DistributedData store;
   private final EntityHost entities;
   private final HostedTypes types;
+  private final RuleCheck rules;
   private final Connections connections;
   private final Materializer materializer;
 
@@ -55,11 +57,13 @@ final class StreamRoutes {
       DistributedData store,
       EntityHost entities,
       HostedTypes types,
+      RuleCheck rules,
       Connections connections,
       Materializer materializer) {
     this.store = store;
     this.entities = entities;
     this.types = types;
+    this.rules = rules;
     this.connections = connections;
     this.materializer = materializer;
   }
@@ -81,7 +85,8 @@ final class StreamRoutes {
     }
     boolean numbersAsText = NumbersAsText.isWanted(call);
     WebSocketEnd end = new WebSocketEnd(connections::isLeaving);
-    StreamSession session = new StreamSession(store, entities, types, call.who(), call.allowance());
+    StreamSession session =
+        new StreamSession(store, entities, types, rules, call.who(), call.allowance());
     return CompletableFuture.completedFuture(
         end.accept(
             materializer.system(),

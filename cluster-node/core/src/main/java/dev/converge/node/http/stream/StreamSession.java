@@ -10,6 +10,7 @@ import dev.converge.node.http.EventStream;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Outbox;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.ScopeCheck;
 import dev.converge.node.http.entity.EntityHost;
 import dev.converge.node.http.entity.EntityJson;
@@ -61,6 +62,7 @@ final class StreamSession {
   private final DistributedData store;
   private final EntityHost entities;
   private final HostedTypes types;
+  private final RuleCheck rules;
   private final Principal who;
   private final EntityJson json;
   private final CallerQuota.Holding memory;
@@ -89,6 +91,7 @@ final class StreamSession {
       DistributedData store,
       EntityHost entities,
       HostedTypes types,
+      RuleCheck rules,
       Principal who,
       Allowance allowance) {
     this.who = who;
@@ -97,6 +100,7 @@ final class StreamSession {
     this.store = store;
     this.entities = entities;
     this.types = types;
+    this.rules = rules;
     this.json = new EntityJson(entities.names());
   }
 
@@ -279,9 +283,8 @@ final class StreamSession {
 
   private <C, E, S> Runnable entity(Followed of, HostedType<C, E, S> type, String id) {
     Upstream upstream = new Upstream();
-    entities
-        .get(type.type(), id)
-        .changes()
+    rules
+        .changes(who, type.type(), entities.get(type.type(), id))
         .subscribe(
             new Flow.Subscriber<>() {
               @Override

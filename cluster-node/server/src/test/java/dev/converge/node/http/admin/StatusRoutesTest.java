@@ -16,6 +16,7 @@ import dev.converge.node.http.OpenApi;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Router;
 import dev.converge.node.metrics.NodeState;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
@@ -71,9 +72,10 @@ class StatusRoutesTest {
             () -> CompletableFuture.completedFuture(STATE),
             Set::of,
             new ReplicaNames(List.of(SELF)),
-            () -> List.of("scopes are not required"))
+            () -> List.of("scopes are not required"),
+            "")
         .addTo(router);
-    OpenApi.addTo(router, new HostedTypes(List.of()));
+    OpenApi.addTo(router, new HostedTypes(List.of()), AccessRules.NONE);
     try (Requests requests = new Requests(router)) {
       JsonNode status = requests.call("GET", "/v1/status", "").body();
       new Described(requests.call("GET", OpenApi.PATH, "").body())
@@ -150,7 +152,8 @@ class StatusRoutesTest {
             () -> CompletableFuture.completedFuture(state),
             Set::of,
             new ReplicaNames(List.of(SELF, away)),
-            List::of)
+            List::of,
+            "")
         .addTo(router);
     try (Requests requests = new Requests(router)) {
       return requests.call("GET", "/v1/status", "").body().findValuesAsText("detail");

@@ -15,6 +15,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
@@ -47,7 +48,8 @@ class ConflictRoutesTest {
             new EntityKey("counter", "c/1"),
             new EntityKey("counter", "d"),
             new EntityKey("own-type", "e"));
-    new ConflictRoutes(entities, new HostedTypes(List.of(new CounterType()), Map.of(), true))
+    new ConflictRoutes(
+            entities, new HostedTypes(List.of(new CounterType()), Map.of(), true), RuleCheck.NONE)
         .addTo(router);
   }
 

@@ -20,6 +20,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
@@ -67,8 +68,8 @@ class EntityRoutesTest {
     entities.state = BigInteger.TEN;
     HostedTypes types = new HostedTypes(List.of(new CounterType()));
     HistoryExport export = new HistoryExport(id -> this::rows, Runnable::run);
-    new EntityRoutes(entities, types, Optional.of(export)).addTo(router);
-    new ListRoutes(entities, new FakeLists(), types, Runnable::run).addTo(router);
+    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.of(export)).addTo(router);
+    new ListRoutes(entities, new FakeLists(), types, RuleCheck.NONE, Runnable::run).addTo(router);
   }
 
   @AfterEach
@@ -419,6 +420,7 @@ class EntityRoutesTest {
     new EntityRoutes(
             entities,
             new HostedTypes(List.of(new CounterType()), Map.of("counter", levels)),
+            RuleCheck.NONE,
             Optional.empty())
         .addTo(other);
     try (Requests asked = new Requests(other)) {

@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.index.IndexQuery;
@@ -27,12 +28,14 @@ public final class FakeLists implements ListHost {
   }
 
   @Override
-  public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
+  public CompletionStage<IndexPage> find(
+      EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among) {
     return respond(page);
   }
 
   @Override
-  public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
+  public CompletionStage<IndexCount> count(
+      EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among) {
     return respond(new IndexCount(3, 1));
   }
 

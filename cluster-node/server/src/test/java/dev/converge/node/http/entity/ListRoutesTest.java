@@ -7,6 +7,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.index.IndexBuildingException;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.json.Json;
@@ -34,8 +35,8 @@ class ListRoutesTest {
 
   @BeforeEach
   void routes() {
-    new ListRoutes(entities, lists, new HostedTypes(List.of(new CounterType())), Runnable::run)
-        .addTo(router);
+    HostedTypes types = new HostedTypes(List.of(new CounterType()));
+    new ListRoutes(entities, lists, types, RuleCheck.NONE, Runnable::run).addTo(router);
   }
 
   @AfterEach
@@ -101,10 +102,17 @@ class ListRoutesTest {
   }
 
   @Test
+  void aCountWithoutAnIndexIsTheNumberOfIds() throws Exception {
+    assertThat(get("count=true&prefix=p&limit=1").text())
+        .isEqualTo(json("{'count':2,'ids':[],'next':null}"));
+    assertThat(entities.asked).containsExactly("ids counter p  10000");
+  }
+
+  @Test
   void anInvalidQueryNamesItsParameterAndTheCause() throws Exception {
     String[][] cases = {
       {"equal=1", "equal", "requires the parameter 'index'"},
-      {"count=true", "count", "requires the parameter 'index'"},
+      {"count=1", "count", "must be true or false"},
       {"states=yes", "states", "must be true or false"},
       {"index=i&equal=c7", "equal", "put a string in double quotes"},
       {"index=i&equal=", "equal", "takes JSON strings"},

@@ -9,6 +9,7 @@ import dev.converge.node.http.Allowance;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.entity.FakeEntities;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreChanges;
@@ -217,6 +218,7 @@ class FollowersTest {
             store,
             new FakeEntities(),
             new HostedTypes(List.of()),
+            RuleCheck.NONE,
             Principal.anybody(Role.READ),
             Allowance.alone());
     session.message("{\"subscribe\":\"s\",\"prefix\":\"p/\"}");

@@ -7,6 +7,7 @@ import dev.converge.node.config.HttpAccess;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Listening;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.entity.FakeEntities;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
@@ -55,6 +56,7 @@ class StreamRoutesTest {
             STORE,
             new FakeEntities(),
             new HostedTypes(List.of()),
+            RuleCheck.NONE,
             listening.connections,
             Materializer.matFromSystem(SYSTEM))
         .addTo(router);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.http.Allowance;
 import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.entity.FakeEntities;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
@@ -38,6 +39,7 @@ class StreamSessionTest {
           store,
           entities,
           new HostedTypes(List.of(new CounterType())),
+          RuleCheck.NONE,
           Principal.anybody(Role.READ),
           Allowance.alone());
 

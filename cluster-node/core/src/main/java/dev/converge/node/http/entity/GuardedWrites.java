@@ -1,0 +1,135 @@
+package dev.converge.node.http.entity;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Readers;
+import dev.converge.node.http.RuleCheck;
+import dev.converge.node.security.access.InvalidDocumentException;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.HistoryGivenUpException;
+import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.threads.Failures;
+import io.opentelemetry.context.Context;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Runs commands and decisions under the access rules and schemas, and keeps their outcomes from
+ * revealing an entity that a user may not read. Such a user learns only that a write of their own
+ * was stored or is invalid; every other outcome is the same 403, whether or not the entity exists.
+ */
+final class GuardedWrites {
+  private final EntityHost entities;
+  private final RuleCheck rules;
+
+  GuardedWrites(EntityHost entities, RuleCheck rules) {
+    this.entities = entities;
+    this.rules = rules;
+  }
+
+  /** Returns whether the result of a write must be rendered without a state. */
+  static boolean isHidden(Call call, EntityAnswer<?> answer) {
+    return RuleCheck.applies(call) && answer.version().isEmpty();
+  }
+
+  /** Returns whether a command may wait for something before it reaches its entity. */
+  boolean mayWait(Call call, HostedType<?, ?, ?> type) {
+    String name = type.type().name();
+    return RuleCheck.applies(call) || !rules.rules().decidingType(name).equals(name);
+  }
+
+  /** Passes the guarded entity to {@code write}; see {@link #isHidden} for the result. */
+  <C, E, S> CompletionStage<EntityAnswer<S>> run(
+      Call call,
+      HostedType<C, E, S> type,
+      String id,
+      Function<EntityRef<C, E, S>, CompletionStage<EntityAnswer<S>>> write) {
+    if (!RuleCheck.applies(call)) {
+      return write.apply(rules.rules().guard(type, id, null, entities));
+    }
+    Function<User, CompletionStage<EntityAnswer<S>>> asUser =
+        user ->
+            write
+                .apply(rules.rules().guard(type, id, user, entities))
+                .exceptionallyCompose(error -> failure(call, type.type(), id, error))
+                .thenCompose(answer -> shown(call, type.type(), answer));
+    return rules.user(call).thenCompose(Context.current().wrapFunction(asUser));
+  }
+
+  private <S> CompletionStage<EntityAnswer<S>> shown(
+      Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer) {
+    Readers readers = rules.readers();
+    return readers
+        .of(type, answer)
+        .thenCompose(groups -> readers.user(call.who()).thenApply(user -> user.isInAny(groups)))
+        .handle(
+            (isReader, error) -> {
+              if (error == null && isReader) {
+                return answer;
+              }
+              if (answer.written().isEmpty()) {
+                // That a command changes nothing says something about the state.
+                throw error == null ? denied(type, answer.id()) : Problem.of(error);
+              }
+              // The write is committed, so a failure of the check must not look like a refusal.
+              return hidden(answer);
+            });
+  }
+
+  /** Keeps the position of the user's own write, and nothing that depends on other events. */
+  private static <S> EntityAnswer<S> hidden(EntityAnswer<S> answer) {
+    return new EntityAnswer<>(
+        answer.id(),
+        answer.state(),
+        VersionVector.empty(),
+        false,
+        answer.place(),
+        answer.written(),
+        0);
+  }
+
+  private <S> CompletionStage<EntityAnswer<S>> failure(
+      Call call, EntityType<?, ?, S> type, String id, Throwable error) {
+    Throwable cause = Failures.cause(error);
+    EntityAnswer<S> late = EntityWrites.late(cause);
+    if (late != null) {
+      String message = String.valueOf(cause.getMessage());
+      return shown(call, type, late)
+          .thenCompose(answer -> failed(new WriteLevelNotReachedException(message, answer)));
+    }
+    if (isToldToAll(cause)) {
+      return failed(cause);
+    }
+    return rules
+        .readers()
+        .mayRead(call.who(), type, id)
+        .thenCompose(isReader -> failed(isReader ? cause : denied(type, id)));
+  }
+
+  /** The schema is checked only after the rules have allowed the write. */
+  private static boolean isToldToAll(Throwable failure) {
+    return failure instanceof InvalidDocumentException
+        || failure instanceof HistoryGivenUpException
+        || (failure instanceof EntityUnavailableException && !Readers.concernsOneEntity(failure));
+  }
+
+  private static <S> CompletionStage<EntityAnswer<S>> failed(Throwable error) {
+    return CompletableFuture.failedFuture(error);
+  }
+
+  private static Problem denied(EntityType<?, ?, ?> type, String id) {
+    return new Problem(
+        ProblemType.FORBIDDEN,
+        ("the command was rejected: %s '%s' does not exist or you may not read it, and the command"
+                + " does not create it as the access rules require")
+            .formatted(type.name(), id));
+  }
+}

@@ -1,0 +1,193 @@
+package dev.converge.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.Token;
+import dev.converge.node.security.jwt.Issuer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/** One node with access rules for teams, an identity provider and an operator's token. */
+final class RuledNode implements AutoCloseable {
+  static final Duration LIMIT = Duration.ofSeconds(60);
+  static final String OPERATOR = "token-of-ops";
+
+  static final String RULES =
+      """
+      converge {
+        faults.enabled = on
+        documents {
+          member { resolver = field-merge, on-create-create = first-wins }
+          job.schema { type = object, properties.title.type = string }
+          report.resolver = manual
+        }
+        indexes.job.by-rank = [fields.rank]
+        access {
+          member {
+            readers = "['team:' + doc.team]"
+            grants = "{doc.user: ['team:' + doc.team]}"
+          }
+          job {
+            readers = "['team:' + doc.team]"
+            create = "'team:' + doc.team in user.groups"
+            update = "'team:' + old.team in user.groups"
+            delete = "'team:' + old.team in user.groups"
+            history = "user.id == 'historian'"
+          }
+          report {
+            readers = "['team:' + doc.team]"
+            update = "'team:' + old.team in user.groups"
+          }
+          text.like = job
+        }
+      }
+      """;
+
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private final Issuer issuer = new Issuer();
+  private final int port = FreePorts.row(2, new Random());
+  private final ConvergeNode node;
+
+  RuledNode(Path folder) throws Exception {
+    Principal operator = new Principal("ops", Role.OPERATE, Scopes.ALL, Optional.empty());
+    Files.write(folder.resolve("tokens"), List.of(Token.of(operator, OPERATOR).line()));
+    String settings =
+        """
+        converge {
+          node { name = ruled, data-dir = "%s" }
+          http.port = %d
+          remote.port = %d
+          files.enabled = on
+          security { tokens-file = "%s", jwt { issuer = "%s", audience = converge } }
+        }
+        """
+            .formatted(
+                folder.resolve("data"), port, port + 1, folder.resolve("tokens"), issuer.url());
+    LoadedConfig config =
+        ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + RULES));
+    node = ConvergeNode.start(config.node(), config.raw());
+    String user = issuer.token("first", "read");
+    for (String path :
+        List.of("/health/ready", "/v1/entities/job", "/v1/entities/job?index=by-rank&count=true")) {
+      await().atMost(LIMIT).until(() -> send(user, "GET", path, "").statusCode() == 200);
+    }
+  }
+
+  /** Makes a user a member of a team, and returns the user's token. */
+  String member(String user, String team, String role) throws Exception {
+    put(OPERATOR, "member/" + user, "'user':'%s','team':'%s'".formatted(user, team));
+    return issuer.token(user, role);
+  }
+
+  /** Sets fields of a document, such as {@code job/j1}, and returns the response. */
+  HttpResponse<String> patch(String token, String entity, String fields, String... headers)
+      throws Exception {
+    String command = "{'command':'patch','fields':{" + fields + "}}";
+    return send(token, "POST", "/v1/entities/" + entity, command, headers);
+  }
+
+  /** Works like {@link #patch}, and requires success. */
+  HttpResponse<String> put(String token, String entity, String fields, String... headers)
+      throws Exception {
+    return succeeded(patch(token, entity, fields, headers));
+  }
+
+  JsonNode post(String token, String path, String body, String... headers) throws Exception {
+    return json(succeeded(send(token, "POST", path, body, headers)));
+  }
+
+  JsonNode get(String token, String path) throws Exception {
+    return json(succeeded(send(token, "GET", path, "")));
+  }
+
+  /** Gives a report of a team an open conflict, and returns the conflict's id. */
+  String conflict(String id, String team) throws Exception {
+    String report = "report/" + id;
+    HttpHeaders created = put(OPERATOR, report, "'team':'" + team + "'").headers();
+    String context = created.firstValue("Converge-Context").orElseThrow();
+    put(OPERATOR, report, "'title':'first of " + id + "'");
+    put(OPERATOR, report + "?seen=context", "'title':'second'", "Converge-Context", context);
+    await()
+        .atMost(LIMIT)
+        .until(() -> get(OPERATOR, "/v1/conflicts").findValuesAsText("entity").contains(id));
+    JsonNode open = get(OPERATOR, "/v1/entities/" + report + "/conflicts");
+    return open.at("/conflicts/0/id").asText();
+  }
+
+  /** Sends a request; JSON has single quotes. */
+  HttpResponse<String> send(
+      String token, String method, String path, String body, String... headers) throws Exception {
+    HttpRequest.Builder request =
+        request(token, path)
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(body.replace('\'', '"')));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    return HTTP.send(request.build(), BodyHandlers.ofString());
+  }
+
+  private HttpRequest.Builder request(String token, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        .timeout(LIMIT)
+        .header("Authorization", "Bearer " + token);
+  }
+
+  /** Opens a stream of Server-Sent Events. */
+  StreamMessages events(String token, String path) {
+    StreamMessages lines = new StreamMessages();
+    HTTP.sendAsync(request(token, path).build(), BodyHandlers.fromLineSubscriber(lines));
+    return lines;
+  }
+
+  StreamMessages socket(String token, String path, String... subprotocol) {
+    StreamMessages messages = new StreamMessages();
+    WebSocket.Builder builder =
+        HTTP.newWebSocketBuilder().header("Authorization", "Bearer " + token);
+    if (subprotocol.length > 0) {
+      builder.subprotocols(subprotocol[0]);
+    }
+    messages.opened(
+        builder.buildAsync(URI.create("ws://127.0.0.1:" + port + path), messages).join());
+    return messages;
+  }
+
+  private static HttpResponse<String> succeeded(HttpResponse<String> response) {
+    assertThat(response.statusCode()).as("%s: %s", response.uri(), response.body()).isEqualTo(200);
+    return response;
+  }
+
+  static JsonNode json(HttpResponse<String> response) {
+    return Json.read(response.body().getBytes(UTF_8));
+  }
+
+  @Override
+  public void close() {
+    node.stop();
+    issuer.close();
+  }
+}
