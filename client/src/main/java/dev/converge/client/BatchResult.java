@@ -15,7 +15,8 @@ import java.util.Optional;
 public record BatchResult(Optional<Entity> entity, Optional<ProblemException> problem) {
   /**
    * Returns whether the command succeeded but the entity has no state here, because the states in
-   * the response would have exceeded the node's limit of 4 to 16 MiB. Read the entity to get it.
+   * the response would have exceeded the node's limit of 4 to 16 MiB, or because the access rules
+   * do not let the caller read it. In the first case, read the entity to get it.
    */
   public boolean isStateOmitted() {
     return entity.isPresent() && entity.get().state().isMissingNode();

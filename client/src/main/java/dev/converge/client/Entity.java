@@ -9,7 +9,8 @@ import java.util.TreeMap;
  *
  * @param type the entity type
  * @param id the entity id
- * @param state the state as JSON
+ * @param state the state as JSON; a missing node after a write whose result the access rules do not
+ *     let the caller read
  * @param version the version vector: the number of events from each replica that the state includes
  * @param isFinal whether all included events are final, so that no other event can be ordered
  *     before any of them

@@ -22,6 +22,14 @@ public final class ProblemException extends RuntimeException {
   private final @Nullable String field;
   private final transient @Nullable JsonNode document;
 
+  /**
+   * One violation of a document type's JSON Schema.
+   *
+   * @param path a JSON Pointer into the document's fields; empty for the whole document
+   * @param message what is wrong with the value
+   */
+  public record Violation(String path, String message) {}
+
   ProblemException(int status, JsonNode problem) {
     super(status + " " + problem.path("detail").asText("no detail"));
     this.status = status;
@@ -65,6 +73,18 @@ public final class ProblemException extends RuntimeException {
    */
   public boolean stands() {
     return document().path("stands").asBoolean();
+  }
+
+  /**
+   * Returns the schema violations for which a write was rejected with {@code /problems/invalid};
+   * empty for other problems.
+   */
+  public List<Violation> errors() {
+    List<Violation> errors = new ArrayList<>();
+    for (JsonNode one : document().path("errors")) {
+      errors.add(new Violation(one.path("path").asText(), one.path("message").asText()));
+    }
+    return errors;
   }
 
   /** Returns the journal rows of a damaged entity that a repair could not recover from any peer. */
