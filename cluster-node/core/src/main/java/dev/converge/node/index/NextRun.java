@@ -8,19 +8,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a task once for any number of requests, at the earliest of their times. Thread-safe. */
-final class NextRun {
+public final class NextRun {
   private final ScheduledExecutorService executor;
   private final Runnable task;
   private @Nullable Future<?> scheduled;
   private long dueAt;
 
-  NextRun(ScheduledExecutorService executor, Runnable task) {
+  public NextRun(ScheduledExecutorService executor, Runnable task) {
     this.executor = executor;
     this.task = task;
   }
 
   /** Ensures that a run starts after this call and within a delay, unless the executor is down. */
-  synchronized void within(Duration delay) {
+  public synchronized void within(Duration delay) {
     long at = System.nanoTime() + delay.toNanos();
     Future<?> earlier = scheduled;
     if (earlier != null) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * no more states, and then forgets the entities, which the logs still name. Thread-safe; nothing
  * blocks.
  */
-final class PendingChanges {
+public final class PendingChanges {
   private static final int CHANGE_BYTES = 200;
 
   private final Set<String> types;
@@ -37,13 +37,13 @@ final class PendingChanges {
   private VersionVector to = VersionVector.empty();
 
   /** An entity with new rows. */
-  static final class Change {
+  public static final class Change {
     private long position;
     private long stateBytes;
     private volatile @Nullable Reading<?> reading;
 
     /** Returns a state that includes those rows; null if it must be read. */
-    @Nullable Reading<?> reading() {
+    public @Nullable Reading<?> reading() {
       return reading;
     }
   }
@@ -58,7 +58,7 @@ final class PendingChanges {
    * @param isReplaced whether all entities may have changed without a row
    * @param invalidations see {@link PendingChanges#invalidations()}
    */
-  record Batch(
+  public record Batch(
       VersionVector from,
       VersionVector to,
       Map<String, Change> changes,
@@ -66,18 +66,18 @@ final class PendingChanges {
       boolean isReplaced,
       long invalidations) {}
 
-  PendingChanges(Set<String> types, long maxBytes) {
+  public PendingChanges(Set<String> types, long maxBytes) {
     this.types = Set.copyOf(types);
     this.maxBytes = maxBytes;
   }
 
   /** Skips rows that were stored without being reported. */
-  synchronized void skipTo(VersionVector held) {
+  public synchronized void skipTo(VersionVector held) {
     from = from.merge(held);
     to = to.merge(held);
   }
 
-  synchronized void committed(List<LogRow> rows) {
+  public synchronized void committed(List<LogRow> rows) {
     for (LogRow row : rows) {
       long last = to.get(row.origin());
       if (row.lsn() > last + 1) {
@@ -111,7 +111,7 @@ final class PendingChanges {
   }
 
   /** Keeps a state if it includes the entity's last reported row, and there is room. */
-  synchronized void stored(String key, Reading<?> reading, long position, long stateBytes) {
+  public synchronized void stored(String key, Reading<?> reading, long position, long stateBytes) {
     boolean hasRoom = bytes + stateBytes <= maxBytes;
     Change change = changes.getOrDefault(key, taken.get(key));
     if (change != null && hasRoom && change.reading == null && position >= change.position) {
@@ -121,31 +121,31 @@ final class PendingChanges {
     }
   }
 
-  synchronized void repaired(String key) {
+  public synchronized void repaired(String key) {
     if (types.contains(Keys.typeOf(key))) {
       repaired.add(key);
       invalidations++;
     }
   }
 
-  synchronized void replaced(VersionVector held) {
+  public synchronized void replaced(VersionVector held) {
     skipTo(held);
     isReplaced = true;
     invalidations++;
   }
 
   /** Returns how often states have changed without a row. */
-  synchronized long invalidations() {
+  public synchronized long invalidations() {
     return invalidations;
   }
 
   /** Returns whether an update should start now, before states no longer fit. */
-  synchronized boolean isNearlyFull() {
+  public synchronized boolean isNearlyFull() {
     return bytes > maxBytes / 4 * 3;
   }
 
   /** Starts an update; call {@link #release} at its end. */
-  synchronized Batch take() {
+  public synchronized Batch take() {
     Batch batch = new Batch(from, to, changes, repaired, isReplaced, invalidations);
     taken = changes;
     changes = new HashMap<>();
@@ -156,7 +156,7 @@ final class PendingChanges {
     return batch;
   }
 
-  synchronized void release() {
+  public synchronized void release() {
     taken = Map.of();
   }
 }

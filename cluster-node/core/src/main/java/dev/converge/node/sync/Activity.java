@@ -6,6 +6,8 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.User;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,10 @@ final class Activity {
 
   private final String session;
   private final String tenant;
+
+  /** The authenticated caller; empty for an anonymous one and for an enrolled device. */
+  private final String user;
+
   private final String device;
   private final String client;
   private final Map<String, Integer> types = new TreeMap<>();
@@ -62,9 +68,10 @@ final class Activity {
   private @Nullable Reason waiting;
   private @Nullable Reason lastRefusal;
 
-  Activity(String session, String tenant, Frame.Hello hello, long now) {
+  Activity(String session, String tenant, Principal who, Frame.Hello hello, long now) {
     this.session = session;
     this.tenant = tenant;
+    this.user = who.device().isPresent() ? "" : who.user().map(User::id).orElse(who.name());
     this.device = hello.device();
     this.client = cut(hello.client(), LONGEST_TEXT);
     hello.types().entrySet().stream()
@@ -77,8 +84,8 @@ final class Activity {
   }
 
   /** Describes a device that was given no session. */
-  static Activity turnedAway(Frame.Hello hello, Frame.Problem why, long now) {
-    Activity activity = new Activity("", "", hello, now);
+  static Activity turnedAway(Principal who, Frame.Hello hello, Frame.Problem why, long now) {
+    Activity activity = new Activity("", "", who, hello, now);
     activity.failed(why);
     activity.disconnected();
     return activity;
@@ -92,6 +99,10 @@ final class Activity {
 
   String device() {
     return device;
+  }
+
+  String user() {
+    return user;
   }
 
   synchronized void hello(Frame.Hello hello, long now) {
@@ -175,6 +186,9 @@ final class Activity {
             .put("node", node)
             .put("client", client)
             .put("protocol", protocol);
+    if (!user.isEmpty()) {
+      json.put("user", user);
+    }
     if (!session.isEmpty()) {
       json.put("transport", transport).put("session", session);
     }

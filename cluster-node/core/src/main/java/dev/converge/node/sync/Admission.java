@@ -19,6 +19,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Numbers;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.User;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.sync.WriteChain.Attempt;
@@ -26,10 +27,11 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +55,11 @@ final class Admission {
   /** The milliseconds after which a write is sent again that waits for an upgrade of the node. */
   private static final long UPGRADE_PAUSE = 30_000;
 
+  private static final long ACCESS_PAUSE = 1_000;
+  private static final Set<Verdict.Is> UNSETTLED =
+      Set.of(Verdict.Is.WAIT, Verdict.Is.AGAIN, Verdict.Is.RENAMED);
+
+  private final NodeSide node;
   private final DeviceTypes types;
   private final Limits limits;
   private final EntityCommands commands;
@@ -66,12 +73,14 @@ final class Admission {
    * @param earlier how long a write waits for others of the device on which it was made
    */
   Admission(
+      NodeSide node,
       DeviceTypes types,
       Limits limits,
       EntityCommands commands,
       Histories histories,
       Duration earlier,
       PartStore parts) {
+    this.node = node;
     this.types = types;
     this.limits = limits;
     this.commands = commands;
@@ -80,30 +89,101 @@ final class Admission {
     this.parts = parts;
   }
 
-  /** Returns a verdict for each write, in their order; never fails. */
-  CompletionStage<List<Verdict>> run(OpenSession open, Frame.Write write) {
-    Map<List<String>, WriteChain> byEntity = new LinkedHashMap<>();
-    List<WriteChain> chains = new ArrayList<>();
-    Principal writer = open.record().writer(open.who());
-    for (WriteItem item : write.items()) {
-      WriteChain chain =
-          byEntity.computeIfAbsent(
-              List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier));
-      chain.add(item, new Checked(open, writer, item, write.until()).attempt());
-      chains.add(chain);
+  /**
+   * Returns a verdict for each write, in their order; never fails.
+   *
+   * @param isRepeat whether the batch may have run before
+   */
+  CompletionStage<List<Verdict>> run(OpenSession open, Frame.Write write, boolean isRepeat) {
+    Batch batch = new Batch(open, write, isRepeat);
+    User user = open.who().user().orElse(null);
+    CompletionStage<Void> done =
+        user == null
+            ? batch.run(write.items(), null)
+            : batch.runInStages(WriteStages.of(write.items(), node.rules()), user);
+    return done.thenApply(all -> batch.verdicts);
+  }
+
+  /** A batch on its way. Used by one thread after the other. */
+  private final class Batch {
+    private final OpenSession open;
+    private final Frame.Write write;
+    private final boolean isRepeat;
+    private final Map<List<String>, WriteChain> byEntity = new HashMap<>();
+
+    /** The verdicts on the first writes. */
+    private final List<Verdict> verdicts = new ArrayList<>();
+
+    Batch(OpenSession open, Frame.Write write, boolean isRepeat) {
+      this.open = open;
+      this.write = write;
+      this.isRepeat = isRepeat;
     }
-    return CompletableFuture.allOf(
-            byEntity.values().stream()
-                .map(chain -> chain.run().toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
-        .thenApply(
-            done -> {
-              List<Verdict> verdicts = new ArrayList<>();
-              for (WriteItem item : write.items()) {
-                verdicts.add(chains.get(verdicts.size()).verdict(item.name()));
-              }
-              return verdicts;
-            });
+
+    /** Runs the next writes side by side. */
+    CompletionStage<Void> run(List<WriteItem> items, @Nullable User user) {
+      List<WriteChain> chains = new ArrayList<>();
+      Principal writer = open.record().writer(open.who());
+      for (WriteItem item : items) {
+        WriteChain chain =
+            byEntity.computeIfAbsent(
+                List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier));
+        chain.add(item, new Checked(open, writer, user, item, write.until()).attempt());
+        chains.add(chain);
+      }
+      return CompletableFuture.allOf(
+              chains.stream()
+                  .distinct()
+                  .map(chain -> chain.run().toCompletableFuture())
+                  .toArray(CompletableFuture[]::new))
+          .thenRun(
+              () -> {
+                for (int i = 0; i < items.size(); i++) {
+                  verdicts.add(chains.get(i).verdict(items.get(i).name()));
+                }
+              });
+    }
+
+    /** Runs each stage with the groups that the user has after the one before. */
+    CompletionStage<Void> runInStages(List<List<WriteItem>> stages, User user) {
+      CompletionStage<Void> all = CompletableFuture.allOf();
+      for (List<WriteItem> stage : stages) {
+        all = all.thenCompose(before -> runStage(stage, user));
+      }
+      return all;
+    }
+
+    private CompletionStage<Void> runStage(List<WriteItem> stage, User user) {
+      if (verdicts.stream().anyMatch(verdict -> UNSETTLED.contains(verdict.is()))) {
+        return putOff(stage, "an earlier write that may affect the user's access has no verdict");
+      }
+      return node.groups()
+          .member(user, accessToken())
+          .<CompletionStage<Void>>handle(
+              (member, error) ->
+                  error == null
+                      ? run(stage, member.user())
+                      : putOff(stage, String.valueOf(Failures.cause(error).getMessage())))
+          .thenCompose(next -> next);
+    }
+
+    private List<Stamp> accessToken() {
+      String token = write.access();
+      try {
+        return token == null ? List.of() : Stamp.parse(token, node.layout());
+      } catch (IllegalArgumentException e) {
+        return List.of(); // it grants nothing, and must not block the device's queue
+      }
+    }
+
+    private CompletionStage<Void> putOff(List<WriteItem> items, String why) {
+      String rule = isRepeat ? Verdict.UNDECIDED : Verdict.ACCESS;
+      for (WriteItem item : items) {
+        verdicts.add(
+            new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, ACCESS_PAUSE));
+      }
+      return CompletableFuture.allOf();
+    }
   }
 
   /** Takes a piece of a large command. A reader is asked for none, as its write is refused. */
@@ -142,15 +222,17 @@ final class Admission {
   private final class Checked {
     private final OpenSession open;
     private final Principal writer;
+    private final @Nullable User user;
     private final WriteItem item;
     private final @Nullable String lacking;
     private final int size;
     private final boolean isIntact;
     private final RunOptions options;
 
-    Checked(OpenSession open, Principal writer, WriteItem item, long until) {
+    Checked(OpenSession open, Principal writer, @Nullable User user, WriteItem item, long until) {
       this.open = open;
       this.writer = writer;
+      this.user = user;
       this.item = item;
       this.lacking = Parts.referredTo(item.command());
       byte[] content = Checksum.content(item.type(), item.id(), item.command());
@@ -214,7 +296,7 @@ final class Admission {
               "the write is based on a state that the cluster has lost; submit it again"
                   + " based on the current state");
         }
-        EntityCommands.Command command = commands.parse(type, item);
+        EntityCommands.Command command = commands.parse(type, item, user);
         return own ->
             own.size() > WriteChain.MOST_RUNS
                 ? refused(Frame.Problem.TOO_LARGE, "'own' contains too many runs").apply(own)
@@ -231,7 +313,7 @@ final class Admission {
     }
 
     private Attempt refused(String rule, String why) {
-      boolean mayRead = open.who().scopes().hasEntity(item.type(), item.id());
+      boolean mayRead = user == null && open.who().scopes().hasEntity(item.type(), item.id());
       return own -> commands.refuse(types.find(item.type()), item, options, mayRead, rule, why);
     }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ final class ChangesPage {
   private final long deadline;
   private final BooleanSupplier isBusy;
   private final EncodedStates states;
+  private final Function<String, CompletableFuture<Encoded>> reader;
   private final OpenSession open;
   private final Checkpoint from;
   private final Wanted behind;
@@ -64,8 +66,10 @@ final class ChangesPage {
   private long size;
   private boolean isCutShort;
 
+  /** Creates an empty page; {@code reader} returns an entity as the caller may see it. */
   ChangesPage(
       EncodedStates states,
+      Function<String, CompletableFuture<Encoded>> reader,
       OpenSession open,
       Checkpoint from,
       Wanted behind,
@@ -76,6 +80,7 @@ final class ChangesPage {
     this.deadline = System.nanoTime() + patience.toNanos();
     this.isBusy = isBusy;
     this.states = states;
+    this.reader = reader;
     this.open = open;
     this.from = from;
     this.behind = behind;
@@ -131,7 +136,7 @@ final class ChangesPage {
     String type = Keys.typeOf(key);
     String id = Keys.idOf(key);
     return open.who().scopes().hasEntity(type, id)
-        ? states.latest(key, open.hasCode(type))
+        ? reader.apply(key)
         : completedFuture(Encoded.failed(key, Scoped.refusal(type, id)));
   }
 
@@ -208,13 +213,17 @@ final class ChangesPage {
       }
       return;
     }
-    boolean hasChanged = state.erased() != null || !from.token().covers(encoded.seen());
+    // Under access rules an entity's groups can change without an event of its own.
+    boolean hasChanged =
+        state.erased() != null
+            || open.who().user().isPresent()
+            || !from.token().covers(encoded.seen());
     if (!hasChanged && !behind.has(key)) {
       return;
     }
     boolean isWanted;
     try {
-      isWanted = encoded.meetsConditions(open.hello().want());
+      isWanted = !state.gone() && encoded.meetsConditions(open.hello().want());
     } catch (UserCodeException e) {
       add(key, EncodedStates.unavailable(key, e));
       return;

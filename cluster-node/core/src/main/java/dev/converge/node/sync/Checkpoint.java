@@ -142,12 +142,13 @@ record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes
   }
 
   /**
-   * Reads what {@link #text} gave, here or at another node.
+   * Reads what {@link #text} gave, here or at another node. Ignores a {@link GroupCursor}.
    *
    * @throws IllegalArgumentException if it is anything else
    */
   static Checkpoint parse(String text) {
-    String[] parts = text.split("\\.", -1);
+    int groups = text.indexOf(GroupCursor.MARK);
+    String[] parts = (groups < 0 ? text : text.substring(0, groups)).split("\\.", -1);
     if (parts.length == 2 || parts.length > 4) {
       throw new IllegalArgumentException(
           "invalid sync cursor (checkpoint): it has " + parts.length + " parts");

@@ -67,12 +67,19 @@ public final class DeviceDirectory {
   /** Lists devices by name, as {@code GET /v1/devices} shows them. */
   public CompletionStage<ObjectNode> list(
       String prefix, String after, boolean onlineOnly, int limit) {
+    return list(prefix, after, onlineOnly, limit, Optional.empty());
+  }
+
+  /** Lists devices; if a user is given, only those whose latest session at a node was that user's. */
+  public CompletionStage<ObjectNode> list(
+      String prefix, String after, boolean onlineOnly, int limit, Optional<String> user) {
     ObjectNode query =
         Json.object()
             .put("prefix", prefix)
             .put("after", after)
             .put("online", onlineOnly)
             .put("limit", limit + 1);
+    user.ifPresent(name -> query.put("user", name));
     List<CompletableFuture<Optional<JsonNode>>> reports = new ArrayList<>();
     reports.add(completedFuture(Optional.of(local(query))));
     for (String peer : peers.peers()) {
@@ -87,12 +94,14 @@ public final class DeviceDirectory {
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
-        .thenCompose(done -> registry.names(prefix, after, onlineOnly ? 0 : limit + 1))
+        .thenCompose(
+            done -> registry.names(prefix, after, onlineOnly || user.isPresent() ? 0 : limit + 1))
         .thenCompose(
             registered ->
                 page(
                     reports.stream().flatMap(one -> one.join().stream()).toList(),
                     registered,
+                    user,
                     limit));
   }
 
@@ -108,6 +117,7 @@ public final class DeviceDirectory {
     all.stream()
         .filter(one -> one.device().startsWith(prefix) && one.device().compareTo(after) > 0)
         .filter(one -> !query.path("online").asBoolean() || one.isOnline(now))
+        .filter(one -> !query.has("user") || one.user().equals(query.path("user").asText()))
         .sorted(Comparator.comparing(Activity::device))
         .limit(Math.min(query.path("limit").asInt(), MAX_PAGE + 1))
         .map(one -> one.json(self, now))
@@ -116,11 +126,15 @@ public final class DeviceDirectory {
   }
 
   private CompletionStage<ObjectNode> page(
-      List<JsonNode> reports, List<String> registered, int limit) {
+      List<JsonNode> reports, List<String> registered, Optional<String> user, int limit) {
     Map<String, ObjectNode> devices = new TreeMap<>();
     for (JsonNode report : reports) {
       for (JsonNode one : report.path("devices")) {
-        devices.merge(one.path("device").asText(), (ObjectNode) one, BinaryOperator.maxBy(LATEST));
+        // An older node ignores the user in the query.
+        if (user.isEmpty() || user.get().equals(one.path("user").asText())) {
+          devices.merge(
+              one.path("device").asText(), (ObjectNode) one, BinaryOperator.maxBy(LATEST));
+        }
       }
     }
     registered.forEach(

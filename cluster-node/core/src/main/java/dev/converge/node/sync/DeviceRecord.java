@@ -62,7 +62,12 @@ record DeviceRecord(
   Principal writer(Principal who) {
     return isEnrolled()
         ? new Principal(
-            who.name(), who.role(), new Scopes(List.of(), writes), who.until(), who.device())
+            who.name(),
+            who.role(),
+            new Scopes(List.of(), writes),
+            who.until(),
+            who.device(),
+            who.user())
         : who;
   }
 

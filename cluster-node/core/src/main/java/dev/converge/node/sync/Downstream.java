@@ -8,6 +8,8 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerTurns;
 import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.security.access.User;
+import dev.converge.node.sync.EncodedStates.Encoded;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.IdOrder;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way down: finds the states that a device lacks. Changed entities are looked up in memory,
@@ -43,6 +46,7 @@ final class Downstream {
   private final NodeSide node;
   private final DeviceTypes types;
   private final EncodedStates states;
+  private final UserStates userStates;
   private final DigestCheck digests;
   private final SyncMetrics metrics;
   private final Pace pace;
@@ -60,6 +64,7 @@ final class Downstream {
     this.node = node;
     this.types = types;
     this.states = states;
+    this.userStates = new UserStates(node, states);
     this.digests = new DigestCheck(node, types, states);
     this.metrics = metrics;
     this.pace = pace;
@@ -70,15 +75,19 @@ final class Downstream {
    * Answers as soon as there is news, or the delay is over. A busy gateway answers with a part of
    * the news, or none, and says that there is more. Fails if an entity cannot be read for another
    * reason, and the device cannot be told so.
+   *
+   * @param held the rest of the cursor of a user under access rules; null for other callers
    */
-  CompletionStage<Frame.Changes> changes(OpenSession open, Frame.Got got, Checkpoint from) {
+  CompletionStage<Frame.Changes> changes(
+      OpenSession open, Frame.Got got, Checkpoint from, @Nullable GroupCursor held) {
     // Ids outside the scopes stay, to be answered with their problem.
     Wanted named =
         new Wanted(
             Wanted.of(got.behind()).keys(),
             Wanted.of(Scoped.of(open.who().scopes(), got.behind()).granted()).prefixes());
     WantedPartitions wanted = new WantedPartitions(node, open.with(GatewaySession::want), named);
-    if (!wanted.isComplete() && open.hasWaitedForPartition(LONGEST_OUTAGE, node.now())) {
+    if (!wanted.isComplete()
+        && (held != null || open.hasWaitedForPartition(LONGEST_OUTAGE, node.now()))) {
       return CompletableFuture.failedFuture(wanted.unavailable());
     }
     long behind = Checkpoint.rowsBetween(from.token().positions(), wanted.upTo());
@@ -86,7 +95,21 @@ final class Downstream {
     open.activity().behind(behind);
     long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
     long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
-    return poll(open, wanted, got, from, until);
+    return poll(new Request(open, wanted, got, from, held), until);
+  }
+
+  /** A {@code got} with its session and its parsed cursor. */
+  private record Request(
+      OpenSession open,
+      WantedPartitions wanted,
+      Frame.Got got,
+      Checkpoint from,
+      @Nullable GroupCursor held) {
+    /** Returns an answer that makes no progress. */
+    Frame.Changes unchanged(long finalTo) {
+      String cursor = from.text() + (held == null ? "" : held.text());
+      return new Frame.Changes(got.ask(), List.of(), cursor, finalTo, true);
+    }
   }
 
   /** Works like {@link DigestCheck#differs}; a busy gateway does not compare. */
@@ -94,11 +117,12 @@ final class Downstream {
     return isBusy.getAsBoolean() ? completedFuture(false) : digests.differs(open, from, digest);
   }
 
-  private CompletionStage<Frame.Changes> poll(
-      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from, long until) {
+  private CompletionStage<Frame.Changes> poll(Request request, long until) {
+    OpenSession open = request.open();
+    WantedPartitions wanted = request.wanted();
     Wanted want = wanted.want();
     long began = System.nanoTime();
-    return pageInTurn(open, wanted, got, from)
+    return pageInTurn(request)
         .thenCompose(
             page -> {
               Frame.Changes changes = page.changes();
@@ -113,18 +137,21 @@ final class Downstream {
                             until - System.nanoTime() > 0
                                     && !open.hasNews()
                                     && !open.hasReplaced(want)
-                                ? poll(open, wanted, got, from, until)
+                                ? poll(request, until)
                                 : completedFuture(changes));
               }
               if (!changes.more()) {
                 open.activity().behind(0);
               }
               long left = until - System.nanoTime();
-              if (left <= 0 || changes.more() || !changes.items().isEmpty() || open.hasNews()) {
+              if (left <= 0 || hasContent(changes) || open.hasNews()) {
                 return completedFuture(changes);
               }
+              UserPage user = page.user();
               CompletableFuture<Void> wake =
-                  wanted.nextChange(Checkpoint.parse(changes.from()).token().positions());
+                  user != null
+                      ? user.nextChange()
+                      : wanted.nextChange(Checkpoint.parse(changes.from()).token().positions());
               open.wakeOnNews(wake);
               if (open.hasReplaced(want)) {
                 wake.complete(null);
@@ -135,11 +162,20 @@ final class Downstream {
                         boolean isDisplaced = !open.forget(wake);
                         // Behind the last page of a list, the device has to ask with its new
                         // checkpoint.
-                        return from.page() != null || isDisplaced || open.hasReplaced(want)
+                        return request.from().page() != null
+                                || isDisplaced
+                                || open.hasReplaced(want)
                             ? completedFuture(changes)
-                            : poll(open, wanted, got, from, until);
+                            : poll(request, until);
                       });
             });
+  }
+
+  private static boolean hasContent(Frame.Changes changes) {
+    return changes.more()
+        || !changes.items().isEmpty()
+        || changes.access() != null
+        || changes.sums() != null;
   }
 
   private CompletionStage<Boolean> afterDeferral(long began) {
@@ -154,59 +190,69 @@ final class Downstream {
    * An answer.
    *
    * @param lacksPartition whether nothing more can be sent until a partition opens
+   * @param user what access rules have added to it; null if nothing
    */
   private record Page(
-      Frame.Changes changes, boolean isDeferred, boolean lacksPartition, long cost) {}
+      Frame.Changes changes,
+      boolean isDeferred,
+      boolean lacksPartition,
+      long cost,
+      @Nullable UserPage user) {}
 
   /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
-  private CompletionStage<Page> pageInTurn(
-      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from) {
+  private CompletionStage<Page> pageInTurn(Request request) {
+    WantedPartitions wanted = request.wanted();
+    Frame.Got got = request.got();
     long lists = 0;
     for (WantedPartitions.Part part : wanted.parts()) {
       lists += part.want().prefixes().size() + part.want().keys().size() / 8 + got.behind().size();
     }
     return turns
         .run(
-            open.who().name(),
+            request.open().who().name(),
             LIST_COST * lists,
             pace.deferral(),
-            () -> page(open, wanted, got, from),
+            () -> page(request),
             Page::cost)
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof CallerTurns.NoTurnException
                     ? completedFuture(
-                        new Page(unchanged(got, from, wanted.finalTo()), true, false, 0))
+                        new Page(request.unchanged(wanted.finalTo()), true, false, 0, null))
                     : CompletableFuture.failedFuture(error));
   }
 
-  private static Frame.Changes unchanged(Frame.Got got, Checkpoint from, long finalTo) {
-    return new Frame.Changes(got.ask(), List.of(), from.text(), finalTo, true);
-  }
-
   /** Discards a page during which a partition closed: its cursor would skip the failed reads. */
-  private CompletionStage<Page> page(
-      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from) {
+  private CompletionStage<Page> page(Request request) {
+    WantedPartitions wanted = request.wanted();
     if (!wanted.isCurrent()) {
-      return completedFuture(new Page(unchanged(got, from, 0), false, true, 0));
+      return completedFuture(new Page(request.unchanged(0), false, true, 0, null));
     }
-    CompletionStage<Page> made = fill(open, wanted, got, from);
+    // Read first, so that the listings include all events up to it.
+    long finalTo = wanted.finalTo();
+    GroupCursor held = request.held();
+    CompletionStage<Page> made =
+        held == null
+            ? fill(request, finalTo, null)
+            : UserPage.begin(node, request.open(), wanted, held)
+                .thenCompose(user -> fill(request, finalTo, user));
     return made.handle((page, error) -> wanted.isCurrent())
-        .thenCompose(isCurrent -> isCurrent ? made : page(open, wanted, got, from));
+        .thenCompose(isCurrent -> isCurrent ? made : page(request));
   }
 
-  private CompletionStage<Page> fill(
-      OpenSession open, WantedPartitions wanted, Frame.Got got, Checkpoint from) {
+  private CompletionStage<Page> fill(Request request, long finalTo, @Nullable UserPage user) {
+    OpenSession open = request.open();
+    WantedPartitions wanted = request.wanted();
+    Frame.Got got = request.got();
+    Checkpoint from = user == null ? request.from() : user.resume(request.from());
     Checkpoint.Page page = from.page();
     String question = wanted.question();
     // With another question the list begins again: what is lacking now may have been passed over.
     String after = page != null && page.question().equals(question) ? page.last() : "";
-    // Read first, so that the listings include all events up to it.
-    long finalTo = wanted.finalTo();
-    SessionToken upTo = wanted.upTo(from);
+    SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from));
     CompletionStage<Listing> listed = completedFuture(Listing.EMPTY);
     for (WantedPartitions.Part part : wanted.parts()) {
-      listed = listed.thenCompose(others -> list(part, from, after).thenApply(others::and));
+      listed = listed.thenCompose(others -> list(part, from, after, user).thenApply(others::and));
     }
     wanted.requestFinality();
     int room = got.room() == 0 ? pace.size() : Math.min(got.room(), pace.size());
@@ -214,23 +260,51 @@ final class Downstream {
         .thenCompose(
             listing ->
                 new ChangesPage(
-                        states, open, from, wanted.behind(), listing, room, pace.patience(), isBusy)
+                        states,
+                        key -> latest(open, key, user),
+                        open,
+                        from,
+                        wanted.behind(),
+                        listing,
+                        room,
+                        pace.patience(),
+                        isBusy)
                     .fill())
-        .thenApply(
+        .<Page>thenCompose(
             filled -> {
               Frame.Changes changes = filled.frame(got.ask(), upTo, question, finalTo, node.now());
-              if (changes.more() || wanted.isComplete()) {
-                return new Page(changes, filled.isDeferred(), false, filled.cost());
+              if (user != null) {
+                return user.finish(got, changes)
+                    .thenApply(all -> new Page(all, filled.isDeferred(), false, filled.cost(), user));
               }
-              return new Page(
-                  new Frame.Changes(got.ask(), changes.items(), changes.from(), finalTo, true),
-                  false,
-                  true,
-                  filled.cost());
+              if (changes.more() || wanted.isComplete()) {
+                return completedFuture(
+                    new Page(changes, filled.isDeferred(), false, filled.cost(), null));
+              }
+              return completedFuture(
+                  new Page(
+                      new Frame.Changes(got.ask(), changes.items(), changes.from(), finalTo, true),
+                      false,
+                      true,
+                      filled.cost(),
+                      null));
             });
   }
 
-  private CompletionStage<Listing> list(WantedPartitions.Part part, Checkpoint from, String after) {
+  private CompletableFuture<Encoded> latest(OpenSession open, String key, @Nullable UserPage page) {
+    CompletableFuture<Encoded> read = states.latest(key, open.hasCode(Keys.typeOf(key)));
+    if (page == null) {
+      return read;
+    }
+    User user = page.user();
+    return read.thenCompose(state -> userStates.shownTo(user, key, state));
+  }
+
+  private CompletionStage<Listing> list(
+      WantedPartitions.Part part, Checkpoint from, String after, @Nullable UserPage user) {
+    if (user != null) {
+      return user.list(part, from, after, pace.entities());
+    }
     part.partition().requireConfirmed();
     // A first load lists all that is wanted anyway.
     Set<String> lacking = new TreeSet<>(part.lacking());
@@ -297,6 +371,7 @@ final class Downstream {
       return completedFuture(
           new Frame.Answer(read.ask(), null, EncodedStates.unknownType(read.type())));
     }
+    String key = Keys.key(read.type(), read.id());
     String after = read.after();
     ReadLevel level =
         read.strong()
@@ -310,13 +385,31 @@ final class Downstream {
             open.who().name(),
             0,
             pace.patience(),
-            () -> states.read(type, read.id(), level, open.hasCode(read.type())),
-            EncodedStates.Encoded::size)
+            () -> shown(open, key, states.read(type, read.id(), level, open.hasCode(read.type()))),
+            Encoded::size)
         .thenApply(
+            state -> {
+              Frame.Problem problem = state.state().problem();
+              return problem != null
+                  ? new Frame.Answer(read.ask(), null, problem)
+                  : new Frame.Answer(read.ask(), states.send(open, key, state, true), null);
+            });
+  }
+
+  private CompletionStage<Encoded> shown(
+      OpenSession open, String key, CompletionStage<Encoded> read) {
+    User caller = open.who().user().orElse(null);
+    if (caller == null) {
+      return read;
+    }
+    // The reason of a lasting failure may describe the state.
+    return read.exceptionallyCompose(
+            error ->
+                EncodedStates.mayPass(Failures.cause(error))
+                    ? CompletableFuture.failedFuture(error)
+                    : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
+        .thenCompose(
             state ->
-                new Frame.Answer(
-                    read.ask(),
-                    states.send(open, Keys.key(read.type(), read.id()), state, true),
-                    null));
+                node.groups().of(caller).thenCompose(user -> userStates.shownTo(user, key, state)));
   }
 }

@@ -34,6 +34,7 @@ public final class Edge implements AutoCloseable {
    * @param conflicts what conflicts and decisions are towards the outside
    * @param executor for short work that follows commits
    * @param ended is given an error that ends one of the threads
+   * @param hasFiles whether the node stores attachments
    */
   public Edge(
       NodeConfig config,
@@ -44,7 +45,9 @@ public final class Edge implements AutoCloseable {
       SyncMetrics metrics,
       MemoryBudget budget,
       Executor executor,
-      CompletableFuture<Throwable> ended) {
+      CompletableFuture<Throwable> ended,
+      UserGroups groups,
+      boolean hasFiles) {
     EdgeConfig edge = config.edge();
     Limits limits =
         new Limits(
@@ -55,12 +58,15 @@ public final class Edge implements AutoCloseable {
     worker = new Worker("edge", 2, ended);
     GatewayMemory memory = new GatewayMemory(budget);
     ScopeIndexes indexes = new ScopeIndexes(metrics, ended);
-    node = new LocalNode(config, partitions, recorder, indexes, memory, executor, worker);
+    node =
+        new LocalNode(
+            config, partitions, recorder, indexes, groups, hasFiles, memory, executor, worker);
     registry = new DeviceRegistry(node);
     gateway =
         new Gateway(
             config.name(), node, types, limits, conflicts, metrics, Pace.USUAL, edge, memory);
     node.serve(gateway);
+    groups.news().onLoss(gateway::reviewRooms);
     gateway.connect(peers, executor);
     relay = new RoomRelay(config.name(), gateway.rooms(), peers, node::now, executor);
     directory =

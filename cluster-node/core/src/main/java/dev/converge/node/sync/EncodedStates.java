@@ -15,6 +15,7 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
@@ -29,6 +30,7 @@ import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -61,13 +63,28 @@ final class EncodedStates {
    * @param shown the state as HTTP shows it, for conditions; null if the entity is erased
    * @param size the {@link DecodedSize} of the state as JSON
    * @param isComplete false if there is no state, or this node cannot fold all of its events yet
+   * @param readers the groups that its type's own rule lets read this state
    */
   record Encoded(
       EntityState state,
       SessionToken seen,
       @Nullable Supplier<JsonNode> shown,
       int size,
-      boolean isComplete) {
+      boolean isComplete,
+      Set<String> readers) {
+    Encoded(
+        EntityState state,
+        SessionToken seen,
+        @Nullable Supplier<JsonNode> shown,
+        int size,
+        boolean isComplete) {
+      this(state, seen, shown, size, isComplete, Set.of());
+    }
+
+    Encoded withReaders(Set<String> groups) {
+      return new Encoded(state, seen, shown, size, isComplete, groups);
+    }
+
     /** Returns the notice of an entity that cannot be sent. */
     static Encoded failed(String key, Frame.Problem problem) {
       return new Encoded(
@@ -225,12 +242,12 @@ final class EncodedStates {
     return read(partition, type, id, own, code);
   }
 
-  private static <C, E, S> CompletionStage<Encoded> read(
+  private <C, E, S> CompletionStage<Encoded> read(
       PartitionSide partition, HostedType<C, E, S> type, String id, ReadLevel level, boolean code) {
     return partition
         .entity(type.type(), id)
         .get(level, LIMIT)
-        .thenApply(answer -> encode(type, id, answer, code))
+        .thenApply(answer -> withReaders(encode(type, id, answer, code), answer))
         .exceptionallyCompose(
             error -> {
               if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
@@ -246,6 +263,16 @@ final class EncodedStates {
                       0,
                       false));
             });
+  }
+
+  private Encoded withReaders(Encoded encoded, EntityAnswer<?> answer) {
+    AccessRules rules = node.rules();
+    String type = encoded.state().type();
+    return rules.types().contains(type)
+            && rules.decidingType(type).equals(type)
+            && !answer.version().isEmpty()
+        ? encoded.withReaders(rules.readers(type, encoded.state().id(), answer.state()))
+        : encoded;
   }
 
   private static <S> Encoded encode(
@@ -298,9 +325,17 @@ final class EncodedStates {
   /**
    * Notes that a state goes to a session, and returns the smallest form that its device can use.
    *
+   * @param next for a user under access rules, a result of {@link UserStates#shownTo}
    * @param whole whether the device has asked for the whole state
    */
   EntityState send(OpenSession open, String key, Encoded next, boolean whole) {
+    EntityState smallest = smallest(open, key, next, whole);
+    return open.who().user().isEmpty()
+        ? smallest
+        : smallest.withGroups(next.readers().stream().sorted().toList());
+  }
+
+  private EntityState smallest(OpenSession open, String key, Encoded next, boolean whole) {
     EntityState state = next.state();
     if (!open.can(Capabilities.PATCH)) {
       return state;

@@ -15,6 +15,9 @@ import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.recording.DeviceCommands;
+import dev.converge.node.security.access.AccessDeniedException;
+import dev.converge.node.security.access.InvalidDocumentException;
+import dev.converge.node.security.access.User;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
@@ -65,14 +68,18 @@ final class EntityCommands {
     this.conflicts = conflicts;
   }
 
-  /** Reads a write's command; throws as its type does if it is none. */
-  <C, E, S> Command parse(HostedType<C, E, S> type, WriteItem item) {
+  /**
+   * Reads a write's command; throws as its type does if it is none.
+   *
+   * @param user with all groups; null for a caller who is not subject to access rules
+   */
+  <C, E, S> Command parse(HostedType<C, E, S> type, WriteItem item, @Nullable User user) {
     BiFunction<EntityRef<C, E, S>, RunOptions, CompletionStage<EntityAnswer<S>>> write;
     if (Decision.is(item.command())) {
       Dot conflict = conflicts.event(Decision.conflict(item.command()));
       write =
           (ref, options) ->
-              ref.conflicts()
+              visibleConflicts(ref, item, user)
                   .thenCompose(
                       open ->
                           ref.decide(
@@ -86,11 +93,12 @@ final class EntityCommands {
       if (partition == null) {
         return completedFuture(Optional.of(unavailable(item)));
       }
-      EntityRef<C, E, S> entity = partition.entity(type.type(), item.id());
+      EntityRef<C, E, S> entity = node.rules().guard(type, item.id(), user, partition::entity);
       long finalTo = partition.finalTo();
       return write
           .apply(entity, options)
           .thenCompose(answer -> stands(type.type(), entity, item, answer))
+          .thenCompose(verdict -> masked(verdict, item, user))
           .thenApply(Optional::of)
           .exceptionally(
               error ->
@@ -98,6 +106,37 @@ final class EntityCommands {
                       ? Optional.empty()
                       : Optional.of(failed(partition, item, Failures.cause(error), finalTo)));
     };
+  }
+
+  /** Returns no conflicts to a user who may not read them, as errors in a choice describe them. */
+  private <E> CompletionStage<List<OpenConflict<E>>> visibleConflicts(
+      EntityRef<?, E, ?> ref, WriteItem item, @Nullable User user) {
+    if (user == null) {
+      return ref.conflicts();
+    }
+    return mayRead(item, user)
+        .thenCompose(may -> may ? ref.conflicts() : completedFuture(List.<OpenConflict<E>>of()));
+  }
+
+  /** Removes what a verdict says about concurrent writes if its user may not read the entity. */
+  private CompletionStage<Verdict> masked(Verdict verdict, WriteItem item, @Nullable User user) {
+    String place = verdict.place();
+    if (user == null || place == null || verdict.why() == null) {
+      return completedFuture(verdict);
+    }
+    Verdict plain = Verdict.applied(item.name(), place);
+    return mayRead(item, user).handle((may, error) -> error == null && may ? verdict : plain);
+  }
+
+  private CompletionStage<Boolean> mayRead(WriteItem item, User user) {
+    PartitionSide partition = node.findFor(item.id()).orElse(null);
+    if (partition == null) {
+      return CompletableFuture.failedFuture(
+          node.unavailable(node.layout().partitionOf(item.id())));
+    }
+    return node.rules()
+        .readersOf(item.type(), item.id(), partition::entity)
+        .thenApply(user::isInAny);
   }
 
   /** Returns the verdict on a write whose partition is closed. An earlier attempt may be stored. */
@@ -260,6 +299,19 @@ final class EntityCommands {
     String why = String.valueOf(cause.getMessage());
     if (cause instanceof StaleContextException) {
       return Refusals.at(node, item, Verdict.STALE_CONTEXT, why, finalTo);
+    }
+    if (cause instanceof AccessDeniedException) {
+      return Refusals.at(node, item, Frame.Problem.NOT_ALLOWED, why, finalTo);
+    }
+    if (cause instanceof InvalidDocumentException invalid) {
+      Verdict verdict = Refusals.at(node, item, Verdict.INVALID, why, finalTo);
+      List<Verdict.Violation> errors =
+          invalid.errors().stream()
+              .map(error -> new Verdict.Violation(error.path(), error.message()))
+              .toList();
+      return verdict.is() == Verdict.Is.REFUSED
+          ? new Verdict(item.name(), verdict.is(), null, Verdict.INVALID, why, null, 0, errors)
+          : verdict;
     }
     if (cause instanceof CommandRefusedException
         || cause instanceof IllegalArgumentException

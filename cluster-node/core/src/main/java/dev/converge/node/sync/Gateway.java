@@ -58,6 +58,7 @@ public final class Gateway implements AutoCloseable {
   private final SessionFrames frames;
   private final EncodedStates states;
   private final Rooms rooms;
+  private final RoomAccess roomAccess;
   private final Sessions sessions;
   private final ByteLimit queuedBytes;
   private final ByteLimit readingBytes;
@@ -97,6 +98,7 @@ public final class Gateway implements AutoCloseable {
     Throttle reads = new Throttle(millis);
     Admission admission =
         new Admission(
+            node,
             types,
             limits,
             new EntityCommands(node, conflicts),
@@ -105,6 +107,7 @@ public final class Gateway implements AutoCloseable {
             new PartStore(limits.item(), Math.max(memory.parts(), limits.item()), node::now));
     Quotas quotas = new Quotas(config.writesPerMinute(), config.bytesPerDay());
     this.states = new EncodedStates(node, types, reads, memory);
+    this.roomAccess = new RoomAccess(node, states, rooms, sessions);
     this.frames =
         new SessionFrames(
             new Upstream(node, admission, quotas, writes, queuedBytes, metrics),
@@ -112,7 +115,9 @@ public final class Gateway implements AutoCloseable {
                 node, types, states, metrics, pace, () -> reads.isBusy() || writes.isBusy()),
             histories,
             rooms,
-            types);
+            roomAccess,
+            types,
+            node.rules());
     metrics.backlogsFrom(this::backlogs);
     metrics.loadFrom(() -> writes.pending() + (long) reads.pending(), sessions::bytes);
   }
@@ -316,6 +321,12 @@ public final class Gateway implements AutoCloseable {
     sessions.all().stream().filter(open -> devices.test(open.device())).forEach(handshakes::review);
   }
 
+  /** Takes users out of the rooms that an update of the groups has closed to them. */
+  void reviewRooms(GroupChanges changes) {
+    roomAccess.review(
+        (user, id) -> changes.users().contains(user) || changes.departed().contains(id));
+  }
+
   /**
    * Ends the sessions that use a partition, just before it opens. Like a restarted node, it may
    * have lost history; a new hello checks that, and the device confirms its unsafe writes again.
@@ -331,6 +342,9 @@ public final class Gateway implements AutoCloseable {
   void expire(long now) {
     sessions.expire(now);
     rooms.expire(now);
+    if (node.rules().isEnabled()) {
+      roomAccess.review((user, id) -> true); // for max-lag, and for joins that raced with a loss
+    }
     SessionRelay through = relay;
     if (through != null) {
       through.expire();

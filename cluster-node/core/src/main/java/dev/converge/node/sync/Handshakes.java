@@ -10,12 +10,14 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.threads.Failures;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Answers {@code hello}: decides who gets a session, and for which entities. Thread-safe. */
 final class Handshakes {
@@ -95,17 +97,44 @@ final class Handshakes {
         Stream.of(
                 GatewaySession.refusal(hello),
                 record.refusal(hello.device(), who),
-                GatewaySession.outdated(hello, lowestClients))
+                GatewaySession.outdated(hello, lowestClients),
+                cannotRemove(who, hello))
             .filter(Objects::nonNull)
             .findFirst();
     refusal.ifPresent(
         why -> {
           SyncLog.turnedAway(hello, why);
           if (record.isOwner(hello.device(), who)) {
-            sessions.remember(Activity.turnedAway(hello, why, node.now()));
+            sessions.remember(Activity.turnedAway(who, hello, why, node.now()));
           }
         });
     return refusal;
+  }
+
+  /** A device that cannot remove states must get none. A reader of a stream stores none. */
+  private static Frame.@Nullable Problem cannotRemove(Principal who, Frame.Hello hello) {
+    return who.user().isEmpty()
+            || hello.can().contains(Capabilities.GROUPS)
+            || DeviceRecord.isReader(hello.device(), who)
+        ? null
+        : new Frame.Problem(
+            Frame.Problem.UPGRADE_REQUIRED,
+            "This application does not support the access rules of its servers. Install the latest"
+                + " version; your changes are kept.",
+            "can",
+            0,
+            Frame.PROTOCOL);
+  }
+
+  private Set<String> capabilities(Principal who) {
+    Set<String> can = new HashSet<>(CAN);
+    if (who.user().isPresent()) {
+      can.add(Capabilities.GROUPS);
+    }
+    if (node.hasFiles()) {
+      can.add(Capabilities.FILES);
+    }
+    return can;
   }
 
   private Frame admit(
@@ -155,7 +184,7 @@ final class Handshakes {
         hello.want(),
         limits,
         types.remember(),
-        CAN,
+        capabilities(who),
         scoped.denied(),
         who.isAnybody() || who.device().isPresent() ? null : who.name());
   }

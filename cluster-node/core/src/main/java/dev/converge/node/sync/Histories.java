@@ -295,7 +295,8 @@ final class Histories {
     if (!open.can(Capabilities.HISTORY)) {
       return answer;
     }
-    VersionVector given = merged(answer.stream().flatMap(Histories::tokens));
+    boolean hasRules = open.who().user().isPresent();
+    VersionVector given = merged(answer.stream().flatMap(frame -> tokens(frame, hasRules)));
     boolean isWrite = request instanceof Frame.Write;
     if (given.isEmpty() && !isWrite) {
       return answer;
@@ -307,7 +308,7 @@ final class Histories {
     return marked;
   }
 
-  private static Stream<@Nullable String> tokens(Frame frame) {
+  private static Stream<@Nullable String> tokens(Frame frame, boolean hasRules) {
     if (frame instanceof Frame.Verdicts verdicts) {
       return verdicts.items().stream().map(Verdict::place);
     }
@@ -315,7 +316,10 @@ final class Histories {
         frame instanceof Frame.Changes changes
             ? changes.items().stream()
             : Stream.ofNullable(frame instanceof Frame.Answer answer ? answer.item() : null);
-    // The token of an erasure is the end of the logs, which may not be an event.
-    return states.filter(state -> state.erased() == null).map(EntityState::seen);
+    // The token of an erasure is the end of the logs, which may not be an event. So is that of a
+    // notice that access rules hide an entity.
+    return states
+        .filter(state -> state.erased() == null && !(hasRules && state.gone()))
+        .map(EntityState::seen);
   }
 }

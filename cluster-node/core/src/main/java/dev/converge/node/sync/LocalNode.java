@@ -3,6 +3,7 @@ package dev.converge.node.sync;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.recording.Recorder;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partition;
@@ -32,6 +33,8 @@ final class LocalNode implements NodeSide, AutoCloseable {
   private final Partitions partitions;
   private final Recorder recorder;
   private final ScopeIndexes indexes;
+  private final UserGroups groups;
+  private final boolean hasFiles;
   private final int recentEach;
   private final Executor executor;
   private final Executor worker;
@@ -54,6 +57,8 @@ final class LocalNode implements NodeSide, AutoCloseable {
       Partitions partitions,
       Recorder recorder,
       ScopeIndexes indexes,
+      UserGroups groups,
+      boolean hasFiles,
       GatewayMemory memory,
       Executor executor,
       Executor worker) {
@@ -61,6 +66,8 @@ final class LocalNode implements NodeSide, AutoCloseable {
     this.partitions = partitions;
     this.recorder = recorder;
     this.indexes = indexes;
+    this.groups = groups;
+    this.hasFiles = hasFiles;
     int recent = (int) Math.min(RECENT, 1 + memory.recentChanges() / RECENT_BYTES);
     this.recentEach = Math.max(1, recent / partitions.layout().count());
     this.executor = executor;
@@ -177,6 +184,21 @@ final class LocalNode implements NodeSide, AutoCloseable {
   @Override
   public Executor executor() {
     return executor;
+  }
+
+  @Override
+  public AccessRules rules() {
+    return groups.rules();
+  }
+
+  @Override
+  public UserGroups groups() {
+    return groups;
+  }
+
+  @Override
+  public boolean hasFiles() {
+    return hasFiles;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import dev.converge.node.recording.Recorder;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.Optional;
@@ -37,6 +38,21 @@ interface NodeSide {
   /** Returns the executor for work that had to wait for its turn. */
   default Executor executor() {
     return Runnable::run;
+  }
+
+  /** Returns the access rules and schemas. */
+  default AccessRules rules() {
+    return AccessRules.NONE;
+  }
+
+  /** Returns the index of groups; needed only for callers who are subject to access rules. */
+  default UserGroups groups() {
+    throw new IllegalStateException("this node has no access rules");
+  }
+
+  /** Returns whether the node stores attachments. */
+  default boolean hasFiles() {
+    return false;
   }
 
   /** Returns the recorder, while somebody records the traffic. */

@@ -7,9 +7,9 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +31,7 @@ final class OpenSession {
   private final DecidedBatches batches = new DecidedBatches();
   private final SessionHistory history = new SessionHistory();
   private final long since;
+  private @Nullable Comparisons comparisons;
 
   /** A bit for each partition in which somebody waits for a majority to have the writes. */
   private long watched;
@@ -40,8 +41,8 @@ final class OpenSession {
 
   private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
 
-  /** Rooms whose members have changed since the device was told. */
-  private final Set<String> changedRooms = new LinkedHashSet<>();
+  /** Rooms that have changed since the device was told, and whether it was evicted from them. */
+  private final Map<String, Boolean> changedRooms = new LinkedHashMap<>();
 
   /** The socket or stream that pushes for this session. */
   private @Nullable SyncLink link;
@@ -63,7 +64,8 @@ final class OpenSession {
     this.record = record;
     this.since = now;
     this.session = new GatewaySession(hello);
-    this.activity = new Activity(id, record.isEnrolled() ? record.by() : who.name(), hello, now);
+    this.activity =
+        new Activity(id, record.isEnrolled() ? record.by() : who.name(), who, hello, now);
   }
 
   String id() {
@@ -90,6 +92,13 @@ final class OpenSession {
 
   SessionHistory history() {
     return history;
+  }
+
+  synchronized Comparisons comparisons() {
+    if (comparisons == null) {
+      comparisons = new Comparisons();
+    }
+    return comparisons;
   }
 
   boolean can(String capability) {
@@ -211,11 +220,20 @@ final class OpenSession {
   }
 
   void roomChanged(String room) {
-    announce(() -> changedRooms.add(room));
+    announce(() -> changedRooms.putIfAbsent(room, false));
   }
 
-  synchronized List<String> takeChangedRooms() {
-    List<String> rooms = List.copyOf(changedRooms);
+  void evicted(String room) {
+    announce(() -> changedRooms.put(room, true));
+  }
+
+  /** Withdraws the notice of an eviction, as the device has joined again. */
+  synchronized void joined(String room) {
+    changedRooms.remove(room, true);
+  }
+
+  synchronized Map<String, Boolean> takeChangedRooms() {
+    Map<String, Boolean> rooms = new LinkedHashMap<>(changedRooms);
     changedRooms.clear();
     return rooms;
   }

@@ -6,12 +6,14 @@ import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.User;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A device's message on its way to the gateway that has its session.
@@ -23,23 +25,33 @@ import java.util.Optional;
 record RelayedMessage(long id, String node, String session, Principal who, byte[] message) {
   private static final int FORMAT = 1;
 
+  /** Adds a user under access rules. An older node rejects it, since it would not apply them. */
+  private static final int WITH_USER = 2;
+
   byte[] encode() {
     BinaryWriter out = new BinaryWriter(message.length + 256);
-    out.writeByte(FORMAT).writeVarint(id).writeString(node).writeString(session);
+    out.writeByte(who.user().isPresent() ? WITH_USER : FORMAT);
+    out.writeVarint(id).writeString(node).writeString(session);
     out.writeString(who.name()).writeString(who.role().name());
     for (List<String> scopes : List.of(who.scopes().keys(), who.scopes().types())) {
       out.writeVarint(scopes.size());
       scopes.forEach(out::writeString);
     }
     out.writeString(who.until().map(Instant::toString).orElse(""));
-    return out.writeString(who.device().orElse("")).writeBytes(message).toByteArray();
+    out.writeString(who.device().orElse(""));
+    if (who.user().isPresent()) {
+      User user = who.user().get();
+      out.writeString(user.id()).writeVarint(user.groups().size());
+      user.groups().forEach(out::writeString);
+    }
+    return out.writeBytes(message).toByteArray();
   }
 
   /** Reads what {@link #encode} gave; throws an unchecked exception for anything else. */
   static RelayedMessage decode(byte[] bytes) {
     BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
     int format = in.readByte();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != WITH_USER) {
       throw in.malformed("a forwarded sync request has the unknown format version " + format);
     }
     long id = in.readNatural();
@@ -51,7 +63,10 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
             Role.valueOf(in.readString()),
             new Scopes(strings(in), strings(in)),
             optional(in).map(Instant::parse),
-            optional(in));
+            optional(in),
+            format == WITH_USER
+                ? Optional.of(new User(in.readString(), Set.copyOf(strings(in))))
+                : Optional.empty());
     return new RelayedMessage(id, node, session, who, in.readBytes());
   }
 

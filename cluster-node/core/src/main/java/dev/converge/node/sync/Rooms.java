@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Frame.Peer;
 import dev.converge.node.load.CallerQuota;
+import dev.converge.node.security.access.User;
 import dev.converge.pekko.peer.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -71,7 +73,9 @@ final class Rooms {
       leave(session, room);
       return frame(room, List.of());
     }
-    Peer self = new Peer(session.device(), session.hello().run(), state);
+    String user = session.who().user().map(User::id).orElse(null);
+    Peer self = new Peer(session.device(), session.hello().run(), state, user);
+    session.joined(room);
     CallerQuota.Holding memory = quota.holding(session.who().name());
     if (!memory.tryAdd(MEMBER_BYTES + 2L * room.length() + heap(state))) {
       leave(session, room);
@@ -123,7 +127,9 @@ final class Rooms {
   }
 
   private static boolean isSameRun(Peer a, Peer b) {
-    return a.device().equals(b.device()) && a.run().equals(b.run());
+    return a.device().equals(b.device())
+        && a.run().equals(b.run())
+        && Objects.equals(a.user(), b.user());
   }
 
   private void leave(OpenSession session, String room) {
@@ -136,6 +142,21 @@ final class Rooms {
     }
     tell(room, session);
     relay.accept(room);
+  }
+
+  /** Takes a session out of a room if it is a member, and tells its device that it is denied. */
+  void evict(OpenSession session, String room) {
+    if (roomsOf(session).contains(room)) {
+      leave(session, room);
+      session.evicted(room);
+    }
+  }
+
+  /** Returns the rooms of each session that is in any. */
+  synchronized Map<OpenSession, List<String>> memberships() {
+    Map<OpenSession, List<String>> all = new HashMap<>();
+    joined.forEach((session, rooms) -> all.put(session, List.copyOf(rooms)));
+    return all;
   }
 
   void leaveAll(OpenSession session) {
@@ -160,7 +181,16 @@ final class Rooms {
 
   /** Takes the rooms that have changed for a session. A slow reader gets the newest list only. */
   List<Frame> news(OpenSession session) {
-    return session.takeChangedRooms().stream().<Frame>map(room -> others(session, room)).toList();
+    List<Frame> news = new ArrayList<>();
+    session
+        .takeChangedRooms()
+        .forEach(
+            (room, isEvicted) ->
+                news.add(
+                    isEvicted
+                        ? new Frame.Peers(Keys.typeOf(room), Keys.idOf(room), List.of(), true)
+                        : others(session, room)));
+    return news;
   }
 
   private Frame.Peers others(OpenSession session, String room) {

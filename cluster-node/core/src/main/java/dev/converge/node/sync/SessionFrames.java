@@ -6,12 +6,15 @@ import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.User;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.sync.GatewaySession.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the frames of a session, other than {@code hello}. Thread-safe. */
 final class SessionFrames {
@@ -25,19 +28,25 @@ final class SessionFrames {
   private final Downstream downstream;
   private final Histories histories;
   private final Rooms rooms;
+  private final RoomAccess roomAccess;
   private final DeviceTypes types;
+  private final AccessRules rules;
 
   SessionFrames(
       Upstream upstream,
       Downstream downstream,
       Histories histories,
       Rooms rooms,
-      DeviceTypes types) {
+      RoomAccess roomAccess,
+      DeviceTypes types,
+      AccessRules rules) {
     this.upstream = upstream;
     this.downstream = downstream;
     this.histories = histories;
     this.rooms = rooms;
+    this.roomAccess = roomAccess;
     this.types = types;
+    this.rules = rules;
   }
 
   CompletionStage<List<Frame>> answer(Exchange exchange, OpenSession open, Frame frame) {
@@ -60,7 +69,7 @@ final class SessionFrames {
       return say(upstream.piece(open, piece));
     }
     if (frame instanceof Frame.Presence presence) {
-      return say(presence(open, presence));
+      return presence(open, presence);
     }
     Work work = open.with(session -> session.take(frame));
     if (work instanceof Work.Run run) {
@@ -78,14 +87,18 @@ final class SessionFrames {
     return say(((Work.Say) work).frame());
   }
 
-  private Frame presence(OpenSession open, Frame.Presence presence) {
+  private CompletionStage<List<Frame>> presence(OpenSession open, Frame.Presence presence) {
     if (!open.who().scopes().hasEntity(presence.type(), presence.id())) {
-      return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
+      return say(new Frame.Peers(presence.type(), presence.id(), List.of(), true));
     }
     // As with filters, an unknown type or a malformed id must not stop the sync.
-    return types.find(presence.type()) == null || !isId(presence.id())
-        ? new Frame.Peers(presence.type(), presence.id(), List.of())
-        : rooms.take(open, presence);
+    if (types.find(presence.type()) == null || !isId(presence.id())) {
+      return say(new Frame.Peers(presence.type(), presence.id(), List.of()));
+    }
+    User user = open.who().user().orElse(null);
+    return user == null || presence.state() == null
+        ? say(rooms.take(open, presence))
+        : roomAccess.take(open, user, presence).thenApply(List::of);
   }
 
   private static boolean isId(String id) {
@@ -107,19 +120,31 @@ final class SessionFrames {
     Checkpoint given = got.from() == null ? Checkpoint.START : Checkpoint.parse(got.from());
     boolean isRescoped =
         given.scopes() != 0 && given.scopes() != Scoped.fingerprint(open.who().scopes());
+    GroupCursor stored = GroupCursor.parse(got.from());
+    // Under other rules, or with rules that have come or gone, all states are sent again.
+    boolean hasRules = open.who().user().isPresent();
+    boolean isSameRules =
+        stored == null ? !hasRules : hasRules && stored.rules().equals(rules.hash());
+    boolean isStale = isRescoped || (!isSameRules && got.from() != null);
+    GroupCursor held = isSameRules ? stored : hasRules ? GroupCursor.start(rules.hash()) : null;
     long decisions = open.with(GatewaySession::decisions);
     upstream.watch(open);
-    return (isRescoped ? completedFuture(Checkpoint.AGAIN) : histories.verified(open, given))
+    return (isStale ? completedFuture(Checkpoint.AGAIN) : histories.verified(open, given))
         .thenCompose(
             from ->
                 differs(open, got, from)
                     .thenCompose(
-                        differs -> differs ? reload(open) : changes(open, got, from, decisions)));
+                        differs ->
+                            differs ? reload(open) : changes(open, got, from, held, decisions)));
   }
 
   private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, Checkpoint from) {
     Digest digest = got.digest();
-    return digest == null || !got.behind().isEmpty() || !open.can(Capabilities.HISTORY)
+    // A digest would be compared with entities that the user may not read.
+    return digest == null
+            || !got.behind().isEmpty()
+            || !open.can(Capabilities.HISTORY)
+            || open.who().user().isPresent()
         ? completedFuture(false)
         : downstream.differs(open, from, digest);
   }
@@ -131,9 +156,9 @@ final class SessionFrames {
   }
 
   private CompletionStage<List<Frame>> changes(
-      OpenSession open, Frame.Got got, Checkpoint from, long decisions) {
+      OpenSession open, Frame.Got got, Checkpoint from, @Nullable GroupCursor held, long decisions) {
     return downstream
-        .changes(open, got, from)
+        .changes(open, got, from, held)
         .thenCompose(
             changes ->
                 // A state that overtakes the verdicts cannot be taken, and would be fetched again.

@@ -112,6 +112,7 @@ final class Sessions {
               && found.who().role() == who.role()
               && found.who().scopes().equals(who.scopes())
               && found.who().device().equals(who.device())
+              && found.who().user().equals(who.user())
           ? found
           : null;
     }

@@ -117,10 +117,11 @@ final class Upstream {
             "the device has exceeded its quota (converge.edge.quotas)",
             Math.max(SHORTEST_PAUSE, grant.after()));
     Frame.Write granted =
-        new Frame.Write(write.batch(), write.until(), items.subList(0, grant.items()));
+        new Frame.Write(
+            write.batch(), write.until(), items.subList(0, grant.items()), write.access());
     long began = System.nanoTime();
     return admission
-        .run(open, granted)
+        .run(open, granted, isRepeat)
         .thenApply(
             verdicts -> {
               metrics.applied(System.nanoTime() - began);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public final class StateReader {
   private static final Duration LIVE_LIMIT = Duration.ofSeconds(1);
 
   private final EntityRuntime hosting;
-  private volatile @Nullable Observation observation;
+  private final List<Observation> observations = new CopyOnWriteArrayList<>();
 
   /**
    * The state of an entity.
@@ -57,9 +58,9 @@ public final class StateReader {
     this.hosting = hosting;
   }
 
-  /** Sets the only observer, which is offered the states of these types. */
+  /** Adds an observer, which is offered the states of these types. */
   public void observe(Set<String> types, Observer observer) {
-    observation = new Observation(Set.copyOf(types), observer);
+    observations.add(new Observation(Set.copyOf(types), observer));
   }
 
   /**
@@ -148,10 +149,14 @@ public final class StateReader {
 
   /** Offers the state of a live entity whose events are all stored; called by its actor. */
   void stored(String type, String key, EntityMemory<?, ?> memory) {
-    Observation present = observation;
-    if (present == null || !present.types().contains(type)) {
-      return;
+    for (Observation observation : observations) {
+      if (observation.types().contains(type)) {
+        offer(observation.observer(), key, memory);
+      }
     }
+  }
+
+  private static void offer(Observer observer, String key, EntityMemory<?, ?> memory) {
     Optional<Reading<?>> reading;
     try {
       reading = ifExact(memory);
@@ -160,22 +165,16 @@ public final class StateReader {
     }
     if (reading.isPresent()) {
       long bytes = memory.stateSize().bytes();
-      present.observer().stored(key, reading.get(), memory.lastPosition(), bytes);
+      observer.stored(key, reading.get(), memory.lastPosition(), bytes);
     }
   }
 
   void repaired(String key) {
-    Observation present = observation;
-    if (present != null) {
-      present.observer().repaired(key);
-    }
+    observations.forEach(observation -> observation.observer().repaired(key));
   }
 
   void replaced() {
     hosting.directory().slots.values().forEach(slot -> slot.isOutdated = true);
-    Observation present = observation;
-    if (present != null) {
-      present.observer().replaced();
-    }
+    observations.forEach(observation -> observation.observer().replaced());
   }
 }

@@ -1,0 +1,270 @@
+package dev.converge.node.sync;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.node.index.PendingChanges;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.entity.StateReader.Reading;
+import dev.converge.pekko.journal.DamagedRowException;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings one {@link GroupFile} up to date, in transactions of bounded size. Each applies the rules
+ * to present states, so it can be repeated, and a build needs no snapshot. Single-threaded; blocks.
+ */
+final class GroupUpdater {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupUpdater.class);
+  private static final int PAGE = 500;
+  private static final long PAGE_BYTES = 4 << 20;
+
+  /**
+   * The result of the rules for a state.
+   *
+   * @param readers null if the state cannot be read
+   */
+  private record Judged(
+      String key,
+      @Nullable Set<String> readers,
+      Map<String, Set<String>> grants,
+      boolean isComplete) {}
+
+  private final GroupFile file;
+  private final Partition partition;
+  private final AccessRules rules;
+  private final NavigableMap<String, EntityType<?, ?, ?>> types;
+  private final BooleanSupplier isWanted;
+  private final Consumer<GroupChanges> listener;
+
+  /** The last unreadable entity that this process has tried again; null once it has tried all. */
+  private @Nullable String retriedTo = "";
+
+  /**
+   * Creates the updater of an open file.
+   *
+   * @param types the types that have rules, by name
+   * @param listener is told of each transaction, after its commit
+   */
+  GroupUpdater(
+      GroupFile file,
+      Partition partition,
+      AccessRules rules,
+      NavigableMap<String, EntityType<?, ?, ?>> types,
+      BooleanSupplier isWanted,
+      Consumer<GroupChanges> listener) {
+    this.file = file;
+    this.partition = partition;
+    this.rules = rules;
+    this.types = types;
+    this.isWanted = isWanted;
+    this.listener = listener;
+  }
+
+  /**
+   * Applies a batch if it continues the file, and otherwise a page of each log that it follows.
+   * Returns false if rows were compacted before the file saw them, so that it must be rebuilt.
+   */
+  boolean follow(PendingChanges.Batch batch) throws SQLException {
+    if (file.upTo().covers(batch.from())) {
+      update(batch.changes().keySet(), batch.changes(), batch.to(), file.buildAfter());
+      return true;
+    }
+    for (Map.Entry<ReplicaId, Long> log : batch.to().entries().entrySet()) {
+      if (file.upTo().get(log.getKey()) < log.getValue() && !followLog(log.getKey())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean followLog(ReplicaId origin) throws SQLException {
+    long first = file.upTo().get(origin);
+    long last = first;
+    Set<String> keys = new HashSet<>();
+    try {
+      for (LogRow row : partition.database().log(origin, first, PAGE, PAGE_BYTES)) {
+        if (row.lsn() != last + 1) {
+          return false;
+        }
+        last = row.lsn();
+        if (row.entry() instanceof LogEntry.Event event) {
+          keys.add(event.key());
+        }
+      }
+    } catch (DamagedRowException e) {
+      if (e.lsn() == last + 1) { // its entity must not hold back the others
+        keys.add(e.persistenceId());
+        last++;
+      }
+    }
+    if (last == first) {
+      return false;
+    }
+    update(keys, Map.of(), VersionVector.empty().with(origin, last), file.buildAfter());
+    return true;
+  }
+
+  /** Indexes entities again whose states have changed without a row. */
+  void refresh(Collection<String> keys) throws SQLException {
+    update(keys, Map.of(), file.upTo(), file.buildAfter());
+  }
+
+  /** Indexes a page of an unfinished build or of unreadable entities; true if more is left. */
+  boolean build() throws SQLException {
+    String after = file.buildAfter();
+    if (!after.equals(GroupFile.BUILT)) {
+      buildPage(after);
+      return true;
+    }
+    String tried = retriedTo;
+    if (tried != null) {
+      Listing page = file.read(reads -> reads.unreadable(tried, PAGE));
+      refresh(page.keys());
+      retriedTo = page.end();
+    }
+    return retriedTo != null;
+  }
+
+  private void buildPage(String after) throws SQLException {
+    Map.Entry<String, EntityType<?, ?, ?>> type =
+        types.ceilingEntry(after.isEmpty() ? "" : Keys.typeOf(after));
+    List<String> keys = List.of();
+    String next = GroupFile.BUILT;
+    if (type != null) {
+      String name = type.getKey();
+      String afterId = after.startsWith(Keys.key(name, "")) ? Keys.idOf(after) : "";
+      keys =
+          partition.entities().ids(type.getValue(), "", afterId, PAGE).stream()
+              .map(id -> Keys.key(name, id))
+              .toList();
+      String following = types.higherKey(name);
+      if (keys.size() == PAGE) {
+        next = keys.get(PAGE - 1);
+      } else if (following != null) {
+        next = Keys.key(following, "");
+      }
+    }
+    update(keys, Map.of(), file.upTo(), next);
+  }
+
+  private void update(
+      Collection<String> keys,
+      Map<String, PendingChanges.Change> known,
+      VersionVector reached,
+      String buildAfter)
+      throws SQLException {
+    List<Judged> deciding = new ArrayList<>();
+    List<String> following = new ArrayList<>();
+    Set<String> erased = new HashSet<>();
+    for (String key : keys) {
+      EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
+      if (type == null) {
+        continue;
+      }
+      if (partition.database().isErased(key)) {
+        erased.add(key);
+        deciding.add(new Judged(key, Set.of(), Map.of(), true));
+      } else if (rules.decidingType(type.name()).equals(type.name())) {
+        deciding.add(judge(type, key, known.get(key)));
+      } else {
+        following.add(key);
+      }
+    }
+    if (deciding.isEmpty() && following.isEmpty() && buildAfter.equals(file.buildAfter())) {
+      file.skipTo(reached);
+      return;
+    }
+    listener.accept(
+        file.write(
+            reached,
+            buildAfter,
+            writes -> {
+              for (Judged entity : deciding) {
+                store(entity, writes);
+              }
+              for (String key : following) {
+                String decider = Keys.key(rules.decidingType(Keys.typeOf(key)), Keys.idOf(key));
+                writes.place(key, writes.readers(decider));
+              }
+            }));
+    if (!erased.isEmpty()) {
+      file.scrub();
+    }
+  }
+
+  private Judged judge(EntityType<?, ?, ?> type, String key, PendingChanges.@Nullable Change known) {
+    if (!isWanted.getAsBoolean()) {
+      throw new CancellationException();
+    }
+    String id = Keys.idOf(key);
+    Reading<?> reading = known == null ? null : known.reading();
+    try {
+      if (reading == null) {
+        reading = partition.entities().stateReader().read(type, id, isWanted);
+      }
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      if (e instanceof CancellationException
+          || (e instanceof EntityUnavailableException && e.getCause() instanceof JournalException)) {
+        throw (RuntimeException) e;
+      }
+      LOG.warn(
+          "{}/{} cannot be read, so it grants no groups until its next event, a repair or a"
+              + " restart: {}",
+          type.name(),
+          id,
+          e.toString());
+      return new Judged(key, null, Map.of(), false);
+    }
+    Object state = reading.state();
+    return state == null
+        ? new Judged(key, Set.of(), Map.of(), reading.isComplete())
+        : new Judged(
+            key,
+            rules.readers(type.name(), id, state),
+            rules.grants(type.name(), id, state),
+            reading.isComplete());
+  }
+
+  private void store(Judged entity, GroupWrites writes) throws SQLException {
+    String type = Keys.typeOf(entity.key());
+    String id = Keys.idOf(entity.key());
+    writes.setUnreadable(entity.key(), !entity.isComplete());
+    if (rules.grantingTypes().contains(type)) {
+      writes.grant(entity.key(), entity.grants());
+    }
+    // The former readers of an unreadable entity are told of its problem.
+    Set<String> judged = entity.readers();
+    Set<String> readers = judged == null ? writes.readers(entity.key()) : judged;
+    if (!writes.place(entity.key(), readers)) {
+      return;
+    }
+    for (EntityType<?, ?, ?> other : types.values()) {
+      if (!other.name().equals(type)
+          && rules.decidingType(other.name()).equals(type)
+          && partition.entities().ids(other, id, "", 1).contains(id)) {
+        writes.place(other.key(id), readers);
+      }
+    }
+  }
+}

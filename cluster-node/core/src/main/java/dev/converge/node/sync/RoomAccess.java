@@ -1,0 +1,86 @@
+package dev.converge.node.sync;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+
+/** Keeps users in the rooms of only those entities that they may read. Thread-safe. */
+final class RoomAccess {
+  private static final Frame.Problem UNCHECKED =
+      Frame.Problem.passing(
+          Frame.Problem.OVERLOADED,
+          "this node cannot check the user's access to a room now; retry, or use another node",
+          1_000);
+
+  private final NodeSide node;
+  private final EncodedStates states;
+  private final UserStates checks;
+  private final Rooms rooms;
+  private final Sessions sessions;
+
+  RoomAccess(NodeSide node, EncodedStates states, Rooms rooms, Sessions sessions) {
+    this.node = node;
+    this.states = states;
+    this.checks = new UserStates(node, states);
+    this.rooms = rooms;
+    this.sessions = sessions;
+  }
+
+  /** Joins or updates a room if the user may read its entity. */
+  CompletionStage<Frame> take(OpenSession open, User user, Frame.Presence presence) {
+    String room = Keys.key(presence.type(), presence.id());
+    return mayRead(user, room)
+        .<Frame>thenApply(
+            may -> {
+              if (may) {
+                return rooms.take(open, presence);
+              }
+              rooms.evict(open, room);
+              return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
+            });
+  }
+
+  private CompletionStage<Boolean> mayRead(User user, String room) {
+    String decider = Keys.key(node.rules().decidingType(Keys.typeOf(room)), Keys.idOf(room));
+    return node.groups()
+        .of(user)
+        .thenCompose(
+            all ->
+                states.latest(decider, false).thenCompose(one -> checks.shownTo(all, decider, one)))
+        .thenApply(shown -> !shown.state().gone());
+  }
+
+  /** Checks the memberships again that {@code which} selects by user id and entity id. */
+  void review(BiPredicate<String, String> which) {
+    rooms
+        .memberships()
+        .forEach(
+            (open, joined) -> {
+              User user = open.who().user().orElse(null);
+              for (String room : joined) {
+                if (user != null && which.test(user.id(), Keys.idOf(room))) {
+                  review(open, user, room);
+                }
+              }
+            });
+  }
+
+  private void review(OpenSession open, User user, String room) {
+    mayRead(user, room)
+        .whenComplete(
+            (may, error) -> {
+              if (error == null) {
+                if (!may) {
+                  rooms.evict(open, room);
+                }
+              } else if (!(Failures.cause(error)
+                  instanceof ReadDeferredException)) {
+                sessions.end(open, UNCHECKED);
+              }
+            });
+  }
+}

@@ -1,0 +1,216 @@
+package dev.converge.node.sync;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.GroupSums;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.peer.Keys;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * What access rules add to one {@code changes} frame: the listing by group, the user's groups, and
+ * the comparison of ids. The index only proposes; {@link UserStates} checks each state. Used by one
+ * thread after the other.
+ */
+final class UserPage {
+  private final NodeSide node;
+  private final OpenSession open;
+  private final WantedPartitions wanted;
+  private final GroupCursor held;
+  private final UserGroups.Member member;
+  private final VersionVector indexed;
+  private final long version;
+  private final long openings;
+  private final String told;
+
+  /** The user's groups, divided by whether the device has their entities up to its cursor. */
+  private final Set<String> listed = new HashSet<>();
+
+  private final Set<String> unlisted = new HashSet<>();
+
+  private UserPage(
+      NodeSide node,
+      OpenSession open,
+      WantedPartitions wanted,
+      GroupCursor held,
+      UserGroups.Member member,
+      VersionVector indexed,
+      long version) {
+    this.node = node;
+    this.open = open;
+    this.wanted = wanted;
+    this.held = held;
+    this.member = member;
+    this.indexed = indexed;
+    this.version = version;
+    this.openings = node.groups().news().openings();
+    this.told = GroupCursor.hashOfAll(member.user().groups());
+    for (String group : member.user().groups()) {
+      (held.listed().contains(GroupCursor.hash(group)) ? listed : unlisted).add(group);
+    }
+  }
+
+  /** Brings the index up to date and finds the user's groups. Fails as {@link UserGroups} does. */
+  static CompletionStage<UserPage> begin(
+      NodeSide node, OpenSession open, WantedPartitions wanted, GroupCursor held) {
+    UserGroups groups = node.groups();
+    long version = groups.news().version();
+    CompletionStage<VersionVector> all = completedFuture(VersionVector.empty());
+    for (WantedPartitions.Part part : wanted.parts()) {
+      all = all.thenCombine(groups.catchUp(part.partition().id().number()), VersionVector::merge);
+    }
+    // The groups come last, so that they are not older than any listed change.
+    return all.thenCompose(
+        indexed ->
+            groups
+                .member(open.who().user().orElseThrow(), Stamp.parse(held.token(), node.layout()))
+                .thenApply(
+                    member -> new UserPage(node, open, wanted, held, member, indexed, version)));
+  }
+
+  User user() {
+    return member.user();
+  }
+
+  /** Returns the checkpoint to go on from. With other groups, an interrupted list begins again. */
+  Checkpoint resume(Checkpoint from) {
+    return told.equals(held.told())
+        ? from
+        : new Checkpoint(from.token(), null, from.time(), from.scopes());
+  }
+
+  /** Keeps a cursor from passing the index. */
+  SessionToken cap(SessionToken upTo) {
+    return SessionToken.of(upTo.positions().meet(indexed));
+  }
+
+  /** Lists the next entities of a partition that the device may lack, or may have to drop. */
+  CompletionStage<Listing> list(
+      WantedPartitions.Part part, Checkpoint from, String after, int limit) {
+    part.partition().requireConfirmed();
+    VersionVector place = from.token().positions();
+    Wanted lacking = new Wanted(Wanted.NOTHING.keys(), part.lacking());
+    List<String> ahead = open.comparisons().ahead().stream().filter(part.want()::has).toList();
+    return node.groups()
+        .read(
+            part.partition().id().number(),
+            reads ->
+                reads
+                    .changed(listed, place, part.want(), after, limit)
+                    .and(reads.all(unlisted, part.want(), after, limit))
+                    .and(reads.all(user().groups(), lacking, after, limit))
+                    .and(Listing.first(ahead, after, limit)));
+  }
+
+  /** Completes when the user's groups change, or an entity in one of them does. */
+  CompletableFuture<Void> nextChange() {
+    return node.groups().news().next(user().groups(), version);
+  }
+
+  /** Adds the groups to a frame and its cursor, and the comparisons to the last one of a list. */
+  CompletionStage<Frame.Changes> finish(Frame.Got got, Frame.Changes page) {
+    for (EntityState item : page.items()) {
+      String key = Keys.key(item.type(), item.id());
+      boolean isAhead =
+          wanted.behind().keys().contains(key)
+              && !item.groups().isEmpty()
+              && !indexed.covers(SessionToken.parse(item.seen()).positions());
+      open.comparisons().sent(key, isAhead);
+    }
+    boolean isNew = !told.equals(held.told());
+    String token = isNew ? Stamp.text(new Stamp(member.at(), node.now()), List.of()) : held.token();
+    Frame.Access access =
+        isNew ? new Frame.Access(user().groups().stream().sorted().toList(), token) : null;
+    Set<String> complete = page.more() ? listed : user().groups();
+    String from =
+        page.from()
+            + new GroupCursor(
+                    held.rules(),
+                    told,
+                    token,
+                    complete.stream().map(GroupCursor::hash).collect(Collectors.toSet()))
+                .text();
+    if (page.more()) {
+      return completedFuture(
+          new Frame.Changes(page.ask(), page.items(), from, page.finalTo(), true, access, null));
+    }
+    boolean isDue =
+        open.can(Capabilities.GROUPS) && open.comparisons().isDue(wanted.want(), openings);
+    GroupSums sums = new GroupSums(isDue ? open.hello().want() : List.of());
+    return withDepartures(got, page.items())
+        .thenCompose(items -> isDue ? add(sums).thenApply(done -> items) : completedFuture(items))
+        .thenApply(
+            items -> {
+              if (isDue) {
+                open.comparisons().compared(wanted.want(), openings);
+              }
+              return new Frame.Changes(
+                  page.ask(),
+                  items,
+                  from,
+                  page.finalTo(),
+                  false,
+                  access,
+                  isDue ? sums.sums() : null);
+            });
+  }
+
+  /** Appends a notice for each id that the device holds and the user may not read. */
+  private CompletionStage<List<EntityState>> withDepartures(
+      Frame.Got got, List<EntityState> items) {
+    CompletionStage<List<EntityState>> all = completedFuture(items);
+    if (got.holds().isEmpty()) {
+      return all;
+    }
+    Wanted holds = Wanted.of(got.holds());
+    Set<String> sent =
+        items.stream().map(item -> Keys.key(item.type(), item.id())).collect(Collectors.toSet());
+    for (Map.Entry<Integer, Wanted> part : holds.byPartition(node.layout()).entrySet()) {
+      List<String> keys = part.getValue().keys().stream().filter(k -> !sent.contains(k)).toList();
+      String seen = SessionToken.of(node.layout().id(part.getKey()).own(indexed)).text();
+      all =
+          all.thenCombine(
+              node.groups().read(part.getKey(), reads -> reads.outside(user().groups(), keys)),
+              (before, outside) -> {
+                List<EntityState> more = new ArrayList<>(before);
+                for (String key : outside) {
+                  open.with(session -> session.sent(key, null));
+                  more.add(EntityState.gone(Keys.typeOf(key), Keys.idOf(key), seen));
+                }
+                return more;
+              });
+    }
+    return all;
+  }
+
+  /** Adds the user's entities, one partition after the other. */
+  private CompletionStage<Boolean> add(GroupSums sums) {
+    CompletionStage<Boolean> all = completedFuture(true);
+    for (WantedPartitions.Part part : wanted.parts()) {
+      GroupFile.Query<Boolean> query =
+          reads -> {
+            reads.visit(
+                user().groups(),
+                part.want(),
+                "",
+                Integer.MAX_VALUE,
+                (key, group) -> sums.add(Keys.typeOf(key), Keys.idOf(key), List.of(group)));
+            return true;
+          };
+      all = all.thenCompose(before -> node.groups().read(part.partition().id().number(), query));
+    }
+    return all;
+  }
+}
