@@ -1,5 +1,6 @@
-// In-memory indexes. The client loads this module only with the options `indexes` or `lazy`.
+// In-memory indexes. The client loads this module only with the option `indexes`.
 /** @import { Key } from './index-keys.js' */
+/** @import { Range } from './index-routes.js' */
 /** @import { Mirror } from './mirror.js' */
 /** @import { Plan } from './query.js' */
 /** @import { Changes } from './table.js' */
@@ -29,6 +30,12 @@ export function addIndexes(mirror, indexes = {}) {
   }
 }
 
+/** Returns the positions of the entries in a range. @param {Entry[]} entries @param {Range} range */
+const spanOf = (entries, { lower, upper }) => ({
+  from: bisect(entries, ({ key }) => compareKeys(key, lower) < 0),
+  to: bisect(entries, ({ key }) => compareKeys(key, upper) <= 0),
+});
+
 /** The indexes of one type. Each is a sorted array that is built when a query first uses it. */
 export class Indexes {
   /** @type {Map<number, { keysOf(row: View): Key[], entries: Entry[] }>} */
@@ -53,7 +60,7 @@ export class Indexes {
     }
   }
 
-  /** Returns rows among which is the result of a query, or nothing if no index helps. @param {Map<string, View>} rows @param {Plan} plan */
+  /** Returns enough matches to contain the result of a query, or nothing if no index helps. @param {Map<string, View>} rows @param {Plan} plan */
   matches(rows, plan) {
     const route = routeOf(plan, this.definitions);
     if (!route) return undefined;
@@ -63,9 +70,8 @@ export class Indexes {
     const found = [];
     for (const walk of route.walks) {
       const visit = visitorOf(plan, route.depth, (row) => found.push(row));
-      for (const { lower, upper } of walk) {
-        const from = bisect(entries, ({ key }) => compareKeys(key, lower) < 0);
-        const to = bisect(entries, ({ key }) => compareKeys(key, upper) <= 0);
+      for (const range of walk) {
+        const { from, to } = spanOf(entries, range);
         for (let at = step > 0 ? from : to - 1; at >= from && at < to; at += step) {
           const { key, row } = /** @type {Entry} */ (entries[at]);
           if (!visit(key, row)) break;
@@ -73,6 +79,15 @@ export class Indexes {
       }
     }
     return found;
+  }
+
+  /** Counts the matches of a query, or returns nothing if no index helps. @param {Map<string, View>} rows @param {Plan} plan */
+  count(rows, plan) {
+    const route = routeOf(plan, this.definitions);
+    if (!route?.isExact) return this.matches(rows, { ...plan, end: Infinity })?.length;
+    const entries = this.#entriesOf(route.index, rows);
+    const spans = route.walks.flat().map((range) => spanOf(entries, range));
+    return spans.reduce((sum, { from, to }) => sum + to - from, 0);
   }
 
   /** @param {number} index @param {Map<string, View>} rows */

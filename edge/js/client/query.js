@@ -1,5 +1,6 @@
 /** @import { Json, Query, View } from './types.js' */
 /** @typedef {ReturnType<typeof planOf>} Plan */
+/** @typedef {Pick<View, 'id' | 'value'>} Position */
 import { demand, demandNoMore } from './errors.js';
 import { isEqual, isNumber, isObject, own, plain } from './json.js';
 
@@ -84,17 +85,22 @@ export function planOf(query) {
     demand(typeof path === 'string', 'a sort key must be a path or { path, descending }');
     return { path, read: readerOf(path), sign: isReversed ? -idSign : idSign };
   });
-  /** @param {Pick<View, 'id' | 'value'>} first @param {Pick<View, 'id' | 'value'>} second */
-  const order = (first, second) => {
-    for (const { read, sign } of keys) {
-      const a = read(first.value);
-      const b = read(second.value);
+  /** Reads a row's sort keys once, as sorting compares them many times. @param {Position} row */
+  const rank = (row) => ({ row, values: keys.map(({ read }) => read(row.value)) });
+  /** @param {ReturnType<typeof rank>} first @param {ReturnType<typeof rank>} second */
+  const compare = (first, second) => {
+    let at = 0;
+    for (const { sign } of keys) {
+      const a = first.values[at];
+      const b = second.values[at++];
       const isText = collator && typeof a === 'string' && typeof b === 'string';
       const result = +(a === null) - +(b === null) || sign * (isText ? collator.compare(a, b) : compareValues(a, b));
       if (result) return result;
     }
-    return idSign * compareValues(first.id, second.id);
+    return idSign * compareValues(first.row.id, second.row.id);
   };
+  /** @param {Position} a @param {Position} b */
+  const order = (a, b) => compare(rank(a), rank(b));
   return {
     type,
     prefix,
@@ -108,6 +114,8 @@ export function planOf(query) {
     end: Math.floor(offset + limit),
     /** Equal for equal queries. JSON alone would confuse `undefined`, `Infinity` and null. */
     key: JSON.stringify(query, (_, value) => (typeof value === 'object' ? value : typeof value + value)),
+    rank,
+    compare,
     order,
     test: (/** @type {View} */ view) =>
       view.id.startsWith(prefix) && isMatch(view.value) && (!after || order(view, after) > 0),
@@ -115,16 +123,20 @@ export function planOf(query) {
 }
 
 /** Returns the first `end` views that match, in order. @param {Iterable<View>} views @param {Plan} plan */
-export function select(views, { test, order, end }) {
-  /** @type {View[]} */
-  let rows = [];
+export function select(views, { test, rank, compare, end }) {
+  /** @type {ReturnType<typeof rank>[]} */
+  let best = [];
   let last;
   for (const view of views) {
-    if (!test(view) || (last && order(view, last) > 0) || rows.push(view) <= 2 * end) continue;
-    rows = rows.sort(order).slice(0, end);
-    last = rows.at(-1);
+    const ranked = test(view) && rank(view);
+    if (!ranked || (last && compare(ranked, last) > 0) || best.push(ranked) <= 2 * end) continue;
+    best = best.sort(compare).slice(0, end);
+    last = best.at(-1);
   }
-  return rows.sort(order).slice(0, end);
+  return best
+    .sort(compare)
+    .slice(0, end)
+    .map(({ row }) => /** @type {View} */ (row));
 }
 
 /** Tells whether a subscription delivers every entity that a query can match. @param {Query} filter @param {Plan} plan */

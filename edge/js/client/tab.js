@@ -1,4 +1,4 @@
-/** @import { Change, Channel, CodedError, Events, Identity, Json, Named, Options, Status, Storage, TabMessage } from './types.js' */
+/** @import { Change, Channel, CodedError, Identity, Json, Named, Options, Status, Storage, TabEvents, TabMessage } from './types.js' */
 import { Election } from './election.js';
 import { failure, storageFailure } from './errors.js';
 import { Emitter, once } from './events.js';
@@ -254,7 +254,7 @@ export class Tab extends Emitter {
     if (types.size) this.emit('change', types);
   }
 
-  /** Emits an event in all tabs. @template {keyof Events} N @param {N} name @param {Events[N]} detail */
+  /** Emits an event in all tabs. @template {keyof TabEvents} N @param {N} name @param {TabEvents[N]} detail */
   announce(name, detail) {
     this.#post({ kind: 'event', name, detail });
   }

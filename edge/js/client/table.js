@@ -59,12 +59,7 @@ export class Table {
 
   /** @param {Plan} plan */
   #run(plan) {
-    return select(this.#candidates(plan), plan);
-  }
-
-  /** @param {Plan} plan */
-  #candidates(plan) {
-    return this.#indexes?.matches(this.rows, plan) ?? this.rows.values();
+    return select(this.#indexes?.matches(this.rows, plan) ?? this.rows.values(), plan);
   }
 
   /** Returns the result of a query in a new array. @param {Plan} plan */
@@ -76,7 +71,7 @@ export class Table {
   /** @param {Plan} plan */
   count(plan) {
     this.refresh();
-    return [...this.#candidates({ ...plan, end: Infinity })].filter(plan.test).length;
+    return this.#indexes?.count(this.rows, plan) ?? [...this.rows.values()].filter(plan.test).length;
   }
 
   /** Maintains the result of a query until the returned function is called, once. @param {Plan} plan */

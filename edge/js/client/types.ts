@@ -525,7 +525,7 @@ export type TabMessage =
   | { kind: 'unwatch'; watcher: string }
   | { kind: 'call'; id: string; method: string; args: Json[] }
   | { kind: 'result'; id: string; value?: Json }
-  | { kind: 'event'; name: keyof Events; detail: Json };
+  | { kind: 'event'; name: keyof TabEvents; detail: Json };
 
 /** Consecutive elements of one author of a text or a list, between which nothing was inserted. */
 export interface Piece {
