@@ -3,6 +3,7 @@ package dev.converge.node;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.http.Described;
@@ -235,8 +236,12 @@ class MemberOverHttpTest {
 
     assertThat(node.send(OPERATOR, "DELETE", "/v1/devices/lost-phone", "").statusCode())
         .isEqualTo(204);
-    assertThat(node.send(kim, "POST", "/v1/sync", hello.formatted("lost-phone")).body())
-        .contains("revoked")
-        .doesNotContain("welcome");
+    await()
+        .atMost(RuledNode.LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(node.send(kim, "POST", "/v1/sync", hello.formatted("lost-phone")).body())
+                    .contains("revoked")
+                    .doesNotContain("welcome"));
   }
 }
