@@ -19,8 +19,10 @@ final class DeviceTypes {
   private final Map<String, EngineView<?, ?, ?>> types = new TreeMap<>();
   private final Map<String, WritePolicy> policies;
   private final Map<String, Sealing> sealed;
+  private final String client;
 
   DeviceTypes(EdgeConfig config) {
+    this.client = config.client();
     this.policies = config.writes();
     this.sealed = config.sealed();
     Map<String, HostedType<?, ?, ?>> all = new HashMap<>();
@@ -43,6 +45,12 @@ final class DeviceTypes {
     Map<String, Integer> schemas = new HashMap<>();
     types.forEach((name, view) -> schemas.put(name, view.schema()));
     return schemas;
+  }
+
+  /** Returns a string that changes when the same stored state may be shown differently. */
+  String viewVersion(String type) {
+    EngineView<?, ?, ?> view = get(type);
+    return view.schema() + (view.isDocument() ? "" : " " + client);
   }
 
   @Nullable Sealing sealing(String type) {

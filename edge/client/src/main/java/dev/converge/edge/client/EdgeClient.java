@@ -12,6 +12,7 @@ import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.Damage;
 import dev.converge.edge.client.store.DeviceFolder;
 import dev.converge.edge.client.store.DeviceStore;
+import dev.converge.edge.client.store.FileStore;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.SqliteStore;
 import dev.converge.edge.client.store.StoreException;
@@ -62,6 +63,7 @@ public final class EdgeClient implements AutoCloseable {
   private final DeviceTypes types;
   private final Subscriptions subscriptions;
   private final Queries queries;
+  private final @Nullable Attachments attachments;
   private final Callbacks callbacks = new Callbacks();
   private final Listeners listeners = new Listeners(callbacks);
   private final Syncs syncs = new Syncs(callbacks);
@@ -84,6 +86,7 @@ public final class EdgeClient implements AutoCloseable {
                 schemas,
                 new TreeSet<>(schemas.keySet()),
                 Set.of(
+                    Capabilities.GROUPS,
                     Capabilities.GZIP,
                     Capabilities.HISTORY,
                     Capabilities.PATCH,
@@ -94,6 +97,16 @@ public final class EdgeClient implements AutoCloseable {
     this.writes = new Writes(loop, types, shown, reads, callbacks);
     this.subscriptions = new Subscriptions(loop, types);
     this.queries = new Queries(loop, types, reads, listeners);
+    this.attachments =
+        folder != null && store instanceof SqliteStore sqlite
+            ? new Attachments(
+                config,
+                loop,
+                types,
+                reads,
+                callbacks,
+                new FileStore(folder, sqlite.storageCipher()))
+            : null;
   }
 
   /**
@@ -118,6 +131,9 @@ public final class EdgeClient implements AutoCloseable {
                 + (config.device()
                     + "'; use another directory, or open it as its owner and sign out"),
             null);
+      }
+      if (client.attachments != null) {
+        client.attachments.start();
       }
       client.loop.take(new Input.Wake(true));
       return client;
@@ -203,8 +219,7 @@ public final class EdgeClient implements AutoCloseable {
 
   /** Returns a name that only this run of this device has. */
   String author() {
-    Self self = loop.state().self();
-    return self.device() + "." + self.run();
+    return loop.state().self().author();
   }
 
   /**
@@ -259,19 +274,87 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Runs a query against the local entities, without contacting the cluster. Reads every entity
-   * that matches the query's prefix.
+   * Declares all indexes of a type, and replaces earlier ones. Call it after each {@link #open}.
+   *
+   * <p>An index is a list of paths. A query uses it if it tests the leading paths with {@code equal}
+   * or {@code in}, or bounds or sorts by the next ones. A path that ends with {@code []} indexes the
+   * elements of an array for {@code contains}. Indexes are built in the background, and a query
+   * waits for them. They are stored, except with a {@linkplain EdgeConfig#storageKey storage key} or
+   * {@linkplain EdgeConfig#sealed sealed fields}: those are rebuilt in memory in each run.
+   *
+   * @param indexes for example {@code List.of(List.of("fields.state", "fields.due"))}; empty
+   *     deletes the stored indexes
+   */
+  public void index(String type, List<List<String>> indexes) {
+    queries.index(type, indexes);
+  }
+
+  /**
+   * Runs a query against the local entities, without contacting the cluster. Without a suitable
+   * {@linkplain #index index}, it reads every entity that matches the query's prefix.
    */
   public List<Query.Row> query(Query query) {
     return queries.query(query);
   }
 
   /**
-   * Calls {@code watcher} on a client thread with the query result, initially and after changes to
-   * entities that match the query's prefix. Run the returned {@code Runnable} to stop watching.
+   * Counts the local entities that match a query, regardless of its limit. No entity is read if an
+   * index answers all conditions.
+   */
+  public int count(Query query) {
+    return queries.count(query);
+  }
+
+  /**
+   * Returns whether a {@linkplain #want subscription} that includes all matches of a query has
+   * finished its first load, which distinguishes an empty result from one that is still loading.
+   * Check it again when {@link #watchStatus} reports a change.
+   */
+  public boolean isComplete(Query query) {
+    return queries.isComplete(query);
+  }
+
+  /**
+   * Calls {@code watcher} on a client thread with the query result, initially and whenever its rows
+   * change. Only changed entities are read again, until too few rows remain to fill the limit. Run
+   * the returned {@code Runnable} to stop watching.
    */
   public Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
     return queries.watchQuery(query, watcher);
+  }
+
+  /**
+   * Sets the validator of a document type. A write that introduces an error, or changes a value that
+   * has one, throws {@link RefusedException} with the code {@code invalid} and is not queued.
+   */
+  public void validate(String type, Validator validator) {
+    writes.validate(type, validator);
+  }
+
+  /**
+   * Returns the {@linkplain EdgeDocument#attach attachments} that a majority of nodes does not have
+   * yet. Signing out deletes them.
+   */
+  public List<FileUpload> uploads() {
+    return attachments == null ? List.of() : attachments.uploads();
+  }
+
+  /**
+   * Limits the size of the attachments that the device caches, for this run. The default is 256 MiB.
+   * The least recently used files are evicted, but never {@linkplain #uploads unsent} ones.
+   */
+  public void limitFileCache(long bytes) {
+    if (bytes < 0) {
+      throw new IllegalArgumentException("the file cache size must not be negative: " + bytes);
+    }
+    attachments().limitCache(bytes);
+  }
+
+  Attachments attachments() {
+    if (attachments == null) {
+      throw new IllegalStateException("attachments need a data directory; use EdgeConfig.in");
+    }
+    return attachments;
   }
 
   /**
@@ -302,6 +385,8 @@ public final class EdgeClient implements AutoCloseable {
   private void hear(News news) {
     if (news instanceof News.Stopped stop) {
       stopped = stop.problem();
+    } else if (news instanceof News.Changed changed) {
+      queries.changed(changed.entity());
     } else if (news instanceof News.Moved moved) {
       writes.moved(moved.write());
     } else if (news instanceof News.Conflict conflict) {
@@ -310,6 +395,9 @@ public final class EdgeClient implements AutoCloseable {
       reads.answered(answered);
     } else if (news instanceof News.Synced synced) {
       syncs.ended(synced, loop.state());
+    }
+    if (attachments != null) {
+      attachments.hear(news);
     }
     listeners.tell(news);
   }
@@ -450,5 +538,9 @@ public final class EdgeClient implements AutoCloseable {
     syncs.close();
     reads.close();
     writes.close();
+    queries.close();
+    if (attachments != null) {
+      attachments.close();
+    }
   }
 }

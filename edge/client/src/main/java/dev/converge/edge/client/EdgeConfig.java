@@ -315,10 +315,13 @@ public record EdgeConfig(
     return with(next -> next.sealed.put(type, sealing));
   }
 
+  BearerToken token() {
+    return platform instanceof CredentialPlatform with ? with.token() : BearerToken.of(credential);
+  }
+
   /** Creates the transport that the gateways' addresses call for. */
   Transport transport() {
-    BearerToken token =
-        platform instanceof CredentialPlatform with ? with.token() : BearerToken.of(credential);
+    BearerToken token = token();
     if (gateways.stream().anyMatch(Broker::isAddress)) {
       return new MqttTransport(token, gateways, authorities);
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +154,36 @@ public final class EdgeDocument extends EdgeEntity {
     Map<String, JsonNode> fields = new TreeMap<>();
     object.properties().forEach(field -> fields.put(field.getKey(), field.getValue()));
     return fields;
+  }
+
+  /**
+   * Stores a file on the device and appends a reference to it to an array. The reference syncs like
+   * any write, and the bytes follow on a separate connection; see {@link EdgeClient#uploads}. A
+   * file in a sealed field is encrypted before it leaves the device.
+   *
+   * @param field the name of a top-level field
+   * @param mediaType for example {@code image/jpeg}
+   * @return the reference, with the fields {@code id}, {@code $file}, {@code size} and {@code type}
+   * @throws IllegalStateException if the client has no data directory or no HTTP gateway
+   */
+  public JsonNode attach(String field, byte[] content, String mediaType) {
+    return client.attachments().attach(this, field, content, mediaType);
+  }
+
+  /** Removes a reference that was {@linkplain #attach attached} to a field. */
+  public Written detach(String field, JsonNode reference) {
+    return Attachments.detach(this, field, reference);
+  }
+
+  /**
+   * Returns the content of an attachment, from the device or else from a node. The whole file is
+   * held in memory. The future fails with an {@link EdgeException}; after the codes {@code
+   * file-missing} (not uploaded yet), {@code offline} and {@code overloaded}, try again later.
+   *
+   * @throws IllegalArgumentException if {@code reference} is not a file reference
+   */
+  public CompletableFuture<byte[]> file(JsonNode reference) {
+    return client.attachments().file(name, reference);
   }
 
   /** Deletes the document. */

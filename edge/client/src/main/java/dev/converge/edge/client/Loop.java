@@ -14,6 +14,7 @@ import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.DeviceStore;
+import dev.converge.edge.client.store.KeyTable;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StoreException;
@@ -105,6 +106,11 @@ final class Loop implements Transport.Listener {
     return store.command(seq);
   }
 
+  /** See {@link DeviceStore#keys}. The result is to be used under this object's lock. */
+  synchronized @Nullable KeyTable keys(String type, @Nullable String definition) {
+    return store.keys(type, definition);
+  }
+
   synchronized boolean isClosed() {
     return isClosed;
   }
@@ -157,12 +163,21 @@ final class Loop implements Transport.Listener {
       return;
     }
     Deque<Input> inputs = new ArrayDeque<>(List.of(input));
+    List<Effect> last = List.of();
     try {
       while (!inputs.isEmpty()) {
-        apply(DeviceSync.step(state, now(), inputs.pop()), command, inputs);
+        DeviceSync.Next next = DeviceSync.step(state, now(), inputs.pop());
+        last = next.effects();
+        apply(next, command, inputs);
       }
     } catch (StoreException e) {
       recover(e);
+      // The step may have been committed after all, and indexes and watches must not miss it.
+      for (Effect effect : last) {
+        if (effect instanceof Effect.Tell tell && tell.news() instanceof News.Changed) {
+          listener.accept(tell.news());
+        }
+      }
       throw e;
     } finally {
       sleep();
@@ -261,6 +276,12 @@ final class Loop implements Transport.Listener {
 
   @Override
   public synchronized void received(long link, List<Frame> message) {
+    if (link == state.link()) {
+      arrivals.inOrder(link, message, state).forEach(next -> process(link, next));
+    }
+  }
+
+  private void process(long link, List<Frame> message) {
     if (isClosed || link != state.link()) {
       return;
     }

@@ -1,8 +1,8 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.edge.client.core.Area;
-import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
@@ -11,17 +11,18 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable query over the entities stored on a device, including its pending writes.
  *
  * <p>Paths are dot-separated and relative to {@link View#value}, for example {@code fields.price}.
- * Numbers are compared by value. Strings are compared by UTF-16 code units, unless a collator is
- * given for sorting. A missing value, or a value of a different JSON type, matches no condition.
- * Deleted documents and erased entities are never returned.
+ * A missing value is treated as null. A bound matches only values of its own JSON type. Deleted
+ * documents and erased entities are never returned.
+ *
+ * <p>Values sort as in the browser client: numbers, then strings by UTF-16 code units, false, true,
+ * and arrays and objects. Nulls are last in both directions, and ties are sorted by id.
  *
  * <pre>{@code
  * Query.of("order").prefix("north/").equal("fields.state", "open").orderBy("fields.due").limit(20)
@@ -29,27 +30,26 @@ import java.util.function.Predicate;
  */
 public final class Query {
   private final Area area;
-  private final Predicate<JsonNode> condition;
-  private final Comparator<JsonNode> order;
+  private final List<Condition> conditions;
+  private final Ordering ordering;
+  private final @Nullable Row previous;
   private final int limit;
 
   /** An entity in a query result. */
   public record Row(String id, View view) {}
 
-  private Query(Area area, Predicate<JsonNode> condition, Comparator<JsonNode> order, int limit) {
+  private Query(
+      Area area, List<Condition> conditions, Ordering ordering, @Nullable Row previous, int limit) {
     this.area = area;
-    this.condition = condition;
-    this.order = order;
+    this.conditions = conditions;
+    this.ordering = ordering;
+    this.previous = previous;
     this.limit = limit;
   }
 
   /** Selects all entities of a type, ordered by id. */
   public static Query of(String type) {
-    return new Query(
-        new Area(type, ""),
-        value -> !value.isNull() && !value.path("deleted").booleanValue(),
-        Comparator.comparingInt(value -> 0),
-        Integer.MAX_VALUE);
+    return new Query(new Area(type, ""), List.of(), Ordering.BY_ID, null, Integer.MAX_VALUE);
   }
 
   /**
@@ -57,47 +57,84 @@ public final class Query {
    * read.
    */
   public Query prefix(String prefix) {
-    return new Query(new Area(area.type(), prefix), condition, order, limit);
+    return new Query(new Area(area.type(), prefix), conditions, ordering, previous, limit);
   }
 
   /** Restricts the query to entities whose value at a path equals {@code value}. */
-  public Query equal(String path, Object value) {
-    return in(path, List.of(value));
+  public Query equal(String path, @Nullable Object value) {
+    return and(oneOf(path, List.of(operand(value))));
+  }
+
+  /** Restricts the query to entities whose value at a path differs from {@code value}. */
+  public Query notEqual(String path, @Nullable Object value) {
+    Condition equal = oneOf(path, List.of(operand(value)));
+    return where(state -> !equal.matches(state));
   }
 
   /** Restricts the query to entities whose value at a path is one of {@code values}. */
   public Query in(String path, Collection<?> values) {
-    Set<String> allowed = new HashSet<>();
-    values.forEach(value -> allowed.add(CanonicalJson.text(Json.tree(value))));
-    return where(value -> allowed.contains(CanonicalJson.text(at(value, path))));
+    List<JsonNode> operands = new ArrayList<>();
+    values.forEach(value -> operands.add(operand(value)));
+    return and(oneOf(path, operands));
+  }
+
+  private static Condition oneOf(String path, List<JsonNode> values) {
+    Set<String> texts = new HashSet<>();
+    values.forEach(value -> texts.add(CanonicalJson.text(value)));
+    return new Condition.OneOf(path, values, texts);
+  }
+
+  private static JsonNode operand(@Nullable Object value) {
+    return value == null ? NullNode.instance : Json.tree(value);
+  }
+
+  /** Restricts the query to entities whose value at a path is an array with this element. */
+  public Query contains(String path, Object element) {
+    JsonNode operand = Json.tree(element);
+    return and(new Condition.Contains(path, operand, CanonicalJson.text(operand)));
   }
 
   /** Restricts the query to entities whose value at a path is less than {@code bound}. */
   public Query lessThan(String path, Object bound) {
-    return beyond(path, Json.tree(bound), -1);
+    return bounded(path, bound, /* isLower= */ false, /* isInclusive= */ false);
+  }
+
+  /** Restricts the query to entities whose value at a path is at most {@code bound}. */
+  public Query atMost(String path, Object bound) {
+    return bounded(path, bound, /* isLower= */ false, /* isInclusive= */ true);
   }
 
   /** Restricts the query to entities whose value at a path is greater than {@code bound}. */
   public Query greaterThan(String path, Object bound) {
-    return beyond(path, Json.tree(bound), 1);
+    return bounded(path, bound, /* isLower= */ true, /* isInclusive= */ false);
   }
 
-  private Query beyond(String path, JsonNode bound, int sign) {
+  /** Restricts the query to entities whose value at a path is at least {@code bound}. */
+  public Query atLeast(String path, Object bound) {
+    return bounded(path, bound, /* isLower= */ true, /* isInclusive= */ true);
+  }
+
+  private Query bounded(String path, Object given, boolean isLower, boolean isInclusive) {
+    JsonNode bound = Json.tree(given);
     if (!bound.isNumber() && !bound.isTextual() && !bound.isBoolean()) {
       throw new IllegalArgumentException(
           "the bound for '" + path + "' must be a number, a string, a time or a boolean");
     }
-    return where(
-        value -> {
-          JsonNode found = at(value, path);
-          return found.getNodeType() == bound.getNodeType()
-              && Integer.signum(compare(found, bound)) == sign;
-        });
+    return and(new Condition.Bound(path, bound, isLower, isInclusive));
   }
 
-  /** Restricts the query to entities whose value matches a predicate. */
+  /**
+   * Restricts the query to entities whose value matches a predicate. The result of the predicate
+   * must depend only on the value, because a watch tests an entity again only when it changes.
+   */
   public Query where(Predicate<JsonNode> test) {
-    return new Query(area, condition.and(test), order, limit);
+    return and(new Condition.Other(test));
+  }
+
+  private Query and(Condition condition) {
+    List<Condition> more = new ArrayList<>(conditions);
+    more.add(condition);
+    return new Query(area, more, ordering, previous, limit);
   }
 
   /**
@@ -105,33 +142,38 @@ public final class Query {
    * precedence. Missing values and nulls are sorted last in both directions.
    */
   public Query orderBy(String path) {
-    return sorted(path, Query::compare);
+    return sorted(ordering.then(new Ordering.Key(path, false, null)));
   }
 
   /**
    * Sorts like {@link #orderBy(String)}, but compares strings with the given comparator, such as a
-   * {@link java.text.Collator} or its reverse.
+   * {@link java.text.Collator} or its reverse. An index cannot provide this order, so all matching
+   * entities are read.
    */
   public Query orderBy(String path, Comparator<? super String> strings) {
-    return sorted(
-        path,
-        (a, b) ->
-            a.isTextual() && b.isTextual()
-                ? strings.compare(a.textValue(), b.textValue())
-                : compare(a, b));
-  }
-
-  private Query sorted(String path, Comparator<JsonNode> values) {
-    Comparator<JsonNode> absentLast =
-        Comparator.comparing((JsonNode value) -> value.isMissingNode() || value.isNull())
-            .thenComparing(values);
-    return new Query(
-        area, condition, order.thenComparing(value -> at(value, path), absentLast), limit);
+    return sorted(ordering.then(new Ordering.Key(path, false, strings)));
   }
 
   /** Sorts like {@link #orderBy(String)}, but in descending order. */
   public Query orderByDescending(String path) {
-    return sorted(path, (a, b) -> compare(b, a));
+    return sorted(ordering.then(new Ordering.Key(path, true, null)));
+  }
+
+  /** Reverses the direction of all sort keys, including later ones, and of the ids. */
+  public Query reversed() {
+    return sorted(new Ordering(ordering.keys(), !ordering.isReversed()));
+  }
+
+  private Query sorted(Ordering next) {
+    return new Query(area, conditions, next, previous, limit);
+  }
+
+  /**
+   * Restricts the query to the rows that sort after {@code row}, usually the last row of the
+   * previous page. Its entity may have changed or been deleted since.
+   */
+  public Query after(Row row) {
+    return new Query(area, conditions, ordering, row, limit);
   }
 
   /** Limits the result to the first {@code rows} rows. The limit must be positive. */
@@ -139,44 +181,36 @@ public final class Query {
     if (rows < 1) {
       throw new IllegalArgumentException("limit must be positive, but was " + rows);
     }
-    return new Query(area, condition, order, rows);
+    return new Query(area, conditions, ordering, previous, rows);
   }
 
   Area area() {
     return area;
   }
 
-  /** Looks at each entity once, and holds no more rows than the limit. */
-  List<Row> run(Collection<EntityName> names, Function<EntityName, View> views) {
-    TreeSet<Row> rows =
-        new TreeSet<>(
-            Comparator.comparing((Row row) -> row.view().value(), order).thenComparing(Row::id));
-    for (EntityName name : names) {
-      View view = views.apply(name);
-      if (condition.test(view.value())) {
-        rows.add(new Row(name.id(), view));
-      }
-      if (rows.size() > limit) {
-        rows.pollLast();
-      }
-    }
-    return new ArrayList<>(rows);
+  List<Condition> conditions() {
+    return conditions;
   }
 
-  private static JsonNode at(JsonNode value, String path) {
-    JsonNode found = value;
-    for (String field : path.split("\\.", -1)) {
-      found = found.path(field);
-    }
-    return found;
+  Ordering ordering() {
+    return ordering;
   }
 
-  private static int compare(JsonNode a, JsonNode b) {
-    if (a.getNodeType() != b.getNodeType()) {
-      return a.getNodeType().compareTo(b.getNodeType());
+  @Nullable Row previous() {
+    return previous;
+  }
+
+  int maxRows() {
+    return limit;
+  }
+
+  /** Returns whether a row of an existing entity belongs to the result, if there is no limit. */
+  boolean matches(Row row) {
+    for (Condition condition : conditions) {
+      if (!condition.matches(row.view().value())) {
+        return false;
+      }
     }
-    return a.isNumber()
-        ? a.decimalValue().compareTo(b.decimalValue())
-        : a.asText().compareTo(b.asText());
+    return previous == null || ordering.compare(ordering.rank(row), ordering.rank(previous)) > 0;
   }
 }

@@ -8,6 +8,7 @@ import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -86,15 +87,67 @@ final class Shown {
     if (one != null && one.known == known && one.stamp == stamp) {
       return one;
     }
+    if (one != null && one.known != known && type.isSequence()) {
+      one = echoed(name, one);
+    }
     if (one == null || one.known != known || !one.writes.equals(onTop(name))) {
       one = confirmed(name, type);
       for (long seq : onTop(name)) {
         one.add(seq, loop.command(seq));
       }
-      kept.put(name, one);
     }
+    kept.put(name, one);
     one.stamp = loop.state().queue().stamp(name);
     return one;
+  }
+
+  /**
+   * Keeps what is shown of a text or list if its new confirmed state adds only this device's oldest
+   * writes, which saves decoding all runs after each sync. Returns null if it has anything else.
+   */
+  private @Nullable One echoed(EntityName name, One old) {
+    DeviceState state = loop.state();
+    Known known = state.entities().get(name);
+    if (known == null || old.known == null || !old.problems.isEmpty() || old.stack.isOutdated()) {
+      return null;
+    }
+    SessionToken expected = old.known.seen();
+    int taken = 0;
+    for (long seq : old.writes) {
+      Queued write = state.queue().get(seq);
+      SessionToken place = write == null || !write.isIn() ? null : write.place();
+      if (place == null) {
+        break;
+      }
+      expected = expected.merge(place);
+      taken++;
+    }
+    if (!expected.equals(known.seen())) {
+      return null;
+    }
+    // Positions alone would hide another author's event that precedes ours in the same log.
+    EntityState confirmed = loop.confirmed(name);
+    try {
+      if (events(confirmed) - events(old.confirmed) != taken) {
+        return null;
+      }
+    } catch (IllegalArgumentException corrupt) {
+      return null; // decoding reports it
+    }
+    One next = new One(known, confirmed, old.stack);
+    next.writes.addAll(old.writes.subList(taken, old.writes.size()));
+    return next;
+  }
+
+  private static long events(@Nullable EntityState state) {
+    String version = state == null ? null : state.version();
+    long events = 0;
+    if (version != null) {
+      for (long count : SessionToken.parse(version).positions().entries().values()) {
+        events += count;
+      }
+    }
+    return events;
   }
 
   private List<Long> onTop(EntityName name) {

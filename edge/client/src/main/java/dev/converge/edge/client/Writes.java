@@ -6,7 +6,6 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Queued;
-import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.SealedDocument;
@@ -30,6 +29,7 @@ final class Writes {
   private final Shown shown;
   private final Reads reads;
   private final Callbacks callbacks;
+  private final Validation validation;
 
   Writes(Loop loop, DeviceTypes types, Shown shown, Reads reads, Callbacks callbacks) {
     this.loop = loop;
@@ -37,6 +37,11 @@ final class Writes {
     this.shown = shown;
     this.reads = reads;
     this.callbacks = callbacks;
+    this.validation = new Validation(loop, types, shown);
+  }
+
+  void validate(String type, Validator validator) {
+    validation.set(type, validator);
   }
 
   Written write(EntityName name, Handling handling, JsonNode command) {
@@ -62,6 +67,7 @@ final class Writes {
             ("a write to " + name + " must be at most " + limit + " bytes; split it,")
                 + " or increase converge.edge.max-write on the nodes");
       }
+      validation.check(name, command);
       long seq = shown.add(name, type, command, () -> store(name, handling, command));
       return new Written(
           seq,
@@ -108,9 +114,8 @@ final class Writes {
   Written splice(EntityName name, Handling handling, Splice splice) {
     synchronized (loop) {
       loop.requireOpen();
-      Self self = loop.state().self();
       EngineView<?, ?, ?>.Stack stack = shown.of(name, types.get(name.type())).stack;
-      JsonNode merge = splice.byIds(stack, self.device() + "." + self.run());
+      JsonNode merge = splice.byIds(stack, loop.state().self().author());
       List<Splice> halves = Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
       if (halves.isEmpty()) {
         // A string needs no check beyond that of its conversion, and keystrokes should be cheap.

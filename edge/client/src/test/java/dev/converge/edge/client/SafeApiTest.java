@@ -286,7 +286,8 @@ class SafeApiTest {
             Map.of(),
             null,
             List.of(),
-            false),
+            false,
+            Map.of()),
         null);
     try (EdgeClient phone = new EdgeClient(config(), store, gateway, null)) {
       phone.want("note", "7/");

@@ -47,7 +47,7 @@ final class Applier {
         }
       }
       case NONE -> turn.put(write.ledToNothing(verdict.rule(), verdict.why()));
-      case REFUSED -> turn.put(write.left(Status.REFUSED, verdict.rule(), verdict.why()));
+      case REFUSED -> turn.put(write.left(Status.REFUSED, verdict.rule(), reason(verdict)));
       case RENAMED -> renamed(turn, write);
       case WAIT -> {
         Queued waiting = Verdict.UNDECIDED.equals(verdict.rule()) ? write : write.notTaken(tried);
@@ -55,6 +55,20 @@ final class Applier {
       }
       case AGAIN -> again(turn, session, write.notTaken(tried), verdict);
     }
+  }
+
+  /** Returns why a write was refused, with the errors by path that the reason does not quote. */
+  private static @Nullable String reason(Verdict verdict) {
+    String why = verdict.why();
+    for (Verdict.Violation error : verdict.errors()) {
+      String line = error.path() + ": " + error.message();
+      if (why == null) {
+        why = line;
+      } else if (!why.contains(line)) {
+        why += "; " + line;
+      }
+    }
+    return why;
   }
 
   /**
@@ -148,12 +162,18 @@ final class Applier {
     boolean isMore = seen.covers(known.seen());
     boolean isAllThereIs = known.time() > 0 && known.time() <= finalTo;
     if (state.gone()) {
-      if (known.isMatch() && !turn.isInArea(name) && !turn.isStale && (isMore || isAllThereIs)) {
+      if (Groups.govern(turn) && !turn.isStale && (isMore || isAllThereIs)) {
+        Groups.gone(turn, name, known, seen, isUnsure(turn, name, seen));
+      } else if (known.isMatch() && !turn.isInArea(name) && !turn.isStale && (isMore || isAllThereIs)) {
         turn.leave(name);
       } else {
         turn.behind(name, known);
       }
       return;
+    }
+    if (known.seen().equals(seen) && !known.groups().equals(state.groups())) {
+      turn.regroup(name, state.groups());
+      known = known.withGroups(state.groups());
     }
     if (state.patch() != null) { // the shell did not have its base
       if (!known.seen().equals(seen)) {
@@ -173,7 +193,7 @@ final class Applier {
         return; // it is here
       }
     }
-    Known taken = new Known(seen, state.time(), false, known.isMatch());
+    Known taken = new Known(seen, state.time(), false, known.isMatch(), state.groups());
     turn.take(name, state, taken);
     if (known.isBehind() && turn.isStale) {
       // The session may not know that it is wanted: its checkpoints would pass over changes.

@@ -96,6 +96,7 @@ final class Asks {
     Known known = turn.entities.get(ask.entity());
     return (ask.strong() || ask.after() != null)
         && known != null
+        && !item.gone()
         && !known.seen().covers(turn.tokens.parse(item.seen()));
   }
 

@@ -221,6 +221,19 @@ public record DeviceState(
         : null;
   }
 
+  /** Returns whether a write to an entity was sent in this session and has no verdict yet. */
+  public boolean awaitsVerdict(EntityName name) {
+    return session != null
+        && session
+                .flying()
+                .findKey(
+                    (seq, tried) -> {
+                      Queued write = queue.get(seq);
+                      return write != null && write.entity().equals(name);
+                    })
+            != null;
+  }
+
   /** Tells whether anybody is known to have written an entity. */
   public boolean exists(EntityName name) {
     Known known = entities.get(name);

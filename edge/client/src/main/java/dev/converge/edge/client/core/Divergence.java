@@ -20,7 +20,7 @@ final class Divergence {
 
   /** Discards all confirmed states, requeues the writes that the cluster lost, and reconnects. */
   static void reset(Turn turn, Frame.Reset reset) {
-    turn.facts = turn.facts.history(reset.history());
+    turn.facts = turn.facts.history(reset.history()).withAccess(null);
     turn.checkpoint = null;
     turn.finalTo = 0;
     turn.mustScrub |= reset.removed();
@@ -112,6 +112,7 @@ final class Divergence {
 
   private static boolean isDigestDue(Turn turn, Session session) {
     return session.can(Capabilities.HISTORY)
+        && !session.can(Capabilities.GROUPS)
         && turn.self.can().contains(Capabilities.HISTORY)
         && turn.now.steady() >= turn.health.digestAt()
         && turn.connection.isCaughtUp()

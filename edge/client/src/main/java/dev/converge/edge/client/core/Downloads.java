@@ -59,7 +59,8 @@ final class Downloads {
                 Filters.of(names, turn.areas, true),
                 0,
                 room(turn, session),
-                Divergence.digest(turn, session))));
+                Divergence.digest(turn, session),
+                Groups.holds(turn, ask))));
   }
 
   /** Returns whether an entity would have to be fetched again after writes that are about to go. */
@@ -79,7 +80,8 @@ final class Downloads {
 
   /** Returns whether anything is wanted that the checkpoint would not bring. */
   static boolean lacksAny(Turn turn) {
-    return turn.areas.findKey((area, isLacking) -> isLacking) != null
+    return !turn.connection.suspects().isEmpty()
+        || turn.areas.findKey((area, isLacking) -> isLacking) != null
         || turn.entities.findKey(
                 (name, known) -> known.isBehind() && turn.health.isWorthAsking(name, turn.link))
             != null;
@@ -117,6 +119,10 @@ final class Downloads {
     if (changes.ask() < turn.connection.firstAsk()) {
       return;
     }
+    Frame.Access access = changes.access();
+    if (access != null) {
+      Groups.changed(turn, access);
+    }
     boolean lacksBase = false;
     for (EntityState state : changes.items()) {
       Applier.state(turn, state, changes.finalTo());
@@ -124,6 +130,12 @@ final class Downloads {
           state.patch() != null && isBehind(turn, new EntityName(state.type(), state.id()));
     }
     Session session = Objects.requireNonNull(turn.session);
+    Groups.answered(turn, changes);
+    List<Frame.Sum> sums = changes.sums();
+    if (sums != null) {
+      Groups.compare(turn, session.welcome().want(), sums);
+    }
+    boolean mustAskAgain = lacksBase || !turn.connection.suspects().isEmpty();
     turn.checkpoint = changes.from();
     turn.connection = turn.connection.caughtUp(!changes.more());
     if (!changes.more()) {
@@ -137,7 +149,7 @@ final class Downloads {
       Rounds.count(turn, 0, changes.items().size(), 0, 0);
     }
     if (changes.ask() == session.asked()) {
-      answered(turn, session, changes, lacksBase);
+      answered(turn, session, changes, mustAskAgain);
     } else if (changes.ask() == session.poll()) {
       turn.session = session.polling(0, session.pollAt());
       boolean isEarly = !isNews && turn.now.steady() < session.pollAt() + turn.settings.poll() / 2;
@@ -147,19 +159,19 @@ final class Downloads {
         poll(turn, turn.session);
       }
       if (turn.phase == Phase.IDLE
-          && (lacksBase || changes.more() || !session.lacking().isEmpty())) {
+          && (mustAskAgain || changes.more() || !session.lacking().isEmpty())) {
         turn.due = turn.now.steady(); // to fetch what has not come, or could not be taken
       }
     }
   }
 
   private static void answered(
-      Turn turn, Session session, Frame.Changes changes, boolean lacksBase) {
+      Turn turn, Session session, Frame.Changes changes, boolean mustAskAgain) {
     List<EntityName> requested = turn.transfers.requested();
     boolean isFull = changes.more() || !requested.isEmpty();
     Window down = turn.pacing.down();
     turn.pacing = turn.pacing.down(down.answered(turn.now, isFull ? down.size() : 0));
-    turn.session = session.asking(0, !isFull && !lacksBase && !turn.schedule.isInterim());
+    turn.session = session.asking(0, !isFull && !mustAskAgain && !turn.schedule.isInterim());
     if (isFull && !turn.schedule.isInterim()) {
       turn.schedule = turn.schedule.horizon(turn.nextSeq); // writes go between the pages
     }

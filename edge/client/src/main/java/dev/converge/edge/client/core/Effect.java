@@ -37,6 +37,7 @@ public sealed interface Effect {
    * @param scrubbed the writes whose commands are to be replaced by an empty object
    * @param mustScrub whether the bytes of what is deleted must not remain in the files. That holds
    *     for erased states in any case
+   * @param groups the {@link Known#groups} of entities, stored after their states; empty to delete
    */
   record Save(
       @Nullable Queued made,
@@ -52,7 +53,8 @@ public sealed interface Effect {
       Map<EntityName, Boolean> matches,
       @Nullable ClusterFacts facts,
       List<Long> scrubbed,
-      boolean mustScrub)
+      boolean mustScrub,
+      Map<EntityName, List<String>> groups)
       implements Effect {}
 
   /**
@@ -68,8 +70,13 @@ public sealed interface Effect {
   /** Send a frame. */
   record Send(long link, Frame frame) implements Effect {}
 
-  /** Send writes, with their commands. */
-  record SendWrites(long link, long batch, long until, List<Draft> writes) implements Effect {
+  /**
+   * Send writes, with their commands.
+   *
+   * @param access see {@link Frame.Write#access}
+   */
+  record SendWrites(long link, long batch, long until, List<Draft> writes, @Nullable String access)
+      implements Effect {
     /**
      * Builds the frame to send.
      *
@@ -95,7 +102,7 @@ public sealed interface Effect {
                 write.tried(),
                 Checksum.of(name.type(), name.id(), command)));
       }
-      return new Frame.Write(batch, until, items);
+      return new Frame.Write(batch, until, items, access);
     }
   }
 

@@ -29,7 +29,18 @@ public final class Patches {
         items.add(item);
       }
     }
+    return withItems(changes, items);
+  }
+
+  /** Returns a copy of a frame with other items. */
+  public static Frame.Changes withItems(Frame.Changes changes, List<EntityState> items) {
     return new Frame.Changes(
-        changes.ask(), items, changes.from(), changes.finalTo(), changes.more());
+        changes.ask(),
+        items,
+        changes.from(),
+        changes.finalTo(),
+        changes.more(),
+        changes.access(),
+        changes.sums());
   }
 }

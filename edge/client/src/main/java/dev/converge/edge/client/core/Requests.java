@@ -111,6 +111,9 @@ final class Requests {
     }
     if (known == null) {
       turn.showOwnWrites(name);
+      if (turn.queue.last(name) != null) {
+        turn.tell(new News.Changed(name)); // queries include it again
+      }
     }
   }
 

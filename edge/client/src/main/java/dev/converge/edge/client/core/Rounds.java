@@ -32,6 +32,7 @@ final class Rounds {
     }
     turn.session = next;
     Retention.leaveOld(turn, next);
+    Groups.askForUnconfirmed(turn);
     turn.round = turn.round == null ? NOTHING : turn.round;
     turn.transfers = Transfers.NONE;
     turn.schedule = turn.schedule.started(turn.nextSeq, turn.now);
@@ -142,6 +143,7 @@ final class Rounds {
     turn.health = turn.health.synced();
     turn.lastSync = turn.now.wall();
     Removals.scrubDenied(turn);
+    Groups.forgetAbsent(turn);
     Retention.forgetOld(turn);
     turn.go(Phase.FINALIZING);
   }
@@ -168,7 +170,7 @@ final class Rounds {
           }
         });
     Asks.resend(turn, true);
-    if (turn.isStale || turn.schedule.isRequested()) {
+    if (turn.isStale || turn.schedule.isRequested() || !turn.connection.suspects().isEmpty()) {
       turn.due = now;
     } else if (session != null) {
       Downloads.poll(turn, session);

@@ -30,6 +30,11 @@ public record Self(
     code = Collections.unmodifiableSortedSet(new TreeSet<>(code));
   }
 
+  /** Returns a name that only this run of this device has. */
+  public String author() {
+    return device + "." + run;
+  }
+
   /** Creates a device without capabilities. */
   public Self(
       String device,

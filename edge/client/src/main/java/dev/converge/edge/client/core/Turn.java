@@ -65,6 +65,7 @@ final class Turn {
   private final SortedSet<EntityName> behind = new TreeSet<>();
   private final SortedSet<EntityName> left = new TreeSet<>();
   private final Map<EntityName, Boolean> matches = new TreeMap<>();
+  private final Map<EntityName, List<String>> groups = new TreeMap<>();
   private final List<Effect> sends = new ArrayList<>();
   private final List<Effect> news = new ArrayList<>();
   private @Nullable Queued made;
@@ -172,6 +173,10 @@ final class Turn {
   }
 
   void take(EntityName name, EntityState state, Known known) {
+    Known old = entities.get(name);
+    if (!known.groups().isEmpty() || (old != null && !old.groups().isEmpty())) {
+      groups.put(name, known.groups());
+    }
     entities = entities.put(name, known);
     behind.remove(name);
     states.put(name, state);
@@ -180,6 +185,15 @@ final class Turn {
       matches.put(name, true);
     }
     tell(new News.Changed(name));
+  }
+
+  /** Replaces the groups of a state that stays. */
+  void regroup(EntityName name, List<String> next) {
+    Known known = entities.get(name);
+    if (known != null && !known.groups().equals(next)) {
+      entities = entities.put(name, known.withGroups(next));
+      groups.put(name, next);
+    }
   }
 
   /** Marks an entity as outdated or newly wanted. */
@@ -261,6 +275,7 @@ final class Turn {
   }
 
   private void delete(EntityName name) {
+    regroup(name, List.of());
     entities = entities.remove(name);
     health = health.without(name);
     states.remove(name);
@@ -290,6 +305,7 @@ final class Turn {
         || !states.isEmpty()
         || !behind.isEmpty()
         || !left.isEmpty()
+        || !groups.isEmpty()
         || areas != before.areas()
         || isPlaceNew
         || areFactsNew
@@ -310,7 +326,8 @@ final class Turn {
               matches,
               areFactsNew ? facts : null,
               scrubbed,
-              mustScrub));
+              mustScrub,
+              groups));
     }
     effects.addAll(sends);
     effects.addAll(news);

@@ -110,7 +110,7 @@ final class Uploads {
     turn.session = session.sent(++turn.counter, flying);
     turn.pacing = turn.pacing.slowed(Long.MIN_VALUE, 0);
     turn.transfers = turn.transfers.uploaded(turn.transfers.uploaded() + batch.size());
-    turn.send(new Effect.SendWrites(turn.link, turn.counter, until, drafts));
+    turn.send(new Effect.SendWrites(turn.link, turn.counter, until, drafts, Groups.token(turn)));
   }
 
   /**

@@ -52,7 +52,8 @@ public final class Wire {
     }
     List<WriteItem> items = new ArrayList<>(write.items());
     items.replaceAll(WriteItem::withoutSum);
-    return FrameCodec.write(List.of(new Frame.Write(write.batch(), write.until(), items)));
+    return FrameCodec.write(
+        List.of(new Frame.Write(write.batch(), write.until(), items, write.access())));
   }
 
   /** Reads a message, and notes what a welcome allows. */

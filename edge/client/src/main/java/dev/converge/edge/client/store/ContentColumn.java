@@ -30,7 +30,7 @@ final class ContentColumn {
   private final String scan;
   private final String update;
 
-  private ContentColumn(String table, String name, String... key) {
+  ContentColumn(String table, String name, String... key) {
     String where = " WHERE " + String.join(" = ? AND ", key) + " = ?";
     this.name = name;
     this.keySize = key.length;

@@ -28,11 +28,26 @@ public final class DeviceFolder {
       deleteAll(telemetry, TELEMETRY);
       var unused = telemetry.isDirectory() && telemetry.delete(); // only if it is empty now
     }
+    wipeAttachments(new File(folder, FileStore.DIRECTORY));
     deleteAll(folder, "edge\\.db\\.damaged-\\d+(-wal|-shm|-journal)?");
     deleteAll(folder, "edge\\.db");
     deleteAll(folder, "edge\\.db-(wal|shm|journal)");
     deleteAll(folder, "edge\\.key(\\.part)?");
     DurableFiles.syncName(new File(folder, DATABASE).toPath());
+  }
+
+  private static void wipeAttachments(File root) {
+    File[] directories = root.listFiles((parent, name) -> name.matches(FileStore.ENTITY_DIRECTORY));
+    if (directories == null || Files.isSymbolicLink(root.toPath())) {
+      return;
+    }
+    for (File directory : directories) {
+      if (!Files.isSymbolicLink(directory.toPath())) {
+        deleteAll(directory, FileStore.FILES);
+        var unused = directory.isDirectory() && directory.delete(); // only if it is empty now
+      }
+    }
+    var unused = root.delete();
   }
 
   private static void deleteAll(File folder, String names) {

@@ -34,6 +34,16 @@ public interface DeviceStore extends AutoCloseable {
    */
   default void scrub() {}
 
+  /**
+   * Returns the stored index keys of a type, or null if this store does not keep any.
+   *
+   * @param definition all that the keys depend on, so that they are rebuilt when it changes; null
+   *     deletes the keys
+   */
+  default @Nullable KeyTable keys(String type, @Nullable String definition) {
+    return null;
+  }
+
   @Override
   void close();
 }

@@ -89,6 +89,10 @@ public final class MemoryStore implements DeviceStore {
     }
     what.matches()
         .forEach((name, is) -> entities.computeIfPresent(name, (same, known) -> known.match(is)));
+    what.groups()
+        .forEach(
+            (name, groups) ->
+                entities.computeIfPresent(name, (same, known) -> known.withGroups(groups)));
     areas = what.areas() == null ? areas : what.areas();
     if (what.checkpoint() != null) {
       checkpoint = what.checkpoint().isEmpty() ? null : what.checkpoint();

@@ -9,10 +9,14 @@ final class Schema {
   /** A mark that free pages and the log may still hold plaintext. */
   private static final String NEEDS_VACUUM = "needsVacuum";
 
-  private static final List<ContentColumn> KEYED =
-      List.of(ContentColumn.STATE, ContentColumn.COMMAND, ContentColumn.WHY);
-
   private Schema() {}
+
+  /** Returns the encrypted columns whose rows have a key. */
+  private static List<ContentColumn> keyed(SqlDatabase database) {
+    return Tables.exists(database, Readers.TABLE)
+        ? List.of(ContentColumn.STATE, ContentColumn.COMMAND, ContentColumn.WHY, Readers.NAMES)
+        : List.of(ContentColumn.STATE, ContentColumn.COMMAND, ContentColumn.WHY);
+  }
 
   static int format(SqlDatabase database) {
     return Integer.parseInt(String.valueOf(database.value("PRAGMA user_version")));
@@ -37,7 +41,7 @@ final class Schema {
         options.unlock(
             isEncrypted ? String.valueOf(database.value(Tables.READ_META, KEY_CHECK)) : null);
     if (isEncrypted) {
-      KEYED.forEach(column -> column.verifyAll(database, cipher));
+      keyed(database).forEach(column -> column.verifyAll(database, cipher));
       Tables.readAreas(database, cipher);
     } else {
       database.transaction(() -> upgrade(database, format, device));
@@ -70,7 +74,8 @@ final class Schema {
   }
 
   private static void encrypt(SqlDatabase database, StorageCipher cipher) {
-    KEYED.forEach(column -> column.encryptAll(database, cipher));
+    SqliteKeys.dropAll(database);
+    keyed(database).forEach(column -> column.encryptAll(database, cipher));
     Tables.writeAreas(database, cipher, Tables.readAreas(database, StorageCipher.PLAIN));
     database.execute(Tables.WRITE_META, KEY_CHECK, cipher.keyCheck());
     database.execute(Tables.WRITE_META, NEEDS_VACUUM, "1");

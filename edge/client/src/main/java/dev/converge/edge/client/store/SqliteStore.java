@@ -33,6 +33,7 @@ public final class SqliteStore implements DeviceStore {
 
   final SqlDatabase database;
   final StorageCipher cipher;
+  private final Readers readers;
   private @Nullable Damage damage;
   private boolean needsScrub;
 
@@ -59,6 +60,7 @@ public final class SqliteStore implements DeviceStore {
     this.database = options.driver().apply(options.file());
     try {
       this.cipher = Schema.prepare(database, options, device);
+      this.readers = new Readers(database, cipher);
       this.needsScrub = meta(NEEDS_SCRUB) != null;
     } catch (RuntimeException e) {
       database.close();
@@ -120,6 +122,11 @@ public final class SqliteStore implements DeviceStore {
     database.query(
         Tables.READ_ENTITIES,
         row -> entities.put(shared.name(row.text(1), row.text(2)), Tables.known(row, shared)));
+    readers
+        .ofStates(shared)
+        .forEach(
+            (name, groups) ->
+                entities.computeIfPresent(name, (same, known) -> known.withGroups(groups)));
     return new Contents(
         String.valueOf(meta(DEVICE)),
         writes,
@@ -128,7 +135,7 @@ public final class SqliteStore implements DeviceStore {
         meta(CHECKPOINT),
         number(FINAL_TO),
         number(LAST_SYNC),
-        Tables.readFacts(database));
+        Tables.readFacts(database).withAccess(readers.ofUser()));
   }
 
   @Override
@@ -184,6 +191,7 @@ public final class SqliteStore implements DeviceStore {
       database.execute(
           Tables.WRITE_MATCH, match.getValue() ? 1 : 0, match.getKey().type(), match.getKey().id());
     }
+    readers.write(what.groups());
     if ("".equals(what.checkpoint())) {
       database.execute(Tables.DELETE_META, CHECKPOINT);
       database.execute(Tables.DELETE_META, FINAL_TO);
@@ -192,6 +200,7 @@ public final class SqliteStore implements DeviceStore {
     }
     if (what.facts() != null) {
       Tables.writeFacts(database, what.facts());
+      readers.writeUser(what.facts().access());
     }
     if (what.areas() != null) {
       Tables.writeAreas(database, cipher, what.areas());
@@ -216,6 +225,21 @@ public final class SqliteStore implements DeviceStore {
       Schema.vacuum(database, NEEDS_SCRUB);
       needsScrub = false;
     }
+  }
+
+  /** Keeps no keys in an encrypted database, since their order would reveal the values. */
+  @Override
+  public @Nullable KeyTable keys(String type, @Nullable String definition) {
+    if (definition == null || cipher.encrypts()) {
+      SqliteKeys.drop(database, type);
+      return null;
+    }
+    return SqliteKeys.open(database, type, definition);
+  }
+
+  /** Returns the encryption of the data directory. */
+  public StorageCipher storageCipher() {
+    return cipher;
   }
 
   @Override

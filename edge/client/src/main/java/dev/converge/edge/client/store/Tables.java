@@ -96,6 +96,11 @@ final class Tables {
 
   private Tables() {}
 
+  /** Returns whether one of the tables exists that are created only when they are needed. */
+  static boolean exists(SqlDatabase database, String table) {
+    return database.value("SELECT name FROM sqlite_master WHERE name = ?", table) != null;
+  }
+
   static ClusterFacts readFacts(SqlDatabase database) {
     String limit = database.value(READ_META, "commandLimit");
     return new ClusterFacts(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.sequence.Text;
 import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.engine.event.EventFields;
@@ -15,9 +16,12 @@ import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
+import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.SequenceType;
+import dev.converge.node.entity.TextType;
 import dev.converge.node.json.Fields;
+import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
@@ -65,6 +69,16 @@ public final class EngineView<C, E, S> {
   /** Returns the version of the type that this code writes. */
   public int schema() {
     return type.type().factory().apply("x").schemaVersion();
+  }
+
+  /** Returns whether this is a document type. */
+  public boolean isDocument() {
+    return type instanceof DocumentType;
+  }
+
+  /** Returns whether this is a text or a list, whose events have the same effect in any order. */
+  public boolean isSequence() {
+    return type instanceof SequenceType;
   }
 
   /**
@@ -115,6 +129,19 @@ public final class EngineView<C, E, S> {
       this.replica = replica(entity.model(), start);
     }
 
+    private Stack(Stack other) {
+      this.entity = other.entity;
+      this.isOutdated = other.isOutdated;
+      this.start =
+          checkpoint(other.replica.state(), other.replica.latestTime(), other.replica.vector());
+      this.replica = replica(entity.model(), start);
+    }
+
+    /** Returns a stack with the same state, on which commands can be tried. O(1). */
+    public Stack fork() {
+      return new Stack(this);
+    }
+
     /** Returns whether an older version of the type wrote the confirmed state. */
     public boolean isOutdated() {
       return isOutdated;
@@ -123,7 +150,11 @@ public final class EngineView<C, E, S> {
     /** Returns the state as HTTP shows it. */
     public JsonNode value() {
       S state = replica.state();
-      if (type instanceof SequenceType) {
+      if (type instanceof TextType && state instanceof Text text) {
+        // An editor reads the string alone, which must not cost the rendering of all runs.
+        return LazyFields.of(() -> type.state(state), "text", () -> Json.text(text.toString()));
+      }
+      if (isSequence()) {
         // Each keystroke returns a view, and must not cost the length of the text.
         return LazyFields.of(() -> type.state(state));
       }

@@ -310,7 +310,7 @@ final class ModelDevice {
       for (Effect.Draft draft : writes.writes()) {
         drafts.add(new Effect.Draft(draft.write(), List.of(), draft.at(), draft.how(), false));
       }
-      return new Effect.SendWrites(writes.link(), writes.batch(), writes.until(), drafts)
+      return new Effect.SendWrites(writes.link(), writes.batch(), writes.until(), drafts, null)
           .frame(store::command);
     }
     return writes.frame(store::command);

@@ -1,0 +1,66 @@
+package dev.converge.edge.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.client.crypto.AesGcm;
+import dev.converge.node.json.Json;
+import java.util.Base64;
+import java.util.List;
+import java.util.UUID;
+import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value by which a document names an attachment.
+ *
+ * @param hash the SHA-256 of the stored bytes
+ * @param size the number of stored bytes
+ * @param key for a file of a sealed field, the key that encrypts the stored bytes; else null
+ */
+record FileReference(String hash, int size, @Nullable SecretKey key) {
+  private static final String HASH = "$file";
+
+  /** Reads a reference; throws {@link IllegalArgumentException} if the value is not one. */
+  static FileReference of(JsonNode json) {
+    String hash = json.path(HASH).asText("");
+    JsonNode size = json.path("size");
+    if (!hash.matches("[0-9a-f]{64}") || !size.canConvertToInt() || size.intValue() < 0) {
+      throw new IllegalArgumentException(
+          "a file reference must have a SHA-256 in '$file' and a 'size' below 2 GiB; pass an"
+              + " element of the array to which the file was attached");
+    }
+    String key = json.path("key").asText("");
+    return new FileReference(
+        hash, size.intValue(), key.isEmpty() ? null : AesGcm.key(Base64.getDecoder().decode(key)));
+  }
+
+  /** Returns the reference as a new array element. */
+  JsonNode json(String mediaType) {
+    ObjectNode json = Json.object().put("id", UUID.randomUUID().toString());
+    json.put(HASH, hash).put("size", size).put("type", mediaType);
+    if (key != null) {
+      json.put("key", Base64.getEncoder().withoutPadding().encodeToString(key.getEncoded()));
+    }
+    return json;
+  }
+
+  /** Returns the name of the field that tells nodes of a reference which they cannot read. */
+  String marker() {
+    return HASH + ":" + hash + ":" + size;
+  }
+
+  static boolean isMarker(String field) {
+    return field.startsWith(HASH + ":");
+  }
+
+  /** Returns the content of the stored bytes. */
+  byte[] content(byte[] stored) {
+    return key == null
+        ? stored
+        : AesGcm.decrypt(key, stored, List.of())
+            .orElseThrow(
+                () ->
+                    new EdgeException(
+                        "unreadable", "file " + hash + " does not match the key in its reference"));
+  }
+}

@@ -1,0 +1,98 @@
+package dev.converge.edge.client;
+
+import dev.converge.edge.client.core.DeviceState;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.store.FileStore;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The rules by which a device deletes its copy of an attachment. Thread-safe. */
+final class FileUses {
+  /** Held while a file and its write are stored, so that the file is not taken for unused. */
+  final Object attaching = new Object();
+
+  private final Loop loop;
+  private final DeviceTypes types;
+  private final Reads reads;
+  private final FileStore files;
+
+  FileUses(Loop loop, DeviceTypes types, Reads reads, FileStore files) {
+    this.loop = loop;
+    this.types = types;
+    this.reads = reads;
+    this.files = files;
+  }
+
+  /**
+   * Deletes the cached files that an entity's view no longer names, as after it was left, denied or
+   * lost, and all files of an erased entity.
+   */
+  void sweep(EntityName entity) {
+    synchronized (attaching) {
+      List<FileStore.Name> unsent = files.unsent();
+      boolean isErased = hasError(entity, SyncError.ERASED);
+      String view = shown(entity);
+      for (FileStore.Name name : files.of(entity)) {
+        if (isErased || (!unsent.contains(name) && !view.contains(name.hash()))) {
+          files.delete(name);
+        }
+      }
+    }
+  }
+
+  /** Returns whether a write that names a file still waits for its verdict. */
+  boolean awaitsVerdict(FileStore.Name name) {
+    return isInWrite(name, status -> status == Status.PENDING || status == Status.SENDING);
+  }
+
+  /**
+   * Deletes an unsent file that a gateway has rejected with {@code code}, unless it may still be
+   * accepted. The files of refused writes stay with them.
+   */
+  void dropIfUnused(FileStore.Name name, String code) {
+    synchronized (attaching) {
+      DeviceState state = loop.state();
+      EntityName entity = name.entity();
+      // Under access rules, an entity that the user may not read is not found.
+      boolean isHidden = code.equals("not-found") && state.facts().access() != null;
+      boolean isLost =
+          (isHidden && state.isFetched(entity)) || hasError(entity, SyncError.NOT_ALLOWED);
+      if (code.equals(SyncError.ERASED)
+          || ((isLost || isHidden || code.equals("file-not-referenced"))
+              && !shown(entity).contains(name.hash())
+              && !isInWrite(name, status -> !isLost || status != Status.SAFE))) {
+        files.delete(name);
+      }
+    }
+  }
+
+  /** Returns the JSON of an entity's view, which has the hash of each reference and marker. */
+  private String shown(EntityName entity) {
+    synchronized (loop) {
+      return isOnDevice(entity) ? reads.view(entity).value().toString() : "";
+    }
+  }
+
+  private boolean hasError(EntityName entity, String code) {
+    synchronized (loop) {
+      SyncError error = isOnDevice(entity) ? reads.error(entity) : loop.state().error(entity);
+      return error != null && error.code().equals(code);
+    }
+  }
+
+  private boolean isOnDevice(EntityName entity) {
+    loop.requireOpen();
+    return types.find(entity.type()) != null && loop.state().entities().containsKey(entity);
+  }
+
+  private boolean isInWrite(FileStore.Name name, Predicate<Status> counts) {
+    synchronized (loop) {
+      loop.requireOpen();
+      return loop.state().queue().of(name.entity()).stream()
+          .filter(write -> counts.test(write.status()))
+          .anyMatch(write -> loop.command(write.seq()).toString().contains(name.hash()));
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.converge.edge.client;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** A live query, which reads only the entities that have changed while it has enough rows. */
+final class QueryWatch {
+  /** The rows that are kept beyond the limit, to replace those that leave the result. */
+  private static final int SPARE = 32;
+
+  private final Query query;
+  private final Rows rows;
+  private final LongFunction<Selection> select;
+  private final Consumer<List<Query.Row>> watcher;
+
+  /** Guarded by this object; the other mutable fields belong to the callback thread. */
+  private final Set<String> changed = new HashSet<>();
+
+  private @Nullable Selection selection;
+  private @Nullable List<Query.Row> reported;
+
+  /** Creates a watch; {@code select} runs the whole query for a number of rows. */
+  QueryWatch(
+      Query query, Rows rows, LongFunction<Selection> select, Consumer<List<Query.Row>> watcher) {
+    this.query = query;
+    this.rows = rows;
+    this.select = select;
+    this.watcher = watcher;
+  }
+
+  Query query() {
+    return query;
+  }
+
+  synchronized void markChanged(String id) {
+    changed.add(id);
+  }
+
+  /** Returns the changed ids. Call it under the lock of the loop, so that a step is not split. */
+  synchronized List<String> takeChanged() {
+    List<String> ids = new ArrayList<>(changed);
+    changed.clear();
+    return ids;
+  }
+
+  /** Applies changes, and calls the watcher if they affect the result. */
+  void refresh(List<String> ids) {
+    Selection next = selection;
+    selection = null; // so that a failure below makes the next refresh run the whole query
+    boolean isAffected = next == null || apply(ids, next);
+    if (next == null || !next.covers(query.maxRows())) {
+      next = select.apply((long) query.maxRows() + SPARE);
+    }
+    selection = next;
+    if (isAffected) {
+      List<Query.Row> result = next.first(query.maxRows());
+      if (!result.equals(reported)) {
+        reported = result;
+        watcher.accept(new ArrayList<>(result));
+      }
+    }
+  }
+
+  private boolean apply(List<String> ids, Selection to) {
+    boolean isAffected = false;
+    for (String id : ids) {
+      isAffected |= to.remove(id);
+      Query.Row row = rows.matching(query, id);
+      isAffected |= row != null && to.offer(row);
+    }
+    return isAffected;
+  }
+}
