@@ -2,7 +2,6 @@
 /** @import { CodedError, Named } from '../client/types.js' */
 /** @import { FileState } from './types.js' */
 import { useEffect, useMemo, useState } from 'react';
-import { useHandle } from './hooks.js';
 import { useEdgeClient } from './provider.js';
 
 const TRANSIENT = ['file-missing', 'offline', 'overloaded', 'timeout', 'paused', 'unavailable', 'unauthenticated'];
@@ -16,15 +15,15 @@ const LOADING = Object.freeze({ status: 'loading' });
 /**
  * Loads an attachment from the device or a node. If the device is offline or the file is not uploaded yet, retries with
  * back-off and after reconnecting. `url` is an object URL that is valid while the component shows this file.
- * @param {{ name: Named, file(ref: FileRef, options: { signal: AbortSignal }): Promise<Blob> }} document a handle of
- * the provider's client
+ * @param {{ name?: Named, file(ref: FileRef, options: { signal: AbortSignal }): Promise<Blob> }} handle a document of
+ * the provider's client, which may be sealed
  * @param {FileRef | null | undefined} ref @returns {FileState}
  */
-export function useFile(document, ref) {
+export function useFile(handle, ref) {
   const client = useEdgeClient();
-  const handle = useHandle(document);
-  // Each state from a node brings a new copy of the reference, but the hash and the type determine the Blob.
-  const wanted = useMemo(() => ref && { handle, ref }, [handle, ref?.$file, ref?.type]);
+  const { name } = handle;
+  // Handles and references are often new copies. A sealed handle has no name, but its files have unique hashes.
+  const wanted = useMemo(() => ref && { handle, ref }, [client, name?.type, name?.id, ref?.$file, ref?.type]);
   const [last, setLast] = useState(/** @type {{ wanted: object, state: FileState } | undefined} */ (undefined));
 
   useEffect(() => {

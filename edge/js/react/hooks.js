@@ -1,29 +1,14 @@
 /** @import { Entity } from '../client/entities.js' */
 /** @import { EdgeClient } from '../client/index.js' */
-/** @import { CodedError, Json, Query, Row, Write } from '../client/types.js' */
+/** @import { Json, Query, Write } from '../client/types.js' */
 /** @import { DocumentOf, Presence, QueryOf, QueryResult, TypeName } from './types.js' */
-/** @template T @typedef {{ subscribe(notify: () => void): () => void, read(): T }} Source */
-import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { useEdgeClient } from './provider.js';
+import { querySource } from './query-source.js';
+import { lingering, useSource } from './source.js';
 
-/** @type {{ rows: readonly Row[], isComplete: boolean }} */
-const NO_RESULT = Object.freeze({ rows: Object.freeze([]), isComplete: false });
 /** @type {Presence} */
 const ALONE = Object.freeze({ peers: Object.freeze([]) });
-
-/** @template T @param {Source<T>} source */
-const useSource = ({ subscribe, read }) => useSyncExternalStore(subscribe, read, read);
-
-/**
- * Ends subscriptions after the current commit. StrictMode, and a component that replaces another, subscribe again in
- * the same commit; the client would otherwise drop the data in between.
- * @param {(() => void)[]} stops
- */
-const lingering =
-  (...stops) =>
-  () => {
-    for (const stop of stops) queueMicrotask(stop);
-  };
 
 /** @param {unknown} value */
 const isBeyondJson = (value) => typeof value === 'bigint' || value === Infinity || value === -Infinity;
@@ -34,40 +19,6 @@ const keyOf = (value) => JSON.stringify(value, (_, it) => (isBeyondJson(it) ? { 
 /** Returns the same instance for as long as the content is the same. @template T @param {T} value */
 function useByContent(value) {
   return useMemo(() => value, [keyOf(value)]);
-}
-
-/** @param {EdgeClient} client @param {Query | undefined} query @returns {Source<typeof NO_RESULT>} */
-function querySource(client, query) {
-  if (!query) return { subscribe: () => () => {}, read: () => NO_RESULT };
-  let last = NO_RESULT;
-  let isLazy = false;
-  /** @type {Row[] | undefined} the rows of a lazy type, which only its watch delivers */
-  let delivered;
-  const rowsNow = () => {
-    try {
-      return isLazy ? delivered : client.query(query);
-    } catch (error) {
-      isLazy = /** @type {CodedError} */ (error).code === 'lazy-type';
-      if (!isLazy) throw error;
-      return delivered;
-    }
-  };
-  return {
-    subscribe: (notify) =>
-      lingering(
-        client.watch(query, (rows) => {
-          delivered = rows;
-          notify();
-        }),
-        client.on('change', notify),
-      ),
-    read() {
-      const rows = rowsNow();
-      const isComplete = client.isComplete(query);
-      if (rows && (rows !== last.rows || isComplete !== last.isComplete)) last = { rows, isComplete };
-      return last;
-    },
-  };
 }
 
 /**
@@ -126,7 +77,9 @@ export const useQueue = () => useClientValue(queueOf);
  * @param {Json} state @returns {Presence}
  */
 export function usePresence(entity, state = {}) {
-  const handle = useHandle(entity);
+  const client = useEdgeClient();
+  // Callers may create a handle in each render.
+  const handle = useMemo(() => entity, [client, entity.name.type, entity.name.id]);
   const shared = useByContent(state);
   const [last, setLast] = useState({ handle, presence: ALONE });
   const member = useRef(/** @type {ReturnType<Entity<unknown>['join']> | undefined} */ (undefined));
@@ -143,13 +96,4 @@ export function usePresence(entity, state = {}) {
     else member.current = handle.join(shared, (peers, code) => setLast({ handle, presence: { peers, code } }));
   }, [handle, shared]);
   return last.handle === handle ? last.presence : ALONE;
-}
-
-/**
- * Returns the same handle for the same entity, so that callers can create one in each render.
- * @template {Pick<Entity<unknown>, 'name'>} H @param {H} handle
- */
-export function useHandle(handle) {
-  const client = useEdgeClient();
-  return useMemo(() => handle, [client, handle.name.type, handle.name.id]);
 }

@@ -7,11 +7,13 @@ import './dom.js';
 import assert from 'node:assert/strict';
 import { resolveObjectURL } from 'node:buffer';
 import { test } from 'node:test';
+import { IDBKeyRange, indexedDB } from 'fake-indexeddb';
 import { createElement, StrictMode } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { renderToString } from 'react-dom/server';
 import { failure } from '../client/errors.js';
+import { MemoryDevice } from '../client/memory.js';
 import {
   ConvergeProvider,
   useClient,
@@ -92,6 +94,25 @@ test('useQuery compares queries by content, and renders only for its own rows', 
   );
   render(0);
   assert.deepEqual(now(), { rows: [], isComplete: false });
+});
+
+test('useQuery reads a lazy type from the disk, and is complete only with its rows', async (t) => {
+  const gateway = new MemoryGateway(t);
+  const bob = await gateway.open();
+  await bob.verdict(await bob.document('job', 'b').patch({ due: 2 }));
+  Object.assign(globalThis, { indexedDB, IDBKeyRange });
+  t.after(() => Reflect.deleteProperty(globalThis, 'indexedDB'));
+  const { locks, BroadcastChannel } = new MemoryDevice().options();
+  const ada = await gateway.open({ locks, BroadcastChannel, lazy: ['job'], paused: true });
+  await ada.want({ type: 'job' });
+  const { now, results } = mount(t, ada, () => useQuery({ type: 'job', orderBy: 'fields.due' }));
+  await eventually(() => now() === results[0], false);
+  assert.deepEqual(idsOf(now()), ['', false]);
+  await ada.resume();
+  await eventually(() => idsOf(now()), ['b', true]);
+  await ada.document('job', 'a').patch({ due: 1 });
+  await eventually(() => idsOf(now()), ['ab', true]);
+  assert.ok(results.every(({ rows, isComplete }) => rows.length || !isComplete));
 });
 
 test('useDocument syncs a document while it is mounted, and shows a write within its event', async (t) => {
@@ -187,6 +208,17 @@ function withDownloads() {
   };
   return { all, handle, latest: () => all.at(-1) ?? assert.fail('no download') };
 }
+
+test('useFile shows a file that was attached offline', async (t) => {
+  const client = await new MemoryGateway(t).open({ paused: true });
+  const { now } = mount(t, client, () => {
+    const [view, job] = useDocument('job', 'a');
+    return useFile(job, view.value.fields.photos?.[0]);
+  });
+  assert.equal(now().status, 'none');
+  await client.document('job', 'a').attach('photos', new Blob(['pixels'], { type: 'image/png' }));
+  await eventually(async () => [now().blob?.type, await now().blob?.text()], ['image/png', 'pixels']);
+});
 
 test('useFile waits for a file that is not uploaded yet, and revokes its URL', async (t) => {
   const { all, handle, latest } = withDownloads();

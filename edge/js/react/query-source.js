@@ -1,0 +1,65 @@
+/** @import { EdgeClient } from '../client/index.js' */
+/** @import { CodedError, Query, Row } from '../client/types.js' */
+/** @import { Source } from './source.js' */
+/** @typedef {{ rows: readonly Row[], isComplete: boolean }} Result */
+import { lingering } from './source.js';
+
+/** @type {Result} */
+const NO_RESULT = Object.freeze({ rows: Object.freeze([]), isComplete: false });
+
+/** @param {Result} last @param {Result['rows']} rows @param {boolean} isComplete */
+const stable = (last, rows, isComplete) =>
+  rows === last.rows && isComplete === last.isComplete ? last : { rows, isComplete };
+
+/** @param {EdgeClient} client @param {Query | undefined} query @returns {Source<Result>} */
+export function querySource(client, query) {
+  if (!query) return { subscribe: () => () => {}, read: () => NO_RESULT };
+  /** @type {Result} */
+  let last;
+  try {
+    last = { rows: client.query(query), isComplete: client.isComplete(query) };
+  } catch (error) {
+    if (/** @type {CodedError} */ (error).code !== 'lazy-type') throw error;
+    return lazySource(client, query);
+  }
+  return {
+    // The watch keeps the result up to date incrementally; the event also covers `isComplete`.
+    subscribe: (notify) => lingering(client.watch(query, notify), client.on('change', notify)),
+    read() {
+      last = stable(last, client.query(query), client.isComplete(query));
+      return last;
+    },
+  };
+}
+
+/**
+ * The rows of a lazy type come from the disk, after the first load has ended. Until they have caught up, the result
+ * must not claim to be complete.
+ * @param {EdgeClient} client @param {Query} query @returns {Source<Result>}
+ */
+function lazySource(client, query) {
+  let last = NO_RESULT;
+  let hasCaughtUp = client.isComplete(query);
+  /** @type {Row[] | undefined} */
+  let rows;
+  return {
+    subscribe(notify) {
+      const check = async () => {
+        if (!client.isComplete(query)) hasCaughtUp = false;
+        else if (!hasCaughtUp && rows) {
+          // A failed read is tried again at the next change.
+          const found = await client.find(query).catch(() => undefined);
+          hasCaughtUp ||= found?.length === rows.length && client.isComplete(query);
+        }
+        last = rows ? stable(last, rows, hasCaughtUp) : last;
+        notify();
+      };
+      const stop = client.watch(query, (found) => {
+        rows = found;
+        check();
+      });
+      return lingering(stop, client.on('change', check));
+    },
+    read: () => last,
+  };
+}
