@@ -64,7 +64,7 @@ record WriteGuard<S>(
   }
 
   /**
-   * Returns whether a write starts a deleted document anew. One whose author had not seen the
+   * Returns whether a write recreates a deleted document. One whose author had not seen the
    * deletion keeps the old fields, and is an update.
    */
   private static boolean isRecreated(Object before, Object after) {

@@ -94,6 +94,21 @@ class CommandLineTest {
   }
 
   @Test
+  void checkingAConfigurationCompilesItsRulesAndSchemas() throws Exception {
+    Path file = folder.resolve("a.conf");
+    String start = "converge.node.name = a\nconverge.access.text.readers = ";
+    Files.writeString(file, start + "\"['user:' + id]\"");
+    assertThat(run("config", "--check", file.toString())).isZero();
+    assertThat(out.toString()).containsPattern("access rules [0-9a-f]{16}");
+    Files.writeString(file, start + "\"[owner]\"\nconverge.documents.job.schema.type = objekt");
+    assertThat(run("config", "--check", file.toString())).isEqualTo(1);
+    assertThat(err.toString())
+        .contains(
+            "a.conf:2: converge.access.text.readers is not a valid CEL expression",
+            "converge.documents.job.schema is not a valid JSON Schema");
+  }
+
+  @Test
   void aMissingOrUnknownCommandIsExitCodeTwo() {
     assertThat(run()).isEqualTo(2);
     assertThat(err.toString()).startsWith("Missing command, such as local.");

@@ -18,6 +18,7 @@ import dev.converge.node.security.access.Credentials.UnavailableException;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.User;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -109,6 +110,46 @@ class JwtCredentialsTest {
     return new JwtCredentials(
         issuer.config(),
         JwtRules.of(ConfigFactory.parseString("converge.security.jwt {" + settings + "}")));
+  }
+
+  private JwtCredentials underRules() {
+    String settings =
+        """
+        converge.access { job.readers = r, text.like = job }
+        converge.security.jwt { groups = groups, unrestricted = server, default-role = write }
+        """;
+    return new JwtCredentials(issuer.config(), JwtRules.of(ConfigFactory.parseString(settings)));
+  }
+
+  @Test
+  void underRulesAUserHasGroupsAndReachesOnlyTypesWithRules() throws Exception {
+    JwtCredentials ruled = underRules();
+    String token = issuer.sign(issuer.claims().claim("groups", List.of("lead:a")).build());
+
+    Principal alice = principal(ruled, token);
+    assertThat(alice.user()).contains(User.of("alice", List.of("lead:a")));
+    assertThat(alice.scopes()).isEqualTo(new Scopes(List.of(), List.of("job", "text")));
+    assertThat(scopes(ruled, List.of("job:eu/", "cart")).types()).containsExactly("job:eu/");
+    assertThat(principal(ruled, issuer.token("root", "operate")).user()).isPresent();
+    assertThat(principal(credentials, token).user()).isEmpty();
+  }
+
+  @Test
+  void anUnrestrictedTokenIsNotSubjectToRules() throws Exception {
+    Principal server = principal(underRules(), issuer.token("backend", "server"));
+
+    assertThat(server.user()).isEmpty();
+    assertThat(server.scopes()).isEqualTo(Scopes.ALL);
+  }
+
+  @Test
+  void underRulesATokenWithoutSubjectOrWithOmittedGroupsIsRefused() throws Exception {
+    JwtCredentials ruled = underRules();
+    String program = issuer.sign(issuer.claims().subject(null).claim("azp", "app").build());
+    String overage = issuer.sign(issuer.claims().claim("hasgroups", true).build());
+
+    assertThat(catchThrowable(() -> principal(ruled, program))).hasMessageContaining("claim sub");
+    assertThat(catchThrowable(() -> principal(ruled, overage))).hasMessageContaining("too long");
   }
 
   @Test
