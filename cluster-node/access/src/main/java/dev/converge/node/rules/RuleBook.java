@@ -159,14 +159,19 @@ final class RuleBook {
       validate(type, old, next);
       return;
     }
-    TypeRules own = rulesOf(type);
     List<String> changed = next.changedSince(old);
-    if (!own.allows(user, id, old, next, changed)) {
-      throw denied(type, id);
-    }
+    requireRule(type, id, user, old, next, changed);
     validate(type, old, next);
     if (next.status() == Status.LIVE) {
-      own.requireGroups(id, old, next, changed);
+      rulesOf(type).requireGroups(id, old, next, changed);
+    }
+  }
+
+  /** Checks only the condition for a write to a type with rules of its own. */
+  void requireRule(
+      String type, String id, User user, Content old, Content next, List<String> changed) {
+    if (!rulesOf(type).allows(user, id, old, next, changed)) {
+      throw denied(type, id);
     }
   }
 

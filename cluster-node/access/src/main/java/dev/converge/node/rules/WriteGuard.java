@@ -44,12 +44,26 @@ record WriteGuard<S>(
       book.admit(type, id, caller, followed == null ? old : followed, exists);
     }
     return new Check<>() {
+      private @Nullable S checked;
+
       @Override
       public void persisting(Supplier<S> after) {
         if (followed == null || book.schemaOf(type).isPresent()) {
           S next = after.get();
           Content before = isRecreated(state, next) ? Content.ABSENT : old;
           book.check(type, id, caller, before, states.of(type, next));
+          checked = next;
+        }
+      }
+
+      // A resolver can keep only a part of a write. With an old context and clock, a user could
+      // otherwise satisfy a rule with the part that is certain to lose.
+      @Override
+      public void resolved(S merged) {
+        if (caller != null && followed == null && !merged.equals(checked) && !merged.equals(state)) {
+          Content before = isRecreated(state, merged) ? Content.ABSENT : old;
+          Content next = states.of(type, merged);
+          book.requireRule(type, id, caller, before, next, next.changedSince(before));
         }
       }
 

@@ -20,6 +20,7 @@ final class WorkOrders {
               }
             }
             contract.resolver = manual
+            offer.resolver = last-edit-wins
           }
           converge.access {
             member {
@@ -40,6 +41,10 @@ final class WorkOrders {
             contract {
               readers = "['lead:a', 'user:bob']"
               update = "'lead:a' in user.groups || doc.price < 150"
+            }
+            offer {
+              readers = "['user:bob']"
+              update = "doc.state == 'draft' || !('price' in changed)"
             }
             counter {
               readers = "['user:' + id.split('/')[0]]"

@@ -189,6 +189,21 @@ class WriteGuardTest {
   }
 
   @Test
+  void aRuleCannotBeSatisfiedByThePartOfAWriteThatLoses() {
+    String draft = patch("'state':'draft','price':5");
+    RunOptions early =
+        RunOptions.DEFAULT.withSeen(run(null, "offer", "o", draft, RunOptions.DEFAULT).token());
+    run(null, "offer", "o", patch("'state':'signed'"), RunOptions.DEFAULT);
+    Object cheap = type("offer").madeAt(command("offer", patch("'state':'draft','price':1")), 1);
+    Object noted = type("offer").madeAt(command("offer", patch("'state':'draft','note':1")), 1);
+
+    assertDenied(() -> join(ref(BOB, "offer", "o").run(cheap, early)));
+    Object state = join(ref(BOB, "offer", "o").run(noted, early)).state();
+    assertThat(((Document.State) state).values())
+        .hasToString("{note=1, price=5, state=\"signed\"}");
+  }
+
+  @Test
   void anAppliedRequestIsRecognizedAfterItsAuthorLostAccess() {
     assignToBob("repeated");
     RunOptions named = RunOptions.DEFAULT.withRequest(new OriginId("once"));

@@ -22,6 +22,12 @@ public interface CommandGuard<S> {
      */
     void persisting(Supplier<S> after);
 
+    /**
+     * Checks the state after conflicts are resolved, if the author had not seen all events. A
+     * rejection here costs a reload of the entity.
+     */
+    default void resolved(S state) {}
+
     /** Checks a command that has no events. */
     void unchanged();
   }

@@ -373,12 +373,19 @@ final class LiveEntity<C, E, S> {
                 persist.events(), name, fields(request), stored, request.notAfter(), author, check)
             : List.of();
     List<Dot> written = mapped(records, EventRecord::dot);
+    Decided<S> decided;
     try {
-      return new Decided<>(replica().state(), replica().vector(), written, records);
+      decided = new Decided<>(replica().state(), replica().vector(), written, records);
     } catch (FoldException e) {
       isSpoiled = true;
       throw notStored("folding", Objects.requireNonNullElse(e.getCause(), e));
     }
+    if (check != null && stored != null && !records.isEmpty()) {
+      isSpoiled = true;
+      check.resolved(decided.state());
+      isSpoiled = false;
+    }
+    return decided;
   }
 
   @SuppressWarnings("unchecked") // the typed reference that sent the request supplied the guard
@@ -555,7 +562,7 @@ final class LiveEntity<C, E, S> {
       throw new CommandTooLateException(last - notAfter);
     }
     if (check != null) {
-      // Last of all checks, because the replica cannot take a minted event back.
+      // Before minting, because the replica cannot take an event back.
       HybridTimestamp at = time;
       CausalContext after = context;
       check.persisting(() -> preview(decoded, versions, name, fields, at, after));
