@@ -1,8 +1,9 @@
 // Encrypted fields of documents. The client does not load this module by itself.
 /** @import { SharedDocument } from './entities.js' */
-/** @import { Command, Edit, Json, JsonObject, Named, OpenedView, Unreadable, View } from './types.js' */
+/** @import { Change, Command, Edit, Json, JsonObject, Named, OpenedView, Unreadable, View } from './types.js' */
 import { edited, editsBy } from './edits.js';
 import { demand, guarded } from './errors.js';
+import { sealedFiles, writeWithFiles } from './files-sealed.js';
 import { frozen, isObject, own, plain } from './json.js';
 import { Keyring, keyIdOf } from './keyring.js';
 
@@ -108,15 +109,16 @@ export class Sealing {
    * @param {Pick<SharedDocument, 'view' | 'watch' | 'read' | 'write' | 'update'>} stored
    */
   document(stored) {
-    /** @param {(view: View) => Promise<Command | undefined>} make */
-    const writeFrom = (make) =>
+    /** @param {(view: View) => Promise<Command | undefined>} make @param {Change['files']} [files] */
+    const writeFrom = (make, files) =>
       this.#inTurn(async () => {
         for (;;) {
           const view = stored.view();
           const command = await make(view);
           const encrypted = command && (await this.seal(view, command));
           // The write counts as made from the present view, so it must not rest on an earlier one.
-          if (stored.view().value === view.value) return encrypted && stored.write(encrypted);
+          if (stored.view().value !== view.value) continue;
+          return encrypted && (files ? writeWithFiles(stored, encrypted, files) : stored.write(encrypted));
         }
       });
     /** @param {Command} command */
@@ -164,6 +166,7 @@ export class Sealing {
           const edits = editsBy(change, (await this.open(stored.view())).value.fields);
           return edits.length ? { command: 'edit', edits } : undefined;
         }),
+      ...sealedFiles(/** @type {SharedDocument} */ (stored), this.#isSealed, writeFrom),
       /** Re-encrypts with the first key all fields that are encrypted with a different key. */
       reseal: () =>
         rewrite((field, value, opened) =>

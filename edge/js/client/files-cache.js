@@ -1,0 +1,94 @@
+/** @import { Files } from './files.js' */
+/** @import { FileRow } from './files-types.js' */
+/** @import { FileWorker } from './files-worker.js' */
+/** @import { Tab } from './tab.js' */
+/** @import { Filter, Named } from './types.js' */
+import { referencesOf, rowKeyOf } from './files-refs.js';
+import { matches } from './query.js';
+import { backoffOf } from './settings.js';
+
+/** @param {[string, FileRow][]} rows */
+const bytesOf = (rows) => rows.reduce((sum, [, { isUnsent, blob }]) => sum + (isUnsent ? 0 : blob.size), 0);
+
+/**
+ * Returns the keys of the files to delete: unreferenced ones, and the least recently used beyond the limit. Unsent
+ * files are never among them, and do not count.
+ * @param {[string, FileRow][]} rows @param {number} limit @param {(row: FileRow) => boolean} isNeeded
+ */
+export function filesToEvict(rows, limit, isNeeded) {
+  let kept = 0;
+  return rows
+    .filter(([, row]) => !row.isUnsent)
+    .sort(([, a], [, b]) => b.used - a.used)
+    .filter(([, row]) => {
+      const stays = isNeeded(row) && kept + row.blob.size <= limit;
+      if (stays) kept += row.blob.size;
+      return !stays;
+    })
+    .map(([key]) => key);
+}
+
+/** Bounds the downloaded files, and fetches those of `want({ files: true })` while there is room. */
+export class FileCache {
+  /** @type {Map<string, { tries: number, notBefore: number }>} failed downloads, by the key of their row */
+  #failures = new Map();
+  #tab;
+  #files;
+  #worker;
+
+  /** @param {Tab} tab @param {Files} files @param {FileWorker} worker */
+  constructor(tab, files, worker) {
+    this.#tab = tab;
+    this.#files = files;
+    this.#worker = worker;
+  }
+
+  /** Returns the time until a failed download is due again. @param {[string, FileRow][]} rows @param {Filter[]} filters */
+  async run(rows, filters) {
+    const files = this.#files;
+    const evicted = new Set(filesToEvict(rows, files.limit, (row) => files.isReferenced(row) !== false));
+    if (evicted.size) await this.#worker.change(new Map([...evicted].map((key) => [key, null])));
+    const kept = rows.filter(([key]) => !evicted.has(key));
+    // A download in advance evicts nothing; otherwise a subscription larger than the cache would never end.
+    let room = files.limit - bytesOf(kept);
+    let next = Infinity;
+    const missing = this.#wanted(filters);
+    for (const [key] of kept) missing.delete(key);
+    for (const key of this.#failures.keys()) if (!missing.has(key)) this.#failures.delete(key);
+    for (const [key, { entity, hash, size }] of missing) {
+      if (!this.#worker.isOnline()) break;
+      if (size > room) continue;
+      const failed = this.#failures.get(key) ?? { tries: 0, notBefore: 0 };
+      if (failed.notBefore <= performance.now()) {
+        const blob = await files.download(entity, hash, size).catch(() => undefined);
+        const row = blob && (await files.cache(entity, hash, blob));
+        if (row) {
+          this.#worker.remember(key, row);
+          room -= size;
+          continue;
+        }
+        failed.notBefore = performance.now() + backoffOf(this.#tab.settings, ++failed.tries, Math.random());
+        this.#failures.set(key, failed);
+      }
+      next = Math.min(next, failed.notBefore);
+    }
+    return next - performance.now();
+  }
+
+  /** @param {Filter[]} filters */
+  #wanted(filters) {
+    /** @type {Map<string, { entity: Named, hash: string, size: number }>} */
+    const wanted = new Map();
+    if (!filters.length) return wanted;
+    for (const { type, id, state } of this.#tab.mirror.states.values()) {
+      /** @param {Filter} it */
+      const covers = (it) =>
+        it.type === type && (it.ids ? it.ids.includes(id) : id.startsWith(it.prefix ?? '') && matches(state, it.where));
+      const sizes = referencesOf(state);
+      if (!sizes.size || !filters.some(covers)) continue;
+      const entity = { type, id };
+      for (const [hash, size] of sizes) wanted.set(rowKeyOf(entity, hash), { entity, hash, size });
+    }
+    return wanted;
+  }
+}

@@ -1,0 +1,41 @@
+import type { Code, Named } from './types.js';
+
+/** A reference to an attached file. It is ordinary data, and is valid only in the entity to which it was attached. */
+export type FileRef = {
+  id: string;
+  /** The SHA-256 of the stored bytes. */
+  $file: string;
+  /** The number of stored bytes, which is 28 more than the original if the file is encrypted. */
+  size: number;
+  /** The media type that the author gave. */
+  type: string;
+  name?: string;
+  /** The key of a file in a sealed field. */
+  key?: string;
+};
+
+/** The progress of an upload. */
+export interface FileEvent extends Named {
+  /** The `$file` of the reference. */
+  hash: string;
+  size: number;
+  /** The number of bytes that the gateway has. */
+  sent: number;
+  /**
+   * `sent`: one node has the file. `safe`: a majority has it. `failed`: the device keeps the file and will retry.
+   * `dropped`: the reference was removed, or the entity was erased or is no longer accessible.
+   */
+  status: 'sending' | 'sent' | 'safe' | 'failed' | 'dropped';
+  code?: Code;
+  error?: string;
+}
+
+/** A file in the local database. */
+export interface FileRow extends Named {
+  hash: string;
+  blob: Blob;
+  /** True until a majority of the nodes has the file. */
+  isUnsent: boolean;
+  /** The time of the last use, to the hour. */
+  used: number;
+}
