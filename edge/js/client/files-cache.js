@@ -1,11 +1,25 @@
 /** @import { Files } from './files.js' */
 /** @import { FileRow } from './files-types.js' */
 /** @import { FileWorker } from './files-worker.js' */
+/** @import { LazyStore } from './lazy-store.js' */
 /** @import { Tab } from './tab.js' */
-/** @import { Filter, Named } from './types.js' */
+/** @import { Confirmed, Filter, Named } from './types.js' */
 import { referencesOf, rowKeyOf } from './files-refs.js';
+import { isEqual } from './json.js';
 import { matches } from './query.js';
+import { keyOf } from './queue.js';
 import { backoffOf } from './settings.js';
+
+const PAGE = 500;
+
+/** Returns the files of a state if a filter covers it. @param {Confirmed} known @param {Filter[]} filters */
+function wantedOf({ type, id, state }, filters) {
+  /** @param {Filter} it */
+  const covers = (it) =>
+    it.type === type && (it.ids ? it.ids.includes(id) : id.startsWith(it.prefix ?? '') && matches(state, it.where));
+  const sizes = referencesOf(state);
+  return sizes.size && filters.some(covers) ? sizes : undefined;
+}
 
 /** @param {[string, FileRow][]} rows */
 const bytesOf = (rows) => rows.reduce((sum, [, { isUnsent, blob }]) => sum + (isUnsent ? 0 : blob.size), 0);
@@ -32,6 +46,10 @@ export function filesToEvict(rows, limit, isNeeded) {
 export class FileCache {
   /** @type {Map<string, { tries: number, notBefore: number }>} failed downloads, by the key of their row */
   #failures = new Map();
+  /** @type {Map<string, Named & { seen: string, sizes?: Map<string, number> }>} the wanted files of lazy entities */
+  #onDisk = new Map();
+  /** @type {Filter[]} */
+  #filters = [];
   #tab;
   #files;
   #worker;
@@ -52,7 +70,7 @@ export class FileCache {
     // A download in advance evicts nothing; otherwise a subscription larger than the cache would never end.
     let room = files.limit - bytesOf(kept);
     let next = Infinity;
-    const missing = this.#wanted(filters);
+    const missing = await this.#wanted(filters);
     for (const [key] of kept) missing.delete(key);
     for (const key of this.#failures.keys()) if (!missing.has(key)) this.#failures.delete(key);
     for (const [key, { entity, hash, size }] of missing) {
@@ -76,19 +94,39 @@ export class FileCache {
   }
 
   /** @param {Filter[]} filters */
-  #wanted(filters) {
+  async #wanted(filters) {
     /** @type {Map<string, { entity: Named, hash: string, size: number }>} */
     const wanted = new Map();
-    if (!filters.length) return wanted;
-    for (const { type, id, state } of this.#tab.mirror.states.values()) {
-      /** @param {Filter} it */
-      const covers = (it) =>
-        it.type === type && (it.ids ? it.ids.includes(id) : id.startsWith(it.prefix ?? '') && matches(state, it.where));
-      const sizes = referencesOf(state);
-      if (!sizes.size || !filters.some(covers)) continue;
+    /** @param {Named} known @param {Map<string, number> | undefined} sizes */
+    const add = ({ type, id }, sizes) => {
       const entity = { type, id };
-      for (const [hash, size] of sizes) wanted.set(rowKeyOf(entity, hash), { entity, hash, size });
-    }
+      for (const [hash, size] of sizes ?? []) wanted.set(rowKeyOf(entity, hash), { entity, hash, size });
+    };
+    if (!isEqual(filters, this.#filters)) this.#onDisk.clear();
+    this.#filters = filters;
+    if (!filters.length) return wanted;
+    for (const known of this.#tab.mirror.states.values()) add(known, wantedOf(known, filters));
+    await this.#readLazyStates(filters);
+    for (const known of this.#onDisk.values()) add(known, known.sizes);
     return wanted;
+  }
+
+  /** Reads the states of lazy types that are only on disk and have changed. @param {Filter[]} filters */
+  async #readLazyStates(filters) {
+    const { leader, mirror, store } = this.#tab;
+    if (!leader || !mirror.lazy) return;
+    for (const [key, known] of this.#onDisk)
+      if (leader.states.get(key)?.seen !== known.seen || !mirror.lazy.lacks(known)) this.#onDisk.delete(key);
+    const unread = [...leader.states]
+      .filter(([key, { type }]) => !this.#onDisk.has(key) && filters.some((it) => it.type === type))
+      .flatMap(([, known]) => (mirror.lazy?.lacks(known) ? [known] : []));
+    for (let start = 0; start < unread.length; start += PAGE) {
+      const { states } = await /** @type {LazyStore} */ (store).read(unread.slice(start, start + PAGE));
+      for (const known of states) {
+        if (!known) continue;
+        const { type, id, seen } = known;
+        this.#onDisk.set(keyOf(known), { type, id, seen, sizes: wantedOf(known, filters) });
+      }
+    }
   }
 }

@@ -7,6 +7,7 @@ import { FileLink } from './files-link.js';
 import { checkRef, contentOfFile, hashOfBlob, prepareFile, referencesOf, rowKeyOf } from './files-refs.js';
 import { FileWorker } from './files-worker.js';
 import { stringify } from './json.js';
+import { keyOf } from './queue.js';
 
 const DEFAULT_CACHE = 256 << 20;
 const HOUR = 3_600_000;
@@ -139,8 +140,9 @@ export class Files {
 
   /** Tells whether the local view references a file; undefined if this tab does not have the view. @param {FileRow} row */
   isReferenced(row) {
-    const { mirror } = this.#tab;
-    if (!mirror.models.has(row.type) || mirror.lazy?.lacks(row)) return undefined;
+    const { mirror, leader } = this.#tab;
+    if (!mirror.models.has(row.type)) return undefined;
+    if (mirror.lazy?.lacks(row)) return leader && !leader.states.has(keyOf(row)) ? false : undefined;
     return referencesOf(mirror.view(row).value).has(row.hash);
   }
 

@@ -2,12 +2,14 @@
 /** @import { TestContext } from 'node:test' */
 /** @import { FileEvent } from '../client/files-types.js' */
 /** @import { Options } from '../client/types.js' */
+import 'fake-indexeddb/auto';
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { EdgeClient } from '../client/index.js';
 import { MemoryDevice, MemoryStore } from '../client/memory.js';
 import { Sealing } from '../client/sealed.js';
+import { tabs } from '../client/tab.js';
 import { atNode, eventually, NODE, post } from './node.js';
 import { uploadOverSlowLink } from './slow-link.js';
 
@@ -15,8 +17,8 @@ const settings = { debounce: 0, firstBackoff: 20, longestBackoff: 300 };
 
 /** @param {TestContext} t @param {Options} [options] */
 async function openDevice(t, options) {
-  const store = options?.store ?? new MemoryStore();
-  const client = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, ...options, store });
+  const store = new MemoryStore();
+  const client = await EdgeClient.open({ gateways: [NODE], documents: ['profile'], settings, store, ...options });
   t.after(() => client.close());
   /** @type {FileEvent[]} */
   const events = [];
@@ -26,7 +28,7 @@ async function openDevice(t, options) {
     events,
     /** @param {FileEvent['status']} status */
     reaches: (status) => eventually(() => events.some((event) => event.status === status), true),
-    hashes: async () => ((await store.files?.('profile|')) ?? []).map(([, { hash }]) => hash),
+    hashes: async () => ((await tabs.get(client)?.store.files?.('profile|')) ?? []).map(([, { hash }]) => hash),
   };
 }
 
@@ -92,6 +94,17 @@ test('wanted files arrive in advance, and leave with their reference or their en
   await eventually(hashes, [second.$file]);
   await post(`/v1/entities/profile/${id}/erase`, { reason: 'requested' });
   await eventually(hashes, []);
+});
+
+test('files of lazy documents arrive in advance, in IndexedDB', async (t) => {
+  const id = randomUUID();
+  const ref = await (await openDevice(t)).client.document('profile', id).attach('photos', new Blob(['photo']));
+  const options = { ...new MemoryDevice().options(), store: undefined, name: id, lazy: ['profile'] };
+  const { client, hashes } = await openDevice(t, options);
+  await client.want({ type: 'profile', prefix: id, files: true });
+  await eventually(hashes, [ref.$file]);
+  await client.pause();
+  assert.equal(await (await client.document('profile', id).file(ref)).text(), 'photo');
 });
 
 test('a node stores only the ciphertext of a file in a sealed field', async (t) => {

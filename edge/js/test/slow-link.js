@@ -3,6 +3,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { EdgeClient } from '../client/index.js';
+import { MemoryStore } from '../client/memory.js';
 import { startSlowProxy } from './slow-proxy.js';
 
 /**
@@ -20,6 +21,7 @@ export async function uploadOverSlowLink({ node, bytes, bitsPerSecond, writePaus
     gateways: [proxy.origin],
     documents: ['profile'],
     settings,
+    store: new MemoryStore(),
     fetch(url, request) {
       const size = request.body instanceof Blob ? request.body.size : 0;
       sentBytes += size;

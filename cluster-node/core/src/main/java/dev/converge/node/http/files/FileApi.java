@@ -59,8 +59,7 @@ public final class FileApi implements RouteGroup {
     String id = call.key("id");
     return context
         .rules()
-        .requireReader(call, type.type(), id)
-        .thenCompose(allowed -> action.run(request(call, type, id)))
+        .reading(call, type.type(), id, () -> action.run(request(call, type, id)))
         .exceptionallyCompose(error -> CompletableFuture.failedFuture(problemOf(error)));
   }
 
