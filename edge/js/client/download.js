@@ -14,7 +14,7 @@ export function takeItem(ledger, session, item, finalTo = 0) {
   if (!ledger.states.has(keyOf(entity)) && (item.gone || !ledger.filtersOf(entity).length)) return;
   try {
     if (item.problem) takeProblem(ledger, session, entity, item.problem);
-    else if (item.gone && isGoverned(session)) takeGone(ledger, session, entity, item.seen);
+    else if (item.gone && isGoverned(session)) takeGone(ledger, session, entity, item.seen, finalTo);
     else takeState(ledger, session, entity, item, finalTo);
   } catch (error) {
     takeProblem(ledger, session, entity, { code: 'unreadable', detail: /** @type {Error} */ (error).message });

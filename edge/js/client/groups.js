@@ -46,12 +46,14 @@ export function takeAccess(ledger, access, items = []) {
 }
 
 /**
- * Deletes a state that the user may not read, unless it is newer than what the gateway has judged.
+ * Deletes a state that the user may not read, unless it is newer than what the gateway has judged. Events up to
+ * `finalTo` that the gateway lacks were lost with their node.
  * @param {Ledger} ledger @param {Session} session @param {Named} entity @param {string} seen the gateway's position
+ * @param {number} finalTo
  */
-export function takeGone(ledger, session, entity, seen) {
+export function takeGone(ledger, session, entity, seen, finalTo) {
   const key = keyOf(entity);
-  if ([ledger.states.get(key), session.held.get(key)].some((it) => it && !covers(seen, it.seen)))
+  if ([ledger.states.get(key), session.held.get(key)].some((it) => it && it.time > finalTo && !covers(seen, it.seen)))
     return ledger.confirm(entity, { isBehind: true });
   session.held.delete(key);
   session.skipped.delete(key);

@@ -165,3 +165,15 @@ test('a response that a removal has overtaken does not bring the state back', as
   await device.play(changes(3, { seen: THREE, gone: true }), changes(2, state));
   assert.equal(device.machine.ledger.states.size, 0);
 });
+
+test('a state that a gateway has not seen is removed only once its time is final', async () => {
+  const device = new ScriptedDevice(25_000, 'counter');
+  const state = { seen: TWO, time: 9, state: { value: 2 }, groups: ['a'] };
+  const welcome = { in: [{ ...WELCOME, can: ['groups'] }] };
+  await device.play({ wantAll: '' }, { pass: 1000 }, { connected: true }, welcome, changes(1, state));
+  const gone = changes(2, { seen: ONE, gone: true });
+  await device.play(gone);
+  assert.deepEqual(device.mirror.view(COUNTER).value, { value: 2 });
+  await device.play({ in: [{ ...gone.in[0], ask: 3, finalTo: 9 }] });
+  assert.equal(device.machine.ledger.states.size, 0);
+});
