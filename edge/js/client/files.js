@@ -117,7 +117,12 @@ export class Files {
       for (const old of [...this.#interrupted.keys()].slice(0, -MAX_INTERRUPTED)) this.#interrupted.delete(old);
       throw error;
     });
-    demand((await hashOfBlob(blob)) === hash, `file ${hash} was damaged on the node or in transit`, 'wrong-hash', Error);
+    demand(
+      (await hashOfBlob(blob)) === hash,
+      `file ${hash} was damaged on the node or in transit`,
+      'wrong-hash',
+      Error,
+    );
     return blob;
   }
 

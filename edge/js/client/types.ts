@@ -118,9 +118,14 @@ export interface Options {
   /** The locks by which tabs elect their leader; `navigator.locks` by default. */
   locks?: Locks;
   /** The class of the channel between tabs; the global one by default. */
-  BroadcastChannel?: new (name: string) => Channel;
+  BroadcastChannel?: new (
+    name: string,
+  ) => Channel;
   /** The WebSocket class, such as that of the package `ws`; the global one by default. */
-  WebSocket?: new (url: string, protocols: string[]) => Json;
+  WebSocket?: new (
+    url: string,
+    protocols: string[],
+  ) => Json;
   /** The function for HTTP requests; the global one by default. */
   fetch?: (url: string, request: RequestInit) => Promise<Response>;
   /**
@@ -162,7 +167,11 @@ export interface Options {
 
 /** The part of the Web Locks API that the client uses. */
 export interface Locks {
-  request(name: string, options: { steal?: boolean; signal?: AbortSignal }, hold: () => Promise<unknown>): Promise<unknown>;
+  request(
+    name: string,
+    options: { steal?: boolean; signal?: AbortSignal },
+    hold: () => Promise<unknown>,
+  ): Promise<unknown>;
 }
 
 /** The part of `BroadcastChannel` that the client uses. */

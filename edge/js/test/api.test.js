@@ -1,7 +1,7 @@
 // Programs written for a released client keep working: the package loses no entry point, export, member or type.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -57,6 +57,7 @@ for (const release of releases) {
   const folder = mkdtempSync(join(tmpdir(), 'converge-api-'));
   after(() => rmSync(folder, { recursive: true }));
   execFileSync('tar', ['-xzf', join(RELEASES, release, 'client.tgz'), '-C', folder]);
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules')); // for the optional peers
 
   test(`the client has every export and member of ${release}`, async () => {
     const current = new Set(await surface(CURRENT));

@@ -40,7 +40,9 @@ export async function uploadOverSlowLink({ node, bytes, bitsPerSecond, writePaus
       status = event.status;
     });
     const start = performance.now();
-    const ref = await client.document('profile', id).attach('photos', new Blob([new Uint8Array(photo)], { type: 'image/jpeg' }));
+    const ref = await client
+      .document('profile', id)
+      .attach('photos', new Blob([new Uint8Array(photo)], { type: 'image/jpeg' }));
     /** @type {{ millis: number, status: string }[]} */
     const writes = [];
     while (status !== 'safe' && status !== 'dropped') {
