@@ -186,6 +186,12 @@ final class SecuredCluster implements AutoCloseable {
     return http.send(request(node, token, path, body, headers), BodyHandlers.ofString());
   }
 
+  HttpResponse<String> delete(int node, String token, String path) throws Exception {
+    HttpRequest.Builder copy =
+        HttpRequest.newBuilder(request(node, token, path, ""), (name, value) -> true);
+    return http.send(copy.DELETE().build(), BodyHandlers.ofString());
+  }
+
   static JsonNode json(HttpResponse<String> response) {
     return Json.read(response.body().getBytes(UTF_8));
   }

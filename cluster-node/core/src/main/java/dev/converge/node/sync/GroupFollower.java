@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Queue;
@@ -246,13 +247,13 @@ final class GroupFollower implements StateReader.Observer {
   private void run() {
     boolean hasMore = update();
     Progress present = reached;
-    for (Waiter waiter : waiters) {
-      if (present != null && present.covers(waiter.target())) {
+    for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
+      Waiter waiter = each.next();
+      if (waiter.isReached().isDone() || (present != null && present.covers(waiter.target()))) {
+        each.remove();
         news.complete(waiter.isReached());
-        waiters.remove(waiter);
       }
     }
-    waiters.removeIf(waiter -> waiter.isReached().isDone());
     if (hasMore) {
       schedule(true);
     } else if (!isClosed) {

@@ -222,6 +222,14 @@ final class GroupUpdater {
       if (reading == null) {
         reading = partition.entities().stateReader().read(type, id, isWanted);
       }
+      Object state = reading.state();
+      return state == null
+          ? new Judged(key, Set.of(), Map.of(), reading.isComplete())
+          : new Judged(
+              key,
+              rules.readers(type.name(), id, state),
+              rules.grants(type.name(), id, state),
+              reading.isComplete());
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       if (e instanceof CancellationException
@@ -236,14 +244,6 @@ final class GroupUpdater {
           e.toString());
       return new Judged(key, null, Map.of(), false);
     }
-    Object state = reading.state();
-    return state == null
-        ? new Judged(key, Set.of(), Map.of(), reading.isComplete())
-        : new Judged(
-            key,
-            rules.readers(type.name(), id, state),
-            rules.grants(type.name(), id, state),
-            reading.isComplete());
   }
 
   private void store(Judged entity, GroupWrites writes) throws SQLException {

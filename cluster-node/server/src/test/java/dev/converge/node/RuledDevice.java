@@ -1,0 +1,200 @@
+package dev.converge.node;
+
+import static dev.converge.node.SecuredCluster.LIMIT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.GroupSums;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.SessionToken;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** A user's device that follows the protocol for groups over HTTP, one request at a time. */
+final class RuledDevice {
+  /** Posts to {@code /v1/sync} with the user's token. */
+  interface Route {
+    HttpResponse<String> post(String body, String... headers) throws Exception;
+  }
+
+  /** The states by {@code type|id}. */
+  final Map<String, EntityState> held = new TreeMap<>();
+
+  /** Every frame that has arrived. */
+  final List<Frame> heard = new ArrayList<>();
+
+  /** The keys that were sent as {@code holds}. */
+  final List<String> checked = new ArrayList<>();
+
+  Set<String> can = Set.of(Capabilities.GROUPS, Capabilities.PROBLEMS);
+  List<String> groups = List.of();
+  int room;
+
+  private final String name;
+  private final List<Filter> want;
+  private Route route;
+  private String session = "";
+  private @Nullable String from;
+  private @Nullable String token;
+  private List<Filter> suspects = List.of();
+  private long number;
+
+  RuledDevice(String name, Route route, String... types) {
+    this.name = name;
+    this.route = route;
+    this.want = List.of(types).stream().map(type -> Filter.all(type, "")).toList();
+  }
+
+  /** Sends the following requests elsewhere, in the same session. */
+  void through(Route other) {
+    route = other;
+  }
+
+  /** Starts a session at another gateway. */
+  Frame moveTo(Route other) throws Exception {
+    through(other);
+    return hello();
+  }
+
+  Frame hello() throws Exception {
+    session = "";
+    suspects = List.of();
+    Frame answer =
+        ask(new Frame.Hello(1, 1, name, "r", "", Map.of(), want, new TreeSet<>(), 0, 0, 0, 0, can));
+    if (answer instanceof Frame.Welcome welcome) {
+      session = welcome.sync();
+    }
+    return answer;
+  }
+
+  /** Returns the last frame of the response. */
+  Frame ask(Frame frame) throws Exception {
+    String body = new String(FrameCodec.write(List.of(frame)), UTF_8);
+    HttpResponse<String> response =
+        session.isEmpty() ? route.post(body) : route.post(body, "X-Session-Id", session);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    List<Frame> frames = FrameCodec.read(response.body().getBytes(UTF_8), Limits.DEFAULT);
+    heard.addAll(frames);
+    return frames.get(frames.size() - 1);
+  }
+
+  /** Sends one {@code got}, and stores its changes. */
+  Frame poll(long delay, Filter... behind) throws Exception {
+    Frame answer = ask(new Frame.Got(1, from, List.of(behind), delay, room, null, suspects));
+    if (answer instanceof Frame.Changes changes) {
+      store(changes);
+    }
+    return answer;
+  }
+
+  private void store(Frame.Changes changes) {
+    Frame.Access access = changes.access();
+    if (access != null) {
+      groups = access.groups();
+      token = access.token();
+      held.replaceAll(
+          (key, state) ->
+              state.withGroups(state.groups().stream().filter(groups::contains).toList()));
+      held.values().removeIf(state -> state.groups().isEmpty());
+    }
+    for (EntityState item : changes.items()) {
+      String key = item.type() + '|' + item.id();
+      EntityState old = held.get(key);
+      if (old == null || SessionToken.parse(item.seen()).covers(SessionToken.parse(old.seen()))) {
+        held.remove(key);
+        if (!item.gone()) {
+          held.put(key, item);
+        }
+      }
+    }
+    from = changes.from();
+    List<Frame.Sum> sums = changes.sums();
+    if (!changes.more()) {
+      suspects = sums == null ? List.of() : suspects(sums);
+    }
+  }
+
+  private List<Filter> suspects(List<Frame.Sum> sums) {
+    List<EntityState> written = held.values().stream().filter(one -> one.time() != 0).toList();
+    GroupSums own = new GroupSums(want);
+    written.forEach(one -> own.add(one.type(), one.id(), one.groups()));
+    GroupSums.Difference difference = own.differenceFrom(sums);
+    List<Filter> found = new ArrayList<>();
+    for (EntityState one : written) {
+      if (difference.isSuspect(one.type(), one.id(), one.groups())) {
+        found.add(Filter.of(one.type(), one.id()));
+        checked.add(one.type() + '|' + one.id());
+      }
+    }
+    return found;
+  }
+
+  /** Syncs to the end, and returns the keys that the device holds. */
+  Set<String> sync() {
+    await()
+        .atMost(LIMIT)
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () -> poll(0) instanceof Frame.Changes last && !last.more() && suspects.isEmpty());
+    return Set.copyOf(held.keySet());
+  }
+
+  /** Syncs until the device holds exactly these keys. */
+  void awaitKeys(String... keys) {
+    await().atMost(LIMIT).pollInSameThread().until(() -> sync().equals(Set.of(keys)));
+  }
+
+  /** Returns a write on top of the state that is held; its JSON has single quotes. */
+  WriteItem item(String type, String id, String command) {
+    EntityState state = held.get(type + '|' + id);
+    return new WriteItem(
+        new WriteName("r", ++number),
+        type,
+        id,
+        Json.read(command.replace('\'', '"').getBytes(UTF_8)),
+        state == null ? "" : state.seen(),
+        List.of(),
+        System.currentTimeMillis(),
+        WriteItem.Corrected.STEADY,
+        1,
+        0,
+        "");
+  }
+
+  WriteItem patch(String type, String id, String fields) {
+    return item(type, id, "{'command':'patch','fields':{" + fields + "}}");
+  }
+
+  List<Verdict> send(WriteItem... items) throws Exception {
+    Frame answer = ask(new Frame.Write(++number, Long.MAX_VALUE, List.of(items), token));
+    assertThat(answer).isInstanceOf(Frame.Verdicts.class);
+    return ((Frame.Verdicts) answer).items();
+  }
+
+  /** Sends writes until none has to wait. */
+  List<Verdict> write(WriteItem... items) {
+    return await()
+        .atMost(LIMIT)
+        .pollInSameThread()
+        .until(
+            () -> send(items), all -> all.stream().noneMatch(one -> one.is() == Verdict.Is.WAIT));
+  }
+}
