@@ -1,0 +1,41 @@
+package dev.converge.edge.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.SessionToken;
+import java.util.Base64;
+import java.util.Map;
+
+/** States as a gateway sends them, after a number of events at one node. */
+final class NodeStates {
+  private NodeStates() {}
+
+  static String token(long events) {
+    return SessionToken.of(VersionVector.of(Map.of(ReplicaId.of("node-1"), events))).text();
+  }
+
+  static EntityState document(String type, String id, long events, Map<String, ?> fields) {
+    ObjectNode form = Json.object().put("status", "LIVE");
+    form.putArray("deletions");
+    ObjectNode stored = form.putObject("fields");
+    fields.forEach(
+        (name, value) -> stored.putArray(name).add("node-1:" + events).add(Json.tree(value)));
+    return encoded(type, id, events, form);
+  }
+
+  static EntityState text(String id, long events, JsonNode runs) {
+    ObjectNode form = Json.object();
+    form.set("runs", runs);
+    form.putObject("deletions");
+    return encoded("text", id, events, form);
+  }
+
+  private static EntityState encoded(String type, String id, long events, JsonNode form) {
+    JsonNode bytes = Json.text(Base64.getEncoder().encodeToString(Json.write(form)));
+    return new EntityState(type, id, token(events), events, bytes, 1, token(events), null);
+  }
+}

@@ -1,0 +1,204 @@
+package dev.converge.edge.client.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.pekko.SessionToken;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/** A device under access rules holds only what its user may read. */
+class GroupsTest extends DrivenDevice {
+  private static final Set<String> CAN = Set.of(Capabilities.GROUPS, Capabilities.HISTORY);
+
+  private static String token(long position) {
+    return SessionToken.of(VersionVector.of(Map.of(ReplicaId.of("node-1"), position))).text();
+  }
+
+  private static EntityState noteIn(String id, String... groups) {
+    return EntityState.shown("note", id, token(5), 5, COMMAND).withGroups(List.of(groups));
+  }
+
+  private static Frame.Access access(String... groups) {
+    return new Frame.Access(List.of(groups), "grants");
+  }
+
+  private void changes(
+      Frame.@Nullable Access access, @Nullable List<Frame.Sum> sums, List<EntityState> items) {
+    hear(new Frame.Changes(last(Frame.Got.class).ask(), items, PLACE, 0, false, access, sums));
+  }
+
+  private void load(EntityState... notes) {
+    take(new Input.WantAll(new Area("note", "team/")));
+    take(new Input.Want(Set.of(note("opened"))));
+    hello();
+    welcome(CAN, List.of(), "ann");
+    changes(access("a", "b"), null, List.of(notes));
+  }
+
+  private Set<String> held() {
+    Set<String> ids = new TreeSet<>();
+    store
+        .load()
+        .entities()
+        .forEach(
+            (name, known) -> {
+              if (known.time() != 0) {
+                ids.add(name.id());
+              }
+            });
+    return ids;
+  }
+
+  @Test
+  void a_lost_group_takes_its_states_also_after_a_restart_and_leaves_the_queue() {
+    load(noteIn("team/1", "a"), noteIn("team/2", "a", "b"), noteIn("opened", "a"));
+    state = start("r2");
+    hello();
+    welcome(CAN, List.of(), "ann");
+    long ask = last(Frame.Got.class).ask();
+    write("team/1", Priority.NORMAL, 0);
+    hear(new Frame.Changes(ask, List.of(), PLACE, 0, false, access("b"), null));
+    assertThat(held()).containsExactly("team/2");
+    assertThat(state.isFetched(note("opened"))).as("loaded and absent").isTrue();
+    assertThat(state.error(note("opened"))).isNull();
+    assertThat(state.queue().open()).hasSize(1);
+  }
+
+  @Test
+  void the_same_state_with_other_groups_replaces_them() {
+    load(noteIn("team/1", "a"));
+    changes(null, null, List.of(noteIn("team/1", "b")));
+    changes(access("b"), null, List.of());
+    assertThat(held()).containsExactly("team/1");
+  }
+
+  @Test
+  void a_departure_counts_only_from_a_gateway_that_has_seen_the_state() {
+    load(noteIn("opened", "a"));
+    changes(null, null, List.of(EntityState.gone("note", "opened", token(4))));
+    assertThat(held()).containsExactly("opened");
+    changes(null, null, List.of(EntityState.gone("note", "opened", token(9))));
+    assertThat(held()).isEmpty();
+    write("opened", Priority.NORMAL, 0);
+    assertThat(state.queue().open().get(0).seen()).isEqualTo(SessionToken.EMPTY);
+  }
+
+  @Test
+  void a_write_carries_the_token_and_is_finished_although_its_author_cannot_read_it() {
+    load();
+    write("team/new", Priority.NORMAL, 0);
+    wakeWhenDue();
+    assertThat(last(Frame.Write.class).access()).isEqualTo("grants");
+    answer(name -> Verdict.applied(name, token(7)));
+    changes(null, null, List.of());
+    take(new Input.Wake(true));
+    assertThat(last(Frame.Got.class).behind().get(0).ids()).contains("team/new");
+    changes(null, null, List.of(EntityState.gone("note", "team/new", token(7))));
+    assertThat(state.queue().of(note("team/new"))).noneMatch(Queued::isOnTop);
+  }
+
+  @Test
+  void suspects_are_named_in_pages_until_all_are_judged() {
+    load(
+        IntStream.range(1_000, 2_200)
+            .mapToObj(i -> noteIn("team/" + i, "a"))
+            .toArray(EntityState[]::new));
+    take(new Input.Wake(true));
+    changes(null, List.of(), List.of());
+    assertThat(last(Frame.Got.class).holds().get(0).ids()).hasSize(Frame.Got.MAX_HOLDS);
+    assertThat(last(Frame.Got.class).digest()).isNull();
+    changes(null, null, List.of(EntityState.gone("note", "team/1000", token(9))));
+    assertThat(last(Frame.Got.class).holds().get(0).ids()).hasSize(200);
+    changes(null, null, List.of());
+    assertThat(state.phase()).isEqualTo(Phase.IDLE);
+    assertThat(held()).hasSize(1_199).doesNotContain("team/1000");
+  }
+
+  @Test
+  void a_reset_forgets_the_groups() {
+    load(noteIn("team/1", "a"));
+    hear(new Frame.Reset("other", null, false));
+    assertThat(store.load().facts().access()).isNull();
+  }
+
+  @TestFactory
+  Stream<DynamicTest> vectors() throws IOException {
+    return FrameCodec.json(Files.readAllBytes(Path.of("..", "vectors", "groups.json")))
+        .valueStream()
+        .map(vector -> DynamicTest.dynamicTest(vector.get("name").asText(), () -> check(vector)));
+  }
+
+  private void check(JsonNode vector) {
+    Map<EntityName, Known> entities = new HashMap<>();
+    for (JsonNode one : vector.get("held")) {
+      Known known = new Known(SessionToken.parse(token(5)), one.get("time").asLong(), false);
+      entities.put(name(one), known.withGroups(texts(one.get("groups"))));
+    }
+    Contents contents =
+        new Contents("phone", List.of(), entities, Map.of(), null, 0, 0, ClusterFacts.NONE);
+    Moment now = new Moment(1, 1, 0);
+    Turn turn = new Turn(DeviceState.of(Settings.DEFAULT, state.self(), contents, 0, now), now);
+    if (vector.has("access")) {
+      Groups.changed(turn, new Frame.Access(texts(vector.get("access")), ""));
+    }
+    if (vector.has("sums")) {
+      List<Filter> want = vector.get("want").valueStream().map(GroupsTest::filter).toList();
+      Groups.compare(turn, want, vector.get("sums").valueStream().map(GroupsTest::sum).toList());
+    }
+    Map<EntityName, List<String>> expected = new HashMap<>();
+    vector.get("kept").forEach(one -> expected.put(name(one), texts(one.get("groups"))));
+    Map<EntityName, List<String>> kept = new HashMap<>();
+    turn.entities.forEach(
+        (name, known) -> {
+          if (!known.equals(Known.ABSENT)) {
+            kept.put(name, known.groups());
+          }
+        });
+    assertThat(kept).isEqualTo(expected);
+    List<String> suspects = new ArrayList<>();
+    turn.connection.suspects().forEach(name -> suspects.add(name.type() + "|" + name.id()));
+    assertThat(suspects).isEqualTo(texts(vector.get("suspects")));
+  }
+
+  private static EntityName name(JsonNode json) {
+    return new EntityName(json.get("t").asText(), json.get("k").asText());
+  }
+
+  private static List<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).toList();
+  }
+
+  private static Filter filter(JsonNode json) {
+    String type = json.get("type").asText();
+    return json.has("ids")
+        ? new Filter(type, new TreeSet<>(texts(json.get("ids"))))
+        : Filter.all(type, json.get("prefix").asText());
+  }
+
+  private static Frame.Sum sum(JsonNode json) {
+    return new Frame.Sum(
+        json.get("group").asText(), json.get("filter").asInt(), json.get("sum").asLong());
+  }
+}
