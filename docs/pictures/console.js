@@ -102,20 +102,23 @@ async function overview() {
 }
 
 async function conflict() {
-  const cart = '/entities/cart/order-17';
-  await page.goto('/#/?type=cart&id=order-17');
-  await post(2, cart, { command: 'add', item: 'tea', quantity: 2 });
+  /** @type {(node: number, fields: object) => Promise<unknown>} */
+  const patch = (node, fields) => post(node, '/entities/contract/offer-17', { command: 'patch', fields });
+  await page.goto('/#/?type=contract&id=offer-17');
+  await patch(2, { title: 'Replace the pump', state: 'draft' });
   await see('1 event, final', 3);
   await isolate();
-  await post(1, cart, { command: 'checkout' });
-  await post(3, cart, { command: 'add', item: 'milk' });
+  await patch(1, { price: 100, state: 'offered' });
+  await patch(3, { price: 200, state: 'offered' });
   await press('Heal all');
   await see('3 events, final', 3);
-  await page.goto('/#/show?type=cart&id=order-17');
+  await page.goto('/#/show?type=contract&id=offer-17');
   await see('Open in cluster view');
   await see('Concurrent with', 3);
   await see('All nodes agree');
   await shoot('console-conflict');
+  await press('Take 200'); // The first page is measured without issues.
+  await see('4 events, final', 3);
 }
 
 /** Loads the first page with an empty cache. */
@@ -125,7 +128,7 @@ async function load() {
   const files = [];
   fresh.on('response', (response) => response.request().resourceType() !== 'fetch' && files.push(response.body()));
   await fresh.goto('/', { waitUntil: 'commit' });
-  const shown = await fresh.waitForFunction(() => document.querySelector('.verdict .good') && performance.now());
+  const shown = await fresh.waitForFunction(() => document.querySelector('.headline.good') && performance.now());
   const paint = await fresh.waitForFunction(() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime);
   const figures = {
     'first contentful paint, ms': Math.round(Number(await paint.jsonValue())),

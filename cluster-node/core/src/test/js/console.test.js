@@ -1,13 +1,18 @@
 // The console's pure modules, on cases that a running cluster does not readily show.
 
-/** @import { Causal, ClusterNode, Peer, Status } from '../../main/resources/dev/converge/node/http/web/console/types.js' */
+/** @import { Causal, ClusterNode, FeedEntry, Peer, Status } from '../../main/resources/dev/converge/node/http/web/console/types.js' */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import {
   areConcurrent,
   causesOf,
   concurrentSpans,
 } from '../../main/resources/dev/converge/node/http/web/console/causality.js';
+import { choicesOf } from '../../main/resources/dev/converge/node/http/web/console/choices.js';
+import { contentOf, summaryOf } from '../../main/resources/dev/converge/node/http/web/console/documents.js';
+import { cellsOf, columnsOf, filtered } from '../../main/resources/dev/converge/node/http/web/console/entity-rows.js';
+import { EMPTY_TAIL, extended } from '../../main/resources/dev/converge/node/http/web/console/feed-tail.js';
 import { conditionsOf, toJson } from '../../main/resources/dev/converge/node/http/web/console/find-query.js';
 import { findingsOf } from '../../main/resources/dev/converge/node/http/web/console/findings.js';
 import { alignFields, outliers } from '../../main/resources/dev/converge/node/http/web/console/json.js';
@@ -176,4 +181,122 @@ test('a search fixes leading columns and limits the next one', () => {
   });
   assert.match(conditionsOf(paths, { v1: '5' }).error ?? '', /customer/);
   assert.match(conditionsOf(paths, { v0: 'c7', v1: '5', to: '9' }).error ?? '', /range/);
+});
+
+/** @param {Record<string, unknown>} fields */
+const stateOf = (fields) => ({ fields, deleted: false });
+
+/** @param {Record<string, unknown>} fields */
+const patched = (fields) => ({ event: 'patched', fields, creates: false });
+
+test('columns begin with the fields that identify a document, followed by the common scalars', () => {
+  const states = [stateOf({ a: [1], b: 1, rare: 1, title: 't' }), stateOf({ a: [], b: 2 }), stateOf({ a: {}, b: 3 })];
+  assert.deepEqual(columnsOf(states.map(cellsOf)), ['title', 'b', 'a', 'rare']);
+  assert.deepEqual([...cellsOf(5)], [['value', 5]]);
+  assert.deepEqual([...cellsOf(stateOf(JSON.parse('{"__proto__": 1}')))], [['__proto__', 1]]);
+});
+
+test('a filter matches all its words in ids and values, and a full page continues after its last match', () => {
+  const titles = ['Red pump', 'Valve', 'pump "B"', 'Blue pump'];
+  const page = { entities: titles.map((title, n) => ({ id: `j${n}`, state: stateOf({ title }) })), next: 'j9' };
+  /** @param {string} filter */
+  const found = (filter) => {
+    const { entities, next, matches } = filtered(page, filter, 2);
+    return [entities.map(({ id }) => id).join(), next, matches];
+  };
+  assert.deepEqual(found('PUMP'), ['j0,j2', 'j2', 3]);
+  assert.deepEqual(found(' pump  j3'), ['j3', 'j9', 1]);
+  assert.deepEqual(found('"b"'), ['j2', 'j9', 1]);
+  assert.deepEqual(found('title'), ['', 'j9', 0]);
+  assert.deepEqual(found(''), ['j0,j1', 'j1', 4]);
+});
+
+test('a summary has no flag without its name', () => {
+  const edits = [
+    { op: 'increment', path: 'stock.tea', value: 2 },
+    { op: 'unset', path: ['a.b'] },
+    { op: 'increment', path: 'n', value: 1 },
+    { op: 'increment', path: 'n', value: 3 },
+  ];
+  const payloads = [
+    { ...patched({ price: 200 }), creates: true, at: 17 },
+    patched({ creates: true }),
+    { event: 'edited', edits, creates: false },
+    { event: 'deleted', at: 17 },
+    { event: 'switched', lamp: 'hall', on: false },
+  ];
+  assert.deepEqual(
+    payloads.map((payload) => summaryOf({ event: payload }).join('|')),
+    [
+      'patched|price: 200',
+      'patched|creates: true',
+      'edited|stock.tea (increment): 2, a.b: null, n (increment): [1,3]',
+      'deleted|',
+      'switched|hall, on: false',
+    ],
+  );
+});
+
+test('the choices of a conflict name the values that differ', () => {
+  /** @type {(first: unknown, second: unknown, applied?: boolean) => string[]} */
+  const labels = (first, second, applied = false) =>
+    choicesOf({
+      applied,
+      sides: [
+        { event: first, decision: 'applied' },
+        { event: second, decision: 'escalated' },
+      ],
+    }).map(({ label }) => label);
+  const cheap = patched({ price: 100, team: 'a' });
+  assert.deepEqual(labels(cheap, patched({ price: 200, team: 'a' })), ['Keep 100', 'Take 200']);
+  assert.deepEqual(labels(cheap, patched({ done: true, team: 'a' })), ['Keep price: 100', 'Take done: true']);
+  assert.deepEqual(labels(cheap, patched({ price: null, team: 'a' })), ['Keep 100', 'Take price: null']);
+  assert.deepEqual(labels({ event: 'decided', outcome: cheap }, { event: 'deleted' }), [
+    'Keep price: 100, team: “a”',
+    'Take the deletion',
+  ]);
+  assert.deepEqual(labels({ event: 'added', item: 'tea' }, { event: 'checkedOut' }, true), [
+    'Keep “added tea”',
+    'Keep “checkedOut”',
+  ]);
+});
+
+test('only the state of a document loses its envelope', () => {
+  assert.equal(JSON.stringify(contentOf(stateOf({ a: 1, state: 2, title: 3 }))), '{"title":3,"state":2,"a":1}');
+  const other = { ...stateOf({ a: 1 }), owner: 'x' };
+  assert.equal(contentOf(other), other);
+});
+
+test('the tail of the feed keeps the newest entries, skips a backlog and forgets erased entities', () => {
+  /** @type {(id: string, decision?: string) => FeedEntry} */
+  const entry = (id, decision = 'applied') => ({
+    cursor: `${id} ${decision}`,
+    type: 'job',
+    id,
+    dot: { replica: 'a', seq: 1 },
+    time: '1.0',
+    event: null,
+    decision,
+  });
+  const busy = extended(EMPTY_TAIL, { events: [...'0123456789'].map((id) => entry(id)), next: 'c1', end: false });
+  assert.deepEqual([busy.entries.map(({ id }) => id).join(''), busy.from, busy.hasGap], ['98765432', 'end', true]);
+  const calm = extended(busy, { events: [entry('8', 'erased')], next: 'c2', end: true });
+  assert.deepEqual([calm.entries.map(({ id }) => id).join(''), calm.from, calm.hasGap], ['8976543', 'c2', false]);
+});
+
+test('the colours of three nodes are far apart in hue, in both themes', () => {
+  const path = '../../main/resources/dev/converge/node/http/web/console/design.css';
+  const css = readFileSync(new URL(path, import.meta.url), 'utf8');
+  const series = [...css.matchAll(/--series-[012]: light-dark\(#(\w{6}), #(\w{6})\)/g)];
+  assert.equal(series.length, 3);
+  for (const theme of [1, 2]) {
+    const hues = series.map((match) => {
+      const [r = 0, g = 0, b = 0] = Buffer.from(match[theme] ?? '', 'hex');
+      return (Math.atan2(Math.sqrt(3) * (g - b), 2 * r - g - b) * 180) / Math.PI;
+    });
+    for (const [position, hue] of hues.entries()) {
+      const distance = Math.abs(hue - (hues.at(position - 1) ?? hue));
+      assert.ok(Math.min(distance, 360 - distance) >= 90, `hues ${hues}`);
+    }
+  }
 });

@@ -82,6 +82,11 @@ final class ConsolePage implements AutoCloseable {
         .contains(text);
   }
 
+  /** Waits until all nodes have the same state and events, and the one column shows the text. */
+  void seeOnAllNodes(String text) throws Exception {
+    see("#copies:has(.verdict .good) .agreed tbody", text);
+  }
+
   List<String> texts(String selector) throws Exception {
     return each(selector, TEXT);
   }

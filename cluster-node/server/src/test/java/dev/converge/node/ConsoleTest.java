@@ -259,7 +259,7 @@ class ConsoleTest {
     page.see("#list", "visits gcounter 42");
     assertThat(page.texts(":focus")).containsExactly("visits");
     page.press("<b>bold/?#+ %");
-    page.see("#copies", "value" + " [\"<script>alert(1)</script>\"]".repeat(3));
+    page.seeOnAllNodes("value [\"<script>alert(1)</script>\"]");
 
     page.type("[name=q]", "<b>b");
     page.key("Enter");
@@ -267,7 +267,7 @@ class ConsoleTest {
     page.see("main", "<b>bold");
     page.checkAccessibility();
     page.press("<b>basket");
-    page.see("#copies", "<b>tea 1 1 1");
+    page.seeOnAllNodes("<b>tea 1");
     page.see(".diagram", "added <b>tea, 1 node-1:1, applied");
     post("/v1/entities/cart/%3Cb%3Ebasket", "{'command':'checkout'}");
     page.see(".event-details h3", "node-1:2");
@@ -301,7 +301,7 @@ class ConsoleTest {
     page.type("#find [name=to]", "1952");
     page.key("Enter");
     page.see("#list", "3 matches");
-    page.see("#list tbody tr:first-child", "\"author\":\"<b>ada\"");
+    page.see("#list tbody tr:first-child", "<i>1950 <b>ada www");
     assertThat(page.texts("#list tbody a")).containsExactly("<i>1950", "<i>1951", "<i>1952");
     assertThat(page.each(":focus", "it.name")).containsExactly("to");
     assertThat(page.texts("main b, main i, [role=alert]")).isEmpty();
@@ -325,7 +325,7 @@ class ConsoleTest {
       page.see("[role=alert]", "Expected: integer");
       page.type("[name='field.by']", large);
       page.press("Write to node-2");
-      page.see("#copies", "value" + (" " + large).repeat(3));
+      page.seeOnAllNodes("value " + large);
     }
     console("#/?type=counter&id=large").see(".event-details", large);
     assertThat(get("/v1/entities/counter/large").body()).contains(large, "{\"node-2\":1}");
@@ -338,7 +338,7 @@ class ConsoleTest {
     page.each(".composer select", "(it.value = 'raw JSON', it.dispatchEvent(new Event('change')))");
     page.type("[name='field.body']", "{\"command\": \"add\", \"item\": \"jam\"}");
     page.press("Write to node-3");
-    page.see("#copies", "jam 1 1 1");
+    page.seeOnAllNodes("jam 1");
   }
 
   @Test
@@ -346,7 +346,8 @@ class ConsoleTest {
     ConsolePage page = console("#/");
     page.press("Take the two-minute tour");
     page.press("Add 2 tea on node-1");
-    page.see("#copies", "tea 2 2 2");
+    page.seeOnAllNodes("tea 2");
+    assertThat(page.texts("#copies td")).containsExactlyInAnyOrder("2", "false");
     page.press("Isolate node-3");
     page.press("Remove the tea on node-3");
     page.press("Add 5 tea on node-1");
@@ -359,7 +360,7 @@ class ConsoleTest {
     page.checkAccessibility();
     page.press("Heal the network");
     page.press("Show me why");
-    page.see("#copies", "tea 5 5 5");
+    page.seeOnAllNodes("tea 5");
     page.see(".verdict", "All nodes agree");
     page.see(
         ".event-details",
@@ -376,15 +377,15 @@ class ConsoleTest {
   void aPersonCutsHealsAndDecidesByButtons() throws Exception {
     post("/v1/entities/cart/both", "{'command':'add','item':'tea'}");
     ConsolePage page = console("#/?type=cart&id=both");
-    page.see("#copies", "tea 1 1 1");
+    page.seeOnAllNodes("tea 1");
     for (String link : List.of("node-1 and node-2", "node-2 and node-3")) {
-      page.press("Cut the link between " + link);
-      page.see(":focus", "Heal");
+      page.press("Cut link between " + link);
+      page.see(":focus", "Heal link");
     }
     post("/v1/entities/cart/both", "{'command':'checkout'}");
     post(url(2), "/v1/entities/cart/both", "{'command':'add','item':'milk'}");
-    page.press("Heal the link between node-2 and node-3");
-    page.see(":focus", "Cut");
+    page.press("Heal link between node-2 and node-3");
+    page.see(":focus", "Cut link");
 
     page.go("#/health");
     page.see("#findings", "The link between node-1 and node-2 is cut");
@@ -400,9 +401,9 @@ class ConsoleTest {
     assertThat(page.texts("#conflict .notice")).singleElement().asString().doesNotContain("~");
     page.press("Show as a table");
     page.checkAccessibility();
-    page.press("Choose node-2:1");
+    page.press("Keep “added milk, 1”");
     page.see(":focus", "Your decision is recorded in the history");
-    page.see("#copies", "checkedOut false false false");
+    page.seeOnAllNodes("checkedOut false");
     console("#/conflicts").see("#list", "No open conflicts");
     assertThat(get("/v1/conflicts").body()).contains("\"conflicts\":[]");
   }
@@ -419,7 +420,8 @@ class ConsoleTest {
     page.see(".event-details", "Causal history node-1:2 added tea, 1 Concurrent with node-1:1");
     assertThat(DrawnHistory.arrows(page)).containsExactly("node-1:2>node-1:3");
     page.press("Devices");
-    page.see("#list", "till-7 test online node-1");
+    page.see("#list", "till-7 test");
+    page.see("#list", "online node-1");
     page.type("[name=q]", "till");
     page.key("Enter");
     page.see("[id^=hits]", "till-7");
@@ -471,9 +473,9 @@ class ConsoleTest {
       NODES.set(0, ConvergeNode.start(config(PEERS.get(0)), INDEXES));
       awaitActive();
     }
-    page.see("#copies", "value 1 1 1");
+    page.seeOnAllNodes("value 1");
     page.key("Enter"); // The field still has its text and the focus.
-    page.see("#copies", "value 8 8 8");
+    page.seeOnAllNodes("value 8");
     page.see(".range", "2 events");
     assertThat(page.texts("[role=alert]")).isEmpty();
     assertThat(page.takeErrors())

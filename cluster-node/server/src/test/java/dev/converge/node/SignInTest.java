@@ -132,6 +132,8 @@ class SignInTest {
       page.evaluate("location.reload()");
       page.see("#name", "operator (operate)");
       assertThat(page.evaluate("location.href")).doesNotContain("token-of");
+      page.go("#/?type=cart&id=c");
+      page.see("#copies", "no events yet");
       assertThat(page.texts(".heal-all, .composer")).hasSize(2);
       assertThat(page.takeErrors()).allMatch(error -> error.contains("status of 401"));
     }

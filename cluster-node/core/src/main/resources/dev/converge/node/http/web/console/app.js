@@ -64,8 +64,6 @@ function Console({ visit }) {
       { class: 'row small muted' },
       `Served by ${cluster.self}`,
       manualLink('console.html', 'Manual'),
-      visit.index.routes.some((route) => route.startsWith('GET /notes')) &&
-        h('a', { href: '/notes/' }, 'Offline notes'),
       h('a', { href: '/metrics' }, 'Metrics'),
       h('a', { href: '/v1/openapi.json' }, 'OpenAPI'),
     ),

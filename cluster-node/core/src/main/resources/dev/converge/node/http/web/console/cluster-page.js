@@ -1,4 +1,4 @@
-// The first page, with the cluster beside one entity or key; and the page of such a subject alone.
+// The first page, with the cluster beside its data or one entity or key; and the page of such a subject alone.
 
 /** @import { Params } from './route.js' */
 /** @import { Cluster, Subject } from './types.js' */
@@ -9,12 +9,10 @@ import { count } from './format.js';
 import { Findings } from './health-page.js';
 import { History } from './history.js';
 import { ClusterMap } from './map.js';
+import { Counts, RecentWrites } from './overview.js';
 import { href, paramsOf, subjectOf } from './route.js';
 import { startTour, Tour } from './tour.js';
 import { button, icon, pageHead, submits } from './ui.js';
-
-/** @type {Subject} */
-const PLAYGROUND = { kind: 'entity', type: 'cart', id: 'demo' };
 
 /** @param {{subject?: Subject}} props */
 function Picker({ subject }) {
@@ -68,11 +66,10 @@ function headline({ nodes, findings }) {
 /** @param {{params: Params}} props */
 export function ClusterPage({ params }) {
   const cluster = useCluster();
-  const isPlayground = cluster.mayCut && cluster.types.entities.includes(PLAYGROUND.type);
-  const subject = subjectOf(params) ?? (isPlayground ? PLAYGROUND : undefined);
+  const subject = subjectOf(params);
   const copies = useCopies(subject);
   const key = JSON.stringify(subject);
-  const hasTour = isPlayground && cluster.nodes.length > 1;
+  const hasTour = cluster.mayCut && cluster.types.entities.includes('cart') && cluster.nodes.length > 1;
   return h(
     Fragment,
     null,
@@ -100,8 +97,9 @@ export function ClusterPage({ params }) {
             title: `${subject.type} “${subject.id}”`,
             isReadOnly: Boolean(params.tour),
           })
-        : h(Findings, null),
+        : h('div', { class: 'stack' }, h(Counts, null), h(RecentWrites, null)),
     ),
+    !subject && cluster.findings.length > 0 && h(Findings, null),
     subject?.kind === 'entity' && h(History, { key, subject, params }),
   );
 }

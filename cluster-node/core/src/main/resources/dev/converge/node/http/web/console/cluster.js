@@ -4,6 +4,7 @@
 import { createContext } from 'preact';
 import { useContext, useRef } from 'preact/hooks';
 import { ask } from './api.js';
+import { EMPTY_TAIL } from './feed-tail.js';
 import { findingsOf, ofFinality } from './findings.js';
 import { useAnswer, useAnswers } from './live.js';
 import { linksOf } from './topology.js';
@@ -29,6 +30,7 @@ export function useLiveCluster({ session, index, types }) {
   const now = Date.now();
   const laggingSince = useRef(Infinity);
   laggingSince.current = ofFinality(nodes).next().done ? Infinity : Math.min(laggingSince.current, now);
+  const feed = useRef(EMPTY_TAIL);
   const hasFaults = index.routes.includes('POST /v1/faults/partition');
   const isScoped = session.keys !== undefined;
   return {
@@ -39,6 +41,9 @@ export function useLiveCluster({ session, index, types }) {
     types,
     findings: findingsOf(nodes, links, now, laggingSince.current),
     hasDevices: index.routes.includes('GET /v1/devices') && !isScoped,
+    hasNotes: index.routes.some((route) => route.startsWith('GET /notes')),
+    feed,
+    mayRevoke: session.role === 'operate' && !isScoped,
     mayWrite: session.role !== 'read',
     mayCut: hasFaults && session.role === 'operate' && !isScoped,
   };

@@ -5,9 +5,11 @@ import { Fragment, h } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { ask, pathOf } from './api.js';
 import { nameOf } from './causality.js';
+import { choicesOf } from './choices.js';
 import { useCluster } from './cluster.js';
 import { useCommand } from './command.js';
-import { Knowledge, originOf, readable, summaryOf } from './event.js';
+import { summaryOf } from './documents.js';
+import { Knowledge, originOf, readable } from './event.js';
 import { useAction, useAnswer } from './live.js';
 import { badge, button, colourOf, manualLink, NodeName, panel, problem, submits } from './ui.js';
 import { Value } from './value.js';
@@ -29,6 +31,8 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
   const { run, busy, error } = useAction();
   const command = useCommand(subject);
   const { sides } = conflict;
+  const choices = choicesOf(conflict);
+  const rivals = choices.map(({ content }) => content);
   const known = [...sides.filter(({ side }) => !events.some(({ dot }) => nameOf(dot) === side)), ...events];
   /** @param {() => unknown} choice */
   const decide = (choice) =>
@@ -38,24 +42,29 @@ function Decision({ subject, conflict, events, waiting, onDecided }) {
       onDecided();
     });
 
-  /** @param {Side} side */
-  const card = (side) =>
+  /** @type {(side: Side, position: number) => import('preact').ComponentChild} */
+  const card = (side, position) =>
     h(
       'div',
       { key: side.side, class: 'side', 'data-side': side.side, style: colourOf(cluster, side.side) },
       h(
         'div',
         { class: 'row spread' },
-        h('h3', null, h(NodeName, { name: side.side })),
+        h('h3', null, h(NodeName, { name: side.side }), ` ${choices[position]?.kind}`),
         !side.open && badge('plain', 'resolved'),
         h('span', { class: 'muted small' }, originOf(side)),
       ),
-      h('div', { class: 'side-body' }, h(Value, { value: side.event }), h(Knowledge, { event: side, events: known })),
+      h(
+        'div',
+        { class: 'side-body' },
+        h(Value, { value: rivals[position], rivals }),
+        h(Knowledge, { event: side, events: known }),
+      ),
       cluster.mayWrite &&
         h(
           'div',
           { class: 'row' },
-          button(`Choose ${side.side}`, !busy, () => decide(() => side.side), 'primary'),
+          button(choices[position]?.label, !busy, () => decide(() => side.side), 'primary'),
           h('span', { class: 'muted small' }, outcomeOf(conflict.type, side)),
         ),
     );

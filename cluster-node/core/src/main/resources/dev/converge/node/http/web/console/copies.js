@@ -1,10 +1,11 @@
-// One entity or key at all nodes, side by side, with a button to write at each.
+// One entity or key at all nodes, side by side where they differ, with a button to write at each.
 
 /** @import { Answer, Copy, Entity, Keys, Subject, Tone } from './types.js' */
 import { h } from 'preact';
 import { ask, pathOf, withQuery } from './api.js';
 import { useCluster } from './cluster.js';
 import { useCommand } from './command.js';
+import { contentOf, isDeleted } from './documents.js';
 import { count } from './format.js';
 import { outliers } from './json.js';
 import { useAction, useAnswers } from './live.js';
@@ -56,30 +57,34 @@ function Comparison({ copies }) {
   const cluster = useCluster();
   const known = copies.filter((copy) => copy.known);
   const values = known.map(({ value }) => value);
-  const { rows, more } = useFields(values);
   const odd = outliers(values);
+  const isAgreed = !odd.includes(true);
+  const { rows, more } = useFields((isAgreed ? values.slice(0, 1) : values).map(contentOf));
   /** @param {Copy} copy */
-  const heading = (copy) =>
+  const nodeOf = (copy) =>
     h(
-      'th',
-      { scope: 'col', style: colourOf(cluster, copy.node) },
+      'div',
+      { key: copy.node },
       h(
         'div',
         { class: 'row' },
         h(NodeName, { name: copy.node }),
         odd[known.indexOf(copy)] && badge('warn', 'differs'),
+        isDeleted(copy.value) && badge('plain', 'deleted'),
       ),
       progressOf(copy),
     );
+  const headings = isAgreed
+    ? [h('th', { scope: 'col' }, h('div', { class: 'row nodes' }, copies.map(nodeOf)))]
+    : copies.map((copy) => h('th', { scope: 'col', style: colourOf(cluster, copy.node) }, nodeOf(copy)));
+  const columns = isAgreed ? [0] : copies.map((copy) => known.indexOf(copy));
   /** @param {(typeof rows)[number]} row */
   const line = ({ key, label, cells, differs }) =>
     h(
       'tr',
       { key, class: differs ? 'differs' : '' },
       h('th', { scope: 'row' }, label),
-      copies
-        .map((copy) => known.indexOf(copy))
-        .map((column) => h('td', { class: odd[column] ? 'outlier' : '' }, cells[column] ?? '?')),
+      columns.map((column) => h('td', { class: odd[column] ? 'outlier' : '' }, cells[column] ?? '?')),
     );
   return h(
     'div',
@@ -89,8 +94,8 @@ function Comparison({ copies }) {
       { class: 'scroller', role: 'group', tabIndex: 0, 'aria-label': 'State on each node' },
       h(
         'table',
-        { class: 'comparison', style: { '--nodes': copies.length } },
-        h('thead', null, h('tr', null, h('th', { scope: 'col' }, 'Field'), copies.map(heading))),
+        { class: isAgreed ? 'comparison agreed' : 'comparison', style: { '--nodes': columns.length } },
+        h('thead', null, h('tr', null, h('th', { scope: 'col' }, 'Field'), headings)),
         h('tbody', null, rows.map(line)),
       ),
     ),

@@ -5,7 +5,8 @@ import { h } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { causesOf, concurrentSpans, hasSeen, nameOf } from './causality.js';
 import { useCluster } from './cluster.js';
-import { finalityOf, summaryOf } from './event.js';
+import { summaryOf } from './documents.js';
+import { finalityOf } from './event.js';
 import { colourOf, NodeName } from './ui.js';
 
 // In pixels.

@@ -4,8 +4,8 @@
 import { h } from 'preact';
 import { areConcurrent, hasSeen, nameOf } from './causality.js';
 import { useCluster } from './cluster.js';
+import { summaryOf } from './documents.js';
 import { count, list, moment, shortened } from './format.js';
-import { alignFields, isObject } from './json.js';
 import { badge, NodeName } from './ui.js';
 import { Value } from './value.js';
 
@@ -13,23 +13,6 @@ const MOST_LISTED = 4;
 
 /** @type {Record<string, Tone>} */
 const TONES = { applied: 'good', discarded: 'plain', replaced: 'info', escalated: 'bad' };
-
-/**
- * Sums an event up as its kind and its values, such as "added" and "tea, 2".
- * @type {(event: EntityEvent) => [string, string]}
- */
-export function summaryOf({ event: payload }) {
-  const { event: kind, ...rest } = isObject(payload) ? payload : {};
-  const isNamed = typeof kind === 'string';
-  if (kind === 'decided') return [kind, '']; // Its fields name the conflict, and mean little in a line.
-  const values = alignFields([isNamed ? rest : payload])
-    .filter(({ texts }) => texts[0] !== '{}' && texts[0] !== '[]')
-    .map(
-      ({ path, texts: [text = ''] }) =>
-        (path.length > 1 ? `${path.at(-1)}: ` : '') + (text.startsWith('"') ? JSON.parse(text) : text),
-    );
-  return [isNamed ? kind : 'event', shortened(values.join(', '), 100)];
-}
 
 /**
  * Replaces the ids of replicas in a resolver's reason by the names that stand everywhere else.
@@ -44,7 +27,7 @@ export const readable = ({ nodes }, reason) =>
     )
     .reduce((text, { id, replica }) => text.replaceAll(`${id}:`, `${replica}:`), reason);
 
-/** @param {EntityEvent} event */
+/** @param {Pick<EntityEvent, 'time' | 'by'>} event */
 export const originOf = ({ time, by }) => moment(new Date(Number.parseInt(time, 10))) + (by ? ` by ${by}` : '');
 
 /** @param {EntityEvent} event */

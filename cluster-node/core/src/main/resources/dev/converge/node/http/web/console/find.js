@@ -10,6 +10,8 @@ import { href } from './route.js';
 import { badge, field, inputValue, manualLink, panel, select, submits } from './ui.js';
 
 const ORDERS = ['ascending', 'descending'];
+/** Clears the parameters that belong to the list below the form. */
+const NO_LIST = { after: undefined, prefix: undefined, filter: undefined };
 
 /** @param {EntityIndex} index */
 const indexState = ({ ready, scanned, failure }) =>
@@ -25,7 +27,7 @@ const indexState = ({ ready, scanned, failure }) =>
 export function FindForm({ indexes, params }) {
   const [draft, setDraft] = useState(params);
   // Back and Forward restore the fields, while turning a page keeps what was typed.
-  useLayoutEffect(() => setDraft(params), [href('data', { ...params, after: undefined, prefix: undefined })]);
+  useLayoutEffect(() => setDraft(params), [href('data', { ...params, ...NO_LIST })]);
   const index = indexes.find(({ name }) => name === draft.index) ?? indexes[0];
   if (!index) return null;
 
@@ -45,7 +47,7 @@ export function FindForm({ indexes, params }) {
       }),
     );
   const search = () => {
-    location.hash = href('data', { ...draft, type, index: index.name, prefix: undefined, after: undefined });
+    location.hash = href('data', { ...draft, type, index: index.name, ...NO_LIST });
   };
   return panel(
     'find',

@@ -10,7 +10,7 @@ import { badge, button, icon, submits } from './ui.js';
 
 /** @param {{page: string, session: Session, signOut: () => void}} props */
 export function Header({ page, session, signOut }) {
-  const { self, nodes, findings, hasDevices } = useCluster();
+  const { self, nodes, findings, hasDevices, hasNotes } = useCluster();
   const [isPaused, setPaused] = useState(false);
   useEffect(() => {
     if (!isPaused) return undefined;
@@ -37,6 +37,7 @@ export function Header({ page, session, signOut }) {
       tab('conflicts', 'Conflicts', conflicts > 0 && badge('warn', number(conflicts))),
       hasDevices && tab('devices', 'Devices'),
       tab('health', 'Health', findings[0] && badge(findings[0].tone, number(findings.length))),
+      hasNotes && h('a', { href: '/notes/' }, 'Notes', h('span', { class: 'wide-only' }, ' demo')),
     ),
     h(
       'form',

@@ -4,19 +4,27 @@
 /** @import { Params } from './route.js' */
 /** @import { Answer, Conflicts, Devices, EntityIndex, Ids, Keys, Matches } from './types.js' */
 import { Fragment, h } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { withQuery } from './api.js';
 import { useCluster } from './cluster.js';
+import { deviceList } from './devices.js';
+import { filtered } from './entity-rows.js';
 import { FindForm } from './find.js';
 import { conditionsOf } from './find-query.js';
-import { count } from './format.js';
-import { conflictList, deviceList, idList, keyList, matchList } from './lists.js';
+import { count, number } from './format.js';
+import { conflictList, entityTable, idList, keyList } from './lists.js';
 import { useAnswer, useAnswers } from './live.js';
+import { useCounts } from './overview.js';
 import { amend, href } from './route.js';
-import { button, empty, inputValue, manualLink, pageHead, panel, problem } from './ui.js';
+import { badge, button, empty, inputValue, manualLink, pageHead, panel, problem } from './ui.js';
 
 const PAGE = 100;
+const ROWS = 25;
+/** The node cannot search values without an index, so a filter reads this many entities at a time. */
+const SCANNED = 1000;
 const HITS = 10;
 const SLOW_INTERVAL_MILLIS = 3000;
+const SCAN_INTERVAL_MILLIS = 10_000;
 
 /** @type {(type: string | undefined, query: Parameters<typeof withQuery>[1]) => string} */
 const dataPath = (type, query) =>
@@ -24,21 +32,24 @@ const dataPath = (type, query) =>
     ? withQuery(`/v1/entities/${encodeURIComponent(type)}`, query)
     : withQuery('/v1/data', { ...query, values: 'true' });
 
-/** @type {(label: string, params: Params) => ComponentChild} */
-const prefixFilter = (label, { prefix = '' }) =>
+/** @type {(label: string, params: Params, name?: string) => ComponentChild} */
+const filterInput = (label, params, name = 'prefix') =>
   h('input', {
     type: 'search',
+    name,
     'aria-label': label,
     placeholder: `${label}…`,
-    value: prefix,
+    value: params[name] ?? '',
+    autocomplete: 'off',
     autocapitalize: 'off',
-    onInput: (event) => amend({ prefix: inputValue(event), after: undefined }),
+    onInput: (event) => amend({ [name]: inputValue(event), after: undefined }),
   });
 
 /** @type {<T extends {next?: string | null}>(answer: Answer<T>, params: Params, show: (page: T) => ComponentChild, ...ifNone: ComponentChild[]) => ComponentChildren} */
 const paged = ({ data, error }, { after, prefix }, show, ...ifNone) => [
   problem(error),
-  data && (show(data) || empty(after ? 'No more results.' : prefix ? `No results for “${prefix}”.` : ifNone)),
+  data &&
+    (show(data) || empty(after && !data.next ? 'No more results.' : prefix ? `No results for “${prefix}”.` : ifNone)),
   (after || data?.next) &&
     h(
       'div',
@@ -49,22 +60,55 @@ const paged = ({ data, error }, { after, prefix }, show, ...ifNone) => [
 ];
 
 /** @param {{params: Params}} props */
-function DataList({ params }) {
-  const { type = '', prefix, after } = params;
-  /** @type {Answer<Keys | Ids>} */
-  const answer = useAnswer(dataPath(type, { prefix, after, limit: PAGE }));
-  const first = href('show', type ? { type, id: 'first' } : { type: 'pncounter', key: 'visits' });
+function KeyList({ params }) {
+  const { prefix, after } = params;
+  /** @type {Answer<Keys>} */
+  const answer = useAnswer(dataPath(undefined, { prefix, after, limit: PAGE }));
+  const first = href('show', { type: 'pncounter', key: 'visits' });
   const invitation = useCluster().mayWrite && h('a', { href: first }, 'Create one');
   return panel(
     'list',
-    type ? `Entities of type ${type}` : 'Store keys',
-    prefixFilter(type ? 'Filter by ID prefix' : 'Filter by key prefix', params),
+    'Store keys',
+    filterInput('Filter by key prefix', params),
+    paged(answer, params, keyList, 'No keys yet. ', invitation),
+  );
+}
+
+/** @param {{type: string, params: Params}} props */
+function EntityList({ type, params }) {
+  const { prefix, after, filter = '' } = params;
+  /** @type {Answer<Matches>} */
+  const { data, error } = useAnswer(
+    dataPath(type, { prefix, after, states: 'true', limit: filter ? SCANNED : ROWS }),
+    filter ? SCAN_INTERVAL_MILLIS : SLOW_INTERVAL_MILLIS,
+  );
+  const page = useMemo(() => data && filtered(data, filter, ROWS), [data, filter]);
+  const invitation = useCluster().mayWrite && h('a', { href: href('show', { type, id: 'first' }) }, 'Create one');
+  // A page can be empty although others follow, because the node leaves out deleted documents.
+  const isPartial = Boolean(filter || page?.next);
+  return panel(
+    'list',
+    `Entities of type ${type}`,
+    h(
+      'div',
+      { class: 'row filters' },
+      filterInput('Filter by any value', params, 'filter'),
+      filterInput('Filter by ID prefix', params),
+    ),
+    h(
+      'p',
+      { class: filter ? 'muted' : 'visually-hidden', role: 'status' },
+      filter &&
+        data &&
+        page &&
+        `${count(page.matches, 'match', 'matches')} among ${after ? 'the next ' : ''}${count(data.entities.length, 'entity', 'entities')}.`,
+      filter && data?.next && ' The next pages search further.',
+    ),
     paged(
-      answer,
-      params,
-      (page) => ('ids' in page ? idList(type, page) : keyList(page)),
-      `No ${type ? 'entities' : 'keys'} yet. `,
-      invitation,
+      { data: page, error },
+      isPartial ? { after } : params,
+      (shown) => entityTable(type, shown),
+      ...(isPartial ? ['Nothing to show on this page.'] : ['No entities yet. ', invitation]),
     ),
   );
 }
@@ -90,7 +134,7 @@ function MatchList({ type, conditions, params }) {
     h('p', { class: 'muted', role: 'status' }, total !== undefined && count(total, 'match', 'matches')),
     unreadable > 0 &&
       h('p', { class: 'notice warn' }, `The index omits ${count(unreadable, 'entity', 'entities')} with errors.`),
-    paged(answer, { after }, (page) => matchList(type, page), 'No entity matches.'),
+    paged(answer, { after }, (page) => entityTable(type, page), 'No entity matches.'),
   );
 }
 
@@ -113,13 +157,19 @@ function EntityLists({ type, params }) {
     Fragment,
     null,
     data && h(FindForm, { indexes: data.indexes, params }),
-    params.index ? (data ? matches(type, index, params) : problem(error)) : h(DataList, { params }),
+    params.index ? (data ? matches(type, index, params) : problem(error)) : h(EntityList, { type, params }),
   );
 }
 
 /** @param {{params: Params}} props */
 export function DataPage({ params }) {
-  const { types, self } = useCluster();
+  const { types, self, nodes } = useCluster();
+  const counts = useCounts();
+  /** @param {string | undefined} type */
+  const counter = (type) => {
+    const total = type ? counts?.get(type) : nodes.find(({ name }) => name === self)?.status?.keys;
+    return total !== undefined && badge('plain', number(total));
+  };
   return h(
     Fragment,
     null,
@@ -128,10 +178,15 @@ export function DataPage({ params }) {
       'nav',
       { class: 'tabs', 'aria-label': 'Data types' },
       [undefined, ...types.entities].map((type) =>
-        h('a', { href: href('data', { type }), 'aria-current': type === params.type && 'page' }, type ?? 'Store'),
+        h(
+          'a',
+          { href: href('data', { type }), 'aria-current': type === params.type && 'page' },
+          type ?? 'Store',
+          counter(type),
+        ),
       ),
     ),
-    params.type ? h(EntityLists, { key: params.type, type: params.type, params }) : h(DataList, { params }),
+    params.type ? h(EntityLists, { key: params.type, type: params.type, params }) : h(KeyList, { params }),
   );
 }
 
@@ -160,7 +215,7 @@ export function ConflictsPage({ params }) {
 export function DevicesPage({ params }) {
   /** @type {Answer<Devices>} */
   const answer = useAnswer(
-    withQuery('/v1/devices', { prefix: params.prefix, after: params.after, limit: PAGE }),
+    withQuery('/v1/devices', { prefix: params.prefix, user: params.user, after: params.after, limit: PAGE }),
     SLOW_INTERVAL_MILLIS,
   );
   const { data } = answer;
@@ -175,8 +230,20 @@ export function DevicesPage({ params }) {
     panel(
       'list',
       data ? `${count(data.online, 'device')} online` : 'All devices',
-      prefixFilter('Filter by name prefix', params),
-      paged(answer, params, deviceList, 'No device has synced yet.'),
+      h(
+        'div',
+        { class: 'row filters' },
+        filterInput('Filter by user', params, 'user'),
+        filterInput('Filter by name prefix', params),
+      ),
+      paged(
+        answer,
+        params,
+        deviceList,
+        params.user
+          ? `No device of “${params.user}” has synced recently. Enter the whole user ID.`
+          : 'No device has synced yet.',
+      ),
     ),
   );
 }
@@ -192,12 +259,15 @@ export function SearchPage({ params: { q: prefix = '' } }) {
     all: href('data', { type, prefix }),
   }));
   if (hasDevices)
-    sources.push({
-      type: '',
-      title: 'Devices',
-      path: withQuery('/v1/devices', query),
-      all: href('devices', { prefix }),
-    });
+    sources.push(
+      { type: '', title: 'Devices', path: withQuery('/v1/devices', query), all: href('devices', { prefix }) },
+      {
+        type: '',
+        title: 'Devices of this user',
+        path: withQuery('/v1/devices', { user: prefix, limit: HITS }),
+        all: href('devices', { user: prefix }),
+      },
+    );
   /** @type {Answer<Keys | Ids | Devices>[]} */
   const answers = useAnswers(
     sources.map(({ path }) => path),

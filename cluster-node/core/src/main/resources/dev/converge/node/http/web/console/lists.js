@@ -1,10 +1,16 @@
-// Keys, ids, devices and conflicts as lists, for their own pages and for the search.
+// Keys, entities and conflicts as lists, for their own pages and for the search.
 
-/** @import { Cluster, Conflicts, Device, Devices, Ids, Keys, Matches } from './types.js' */
-import { h } from 'preact';
-import { readable, summaryOf } from './event.js';
-import { duration, moment, number, shortened } from './format.js';
-import { badge, NodeName, subjectLink, table } from './ui.js';
+/** @import { Cluster, Conflicts, Ids, Keys, Matches } from './types.js' */
+import { Fragment, h } from 'preact';
+import { summaryOf, unquoted } from './documents.js';
+import { cellsOf, columnsOf } from './entity-rows.js';
+import { readable } from './event.js';
+import { list, shortened } from './format.js';
+import { NodeName, subjectLink, table } from './ui.js';
+
+const MOST_COLUMNS = 6;
+const LONGEST_NAME = 30;
+const LONGEST_CELL = 200;
 
 /** @param {Keys} page */
 export const keyList = ({ keys }) =>
@@ -30,48 +36,40 @@ export const idList = (type, { ids }) =>
     ids.map((id) => h('li', { key: id }, subjectLink({ kind: 'entity', type, id }))),
   );
 
+/** @param {unknown} value */
+function cell(value) {
+  if (value === undefined) return null;
+  const text = shortened(unquoted(JSON.stringify(value)), LONGEST_CELL);
+  return h('span', { title: text }, text);
+}
+
 /** @type {(type: string, page: Matches) => import('preact').ComponentChild} */
-export const matchList = (type, { entities }) =>
-  entities.length > 0 &&
-  table(
-    ['ID', 'State'],
-    // An entity appears once for each matching element of an indexed array.
-    entities.map(({ id, state }, position) => ({
-      key: `${position} ${id}`,
-      cells: [subjectLink({ kind: 'entity', type, id }), h('code', null, shortened(JSON.stringify(state) ?? '', 240))],
-    })),
+export function entityTable(type, { entities, problems = [] }) {
+  if (entities.length + problems.length === 0) return null;
+  /** @param {string} id */
+  const link = (id) => subjectLink({ kind: 'entity', type, id });
+  const rows = entities.map(({ id, state }) => ({ id, fields: cellsOf(state) }));
+  const names = columnsOf(rows.map(({ fields }) => fields));
+  const columns = names.slice(0, MOST_COLUMNS);
+  const hidden = names.slice(MOST_COLUMNS);
+  return h(
+    Fragment,
+    null,
+    rows.length > 0 &&
+      table(
+        ['ID', ...columns.map((name) => (name.trim() ? shortened(name, LONGEST_NAME) : JSON.stringify(name)))],
+        // An entity appears once for each matching element of an indexed array.
+        rows.map(({ id, fields }, position) => ({
+          key: rows.findIndex((row) => row.id === id) === position ? `- ${id}` : `${position} ${id}`,
+          cells: [link(id), ...columns.map((name) => cell(fields.get(name)))],
+        })),
+        'entities',
+      ),
+    hidden.length > 0 &&
+      h('p', { class: 'muted small' }, `Open an entity to see ${shortened(list(hidden), LONGEST_CELL)}`),
+    problems.map(({ id, problem }) => h('p', { key: id, class: 'notice bad' }, link(id), `: ${problem.detail}`)),
   );
-
-/** @param {number | undefined} value */
-const optional = (value) => (value === undefined ? '–' : number(value));
-
-/** @param {Pick<Device, 'online' | 'revoked' | 'problem'>} device */
-const deviceState = ({ online, revoked, problem }) =>
-  revoked
-    ? badge('bad', 'revoked')
-    : [
-        online ? badge('good', 'online') : badge('plain', 'offline'),
-        problem && [' ', badge('warn', problem.code), h('p', { class: 'muted small' }, problem.detail)],
-      ];
-
-/** @param {Device} device */
-const deviceCells = ({ device, node, client, lastSeen, pending, oldestMillis, behind, refused, ...state }) => [
-  [h('strong', null, device), h('p', { class: 'muted small' }, client)],
-  deviceState(state),
-  node ? h(NodeName, { name: node }) : '–',
-  lastSeen ? moment(new Date(lastSeen)) : '–',
-  pending && oldestMillis ? badge('warn', `${number(pending)}, for ${duration(oldestMillis)}`) : optional(pending),
-  optional(behind),
-  refused ? badge('bad', number(refused)) : optional(refused),
-];
-
-/** @param {Devices} page */
-export const deviceList = ({ devices }) =>
-  devices.length > 0 &&
-  table(
-    ['Device', 'State', 'Node', 'Last seen', 'Pending writes', 'Rows behind', 'Rejected writes'],
-    devices.map((device) => ({ key: device.device, cells: deviceCells(device) })),
-  );
+}
 
 /** @type {(cluster: Cluster, page: Conflicts) => import('preact').ComponentChild} */
 export const conflictList = (cluster, { conflicts }) =>

@@ -22,11 +22,11 @@ export function pause(paused) {
 /**
  * Asks again and again, until the returned function is called.
  * @template T
- * @param {string} path
+ * @param {(signal: AbortSignal) => Promise<T>} read
  * @param {number} interval
  * @param {(answer: Answer<T>) => void} deliver
  */
-function poll(path, interval, deliver) {
+function poll(read, interval, deliver) {
   let request = new AbortController();
   let timer = 0;
   const cancel = () => {
@@ -42,7 +42,7 @@ function poll(path, interval, deliver) {
     request = new AbortController();
     const { signal } = request;
     const start = performance.now();
-    const answer = await ask('GET', path, { signal }).then(
+    const answer = await read(signal).then(
       (data) => ({ data, error: undefined }),
       (error) => ({ error: messageOf(error) }),
     );
@@ -72,8 +72,10 @@ export function useAnswers(paths, interval = INTERVAL_MILLIS) {
     const stops = paths
       .filter(Boolean)
       .map((path) =>
-        poll(path, interval, (/** @type {Answer<T>} */ answer) =>
-          setAnswers((old) => ({ ...old, [path]: { ...old[path], ...answer } })),
+        poll(
+          (signal) => ask('GET', path, { signal }),
+          interval,
+          (/** @type {Answer<T>} */ answer) => setAnswers((old) => ({ ...old, [path]: { ...old[path], ...answer } })),
         ),
       );
     return () => {
@@ -95,6 +97,19 @@ export function useAnswer(path, interval = INTERVAL_MILLIS) {
   const last = useRef(/** @type {Answer<T>} */ ({}));
   if (answer?.data || answer?.error) last.current = answer;
   return last.current;
+}
+
+/**
+ * Follows an answer that takes more than one fixed request. Only the first `read` that is given is used.
+ * @template T
+ * @param {(signal: AbortSignal) => Promise<T>} read
+ * @param {number} interval
+ * @returns {Answer<T>}
+ */
+export function usePolled(read, interval) {
+  const [answer, setAnswer] = useState(/** @type {Answer<T>} */ ({}));
+  useEffect(() => poll(read, interval, (next) => setAnswer((old) => ({ ...old, ...next }))), [interval]);
+  return answer;
 }
 
 /** Runs one action at a time, keeps its error until the next, and then refreshes all views. */

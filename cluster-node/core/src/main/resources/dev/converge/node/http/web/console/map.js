@@ -8,7 +8,7 @@ import { CAUSES } from './findings.js';
 import { count, duration } from './format.js';
 import { useAction } from './live.js';
 import { rowsBehind } from './topology.js';
-import { badge, button, colourOf, field, icon, NodeName, panel, problem, select } from './ui.js';
+import { badge, button, colourOf, field, NodeName, panel, problem, select } from './ui.js';
 
 /** With more nodes the links cross, and their buttons stand in a list below the picture. */
 const MOST_WITH_BUTTONS = 3;
@@ -89,12 +89,11 @@ export function ClusterMap() {
           'button',
           {
             type: 'button',
-            'aria-label': `${verb} the link between ${a} and ${b}`,
+            'aria-label': `${verb} link between ${a} and ${b}`,
             'aria-disabled': busy,
             onClick: toggle,
           },
-          icon(state === 'cut' ? 'link' : 'cut'),
-          verb,
+          `${verb} link`,
         ),
     );
   };

@@ -33,7 +33,12 @@ export type Keys = {
   next: string | null;
 };
 export type Ids = { ids: string[]; next: string | null };
-export type Matches = { entities: { id: string; state: unknown }[]; next: string | null; unreadable?: number };
+export type Matches = {
+  entities: { id: string; state: unknown }[];
+  next: string | null;
+  unreadable?: number;
+  problems?: { id: string; problem: { detail: string } }[];
+};
 /** `scanned` and `failure` are absent if the token's scope covers only a part of the type. */
 export type EntityIndex = { name: string; paths: string[]; ready: boolean; scanned?: number; failure?: string };
 
@@ -50,6 +55,14 @@ export type EntityEvent = Causal & {
   final?: boolean;
 };
 export type HistoryPage = { events: EntityEvent[]; from: number; total: number; truncatedBefore?: number };
+export type FeedEntry = Pick<EntityEvent, 'dot' | 'time' | 'by' | 'event' | 'decision'> & {
+  cursor: string;
+  type: string;
+  id: string;
+};
+export type FeedPage = { events: FeedEntry[]; next: string; end: boolean };
+/** The newest entries first, the cursor of the next request, and whether entries after these were skipped. */
+export type FeedTail = { from: string; entries: FeedEntry[]; hasGap: boolean };
 export type Side = EntityEvent & { side: string; open: boolean };
 export type Conflict = {
   id: string;
@@ -64,6 +77,7 @@ export type Conflicts = { conflicts: Conflict[]; next: string | null };
 
 export type Device = {
   device: string;
+  user?: string;
   online: boolean;
   revoked: boolean;
   node?: string;
@@ -157,7 +171,11 @@ export type Cluster = {
   types: Types;
   mayWrite: boolean;
   mayCut: boolean;
+  mayRevoke: boolean;
   hasDevices: boolean;
+  hasNotes: boolean;
+  /** Outlives the first page, which therefore catches up when it is opened again. */
+  feed: { current: FeedTail };
   /** Returns the path under which a route of /v1 is answered by that node. */
   at(node: string, path: string): string;
 };

@@ -8,8 +8,6 @@ import { href, paramsOf } from './route.js';
 
 const SERIES = 6;
 const ICONS = {
-  cut: 'M8.5 8.5 20 19M8.5 15.5 20 5M9 6.5a3 3 0 1 1-6 0 3 3 0 0 1 6 0m0 11a3 3 0 1 1-6 0 3 3 0 0 1 6 0',
-  link: 'M9 7H7a5 5 0 0 0 0 10h2m6-10h2a5 5 0 0 1 0 10h-2m-7-5h8',
   pause: 'M8 5v14m8-14v14',
   play: 'M7 4.5v15L19 12z',
   theme: 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18v18m0-13h8m-8 4h9m-9 4h8',
@@ -85,12 +83,12 @@ export const panel = (id, title, aside, ...content) =>
 
 /**
  * Makes a table. On a phone each row becomes a block, with the heading beside each cell.
- * @type {(headings: string[], rows: {key: string, style?: string, cells: ComponentChildren[]}[]) => ComponentChild}
+ * @type {(headings: string[], rows: {key: string, style?: string, cells: ComponentChildren[]}[], kind?: string) => ComponentChild}
  */
-export const table = (headings, rows) =>
+export const table = (headings, rows, kind = '') =>
   h(
     'table',
-    { class: 'stacking' },
+    { class: `stacking ${kind}` },
     h(
       'thead',
       null,

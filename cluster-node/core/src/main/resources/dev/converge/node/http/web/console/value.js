@@ -6,16 +6,19 @@ import { count, shortened } from './format.js';
 import { alignFields } from './json.js';
 import { button } from './ui.js';
 
-const SHORT = { rows: 8, characters: 160 };
+const SHORT = { rows: 16, characters: 160 };
 const LONG = { rows: 1000, characters: 100_000 };
 
 /**
  * Lines up the fields of values for display, with a control that shows more. If not all fit, those that differ come first.
  * @param {unknown[]} values
+ * @param {boolean} onlyOfFirst leaves out the fields that the first value lacks
  */
-export function useFields(values) {
+export function useFields(values, onlyOfFirst = false) {
   const [limit, setLimit] = useState(SHORT);
-  const all = alignFields(values);
+  const all = alignFields(values)
+    .map((row) => (onlyOfFirst ? { ...row, texts: row.texts.slice(0, 1) } : row))
+    .filter(({ texts }) => !onlyOfFirst || texts[0] !== undefined);
   const isLong =
     all.length > SHORT.rows || all.some(({ texts }) => texts.some((text = '') => text.length > SHORT.characters));
   const hidden = all.length - limit.rows;
@@ -47,16 +50,18 @@ export function useFields(values) {
   };
 }
 
-/** @param {{value: unknown}} props */
-export function Value({ value }) {
-  const { rows, more } = useFields([value]);
+/** @param {{value: unknown, rivals?: unknown[]}} props the fields in which a rival differs are marked */
+export function Value({ value, rivals = [] }) {
+  const { rows, more } = useFields([value, ...rivals], true);
   return h(
     'div',
     { class: 'stack tight' },
     h(
       'dl',
       { class: 'fields' },
-      rows.map(({ key, label, cells }) => h('div', { key }, h('dt', null, label), h('dd', null, cells))),
+      rows.map(({ key, label, cells, differs }) =>
+        h('div', { key, class: differs ? 'differs' : '' }, h('dt', null, label), h('dd', null, cells)),
+      ),
     ),
     more,
   );
