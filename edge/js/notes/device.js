@@ -30,7 +30,7 @@ function problem(client) {
   if (code === 'unauthenticated') return 'Notes cannot sync until you sign in to the console of this node.';
   if (code === 'offline' || code === 'timeout') return 'No node is reachable. Edits will sync after reconnecting.';
   if (!error && client.queue().some((write) => isWaiting(write) && write.why))
-    return 'A write is delayed. See the queue for the reason.';
+    return 'A write is delayed. See “Writes” for the reason.';
   const isLasting = phase === 'stopped' || /^(not-allowed|no-gateway|storage-)/.test(code ?? '');
   return isLasting ? `Notes cannot sync (${error}).` : '';
 }

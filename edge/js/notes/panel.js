@@ -127,7 +127,7 @@ export function showPanel(panel, client) {
   const bytes = { up: 0, down: 0 };
   let knownConflicts = 0;
 
-  /** @param {string} name */
+  /** @param {string} name of a tab, or empty to collapse the panel */
   function open(name) {
     for (const tab of tabs) {
       tab.ariaPressed = String(tab.value === name);
@@ -136,10 +136,11 @@ export function showPanel(panel, client) {
   }
 
   /** @param {string} tab @param {number} count @param {string} tone */
-  function showCount(tab, count, tone) {
+  function showCount(tab, count, tone, unit = '') {
     Object.assign(find(panel, `[value=${tab}] .badge`), {
-      textContent: count,
-      className: `badge ${count ? tone : 'plain'}`,
+      textContent: count + unit,
+      className: `badge ${tone}`,
+      hidden: count === 0,
     });
   }
 
@@ -155,7 +156,7 @@ export function showPanel(panel, client) {
       find(panel, '.conflicts'),
       conflicts.map((write) => conflictRow(client, write)),
     );
-    showCount('queue', writes.filter(isWaiting).length, 'warn');
+    showCount('queue', writes.filter(isWaiting).length, 'warn', ' queued');
     showCount('conflicts', conflicts.length, 'bad');
     if (conflicts.length > knownConflicts) open('conflicts');
     knownConflicts = conflicts.length;
@@ -168,7 +169,7 @@ export function showPanel(panel, client) {
     find(panel, '.connection').textContent = `${client.device} · ${node ? online : offline}`;
   }
 
-  for (const tab of tabs) tab.onclick = () => open(tab.value);
+  for (const tab of tabs) tab.onclick = () => open(tab.ariaPressed === 'true' ? '' : tab.value);
   client.on('change', render);
   client.on('status', showConnection);
   client.on('traffic', (traffic) => {
@@ -182,7 +183,8 @@ export function showPanel(panel, client) {
       h('span', {}, `↓ ${size(bytes.down)}`),
     );
   });
-  open('queue');
+  // On a narrow screen the devices are stacked, and an open panel would push the second editor out of view.
+  open(matchMedia('(min-width: 48rem)').matches ? 'queue' : '');
   render();
   showConnection();
 }

@@ -110,6 +110,39 @@ test('two people type at one place offline, nothing interleaves, and one of them
   );
 });
 
+test('a narrow screen shows both editors at once, and counts only the writes that wait', async () => {
+  const page = await openPage(await newProfile(), `${NODE}/notes/`);
+  await page.setViewportSize({ width: 390, height: 700 });
+  await page.reload();
+  const [laptop, phone] = devicesOf(page);
+  const title = randomUUID();
+  await createNote(laptop, title, 'seen on both');
+  await phone.locator('nav').getByText(title).click();
+  await awaitValue(phone, 'textarea', 'seen on both');
+  await page.evaluate(() => scrollTo(0, 0));
+  for (const device of [laptop, phone]) {
+    const sheet = (await device.locator('.sheet').boundingBox()) ?? assert.fail();
+    const text = (await device.locator('textarea').boundingBox()) ?? assert.fail();
+    assert.ok(sheet.y >= 0 && sheet.y + sheet.height <= 700, `the editor is at ${JSON.stringify(sheet)}`);
+    assert.ok(text.y + 48 <= sheet.y + sheet.height, 'two lines of the text are visible');
+  }
+  assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 390);
+  await page.evaluate(axe.source);
+  assert.deepEqual(
+    await page.evaluate('axe.run().then((it) => it.violations.map(({ id, nodes }) => id + nodes[0].html))'),
+    [],
+  );
+
+  const tab = laptop.locator('[value=queue]');
+  const label = async () => (await tab.innerText()).replace(/\s+/g, ' ').trim();
+  await eventually(label, 'Writes');
+  await laptop.getByRole('switch').uncheck();
+  await rename(laptop, 'offline');
+  await eventually(label, 'Writes 1 queued');
+  await tab.click();
+  await laptop.locator('.queue').getByText('Title “offline”').waitFor();
+});
+
 test('the page says what a browser forbids', async () => {
   const profile = await newProfile();
   await profile.addInitScript('delete Navigator.prototype.serviceWorker; delete Navigator.prototype.locks');
