@@ -5,7 +5,7 @@
  * codecs on {@link dev.converge.crdt.binary.BinaryWriter} and {@link
  * dev.converge.crdt.binary.BinaryReader}. For any invalid input, a decoder throws a {@link
  * dev.converge.crdt.binary.DecodingException} and stays within its {@link
- * dev.converge.crdt.binary.DecodingLimits}. The format is specified in {@code docs/formats.md}.
+ * dev.converge.crdt.binary.DecodingLimits}. The format is specified in {@code crdt/FORMATS.md}.
  */
 @NullMarked
 package dev.converge.crdt.binary;

@@ -5,7 +5,7 @@
  * <p>This is the only package that requires {@code jackson-databind} on the class path or module
  * path. Use {@link dev.converge.crdt.json.CrdtJson}, or register {@link
  * dev.converge.crdt.json.CrdtModule} with your own {@code ObjectMapper}. The format is specified in
- * {@code docs/formats.md}.
+ * {@code crdt/FORMATS.md}.
  */
 @NullMarked
 package dev.converge.crdt.json;

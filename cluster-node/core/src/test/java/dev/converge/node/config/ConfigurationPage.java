@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,7 +21,8 @@ final class ConfigurationPage {
       A node is configured with a file in HOCON, a superset of JSON. The file needs only the settings that differ from the
       defaults on this page. [`config/local`](../config/local) contains three examples. Keys outside `converge`, such as
       `pekko.loglevel`, are passed through unchanged. Any setting can be overridden with a JVM system property, such as
-      `-Dconverge.http.port=9001`. [Security settings](configuration-security.md) have their own page.
+      `-Dconverge.http.port=9001`. [Security](configuration-security.md) and
+      [devices and attachments](configuration-devices.md) have their own pages.
 
       To validate a file without starting a node:
 
@@ -40,6 +42,16 @@ final class ConfigurationPage {
       <!-- Generated from reference-converge.conf by ConfigurationPageTest. Do not edit. -->
 
       [Security](security.md) and [identity providers](identity-providers.md) explain how to use these settings.
+      [Configuration](configuration.md) describes the file format and all other settings.
+      """;
+
+  private static final String DEVICES_HEAD =
+      """
+      # Settings for devices and attachments
+
+      <!-- Generated from reference-converge.conf by ConfigurationPageTest. Do not edit. -->
+
+      [Device fleets](fleets.md) and [attachments](attachments.md) explain how to use these settings.
       [Configuration](configuration.md) describes the file format and all other settings.
       """;
 
@@ -122,17 +134,29 @@ final class ConfigurationPage {
     ConfigurationPage page = new ConfigurationPage(rules);
     reference.lines().map(String::strip).forEach(page::read);
     String all = page.text();
-    Matcher security =
-        Pattern.compile("(?s)\n## `converge\\.security`.*?(?=\n## (?!`converge\\.security))")
-            .matcher(all);
-    if (!security.find()) {
-      throw new IllegalStateException("reference-converge.conf has no security section");
-    }
+    Pattern security = sectionsOf("security");
+    Pattern devices = sectionsOf("edge|files");
     return Map.of(
         "configuration.md",
-        all.replace(security.group(), ""),
+        devices.matcher(security.matcher(all).replaceAll("")).replaceAll(""),
         "configuration-security.md",
-        SECURITY_HEAD + security.group());
+        SECURITY_HEAD + found(security, all),
+        "configuration-devices.md",
+        DEVICES_HEAD + found(devices, all));
+  }
+
+  /** Matches one of the named sections or their subsections, up to the next heading. */
+  private static Pattern sectionsOf(String names) {
+    return Pattern.compile("(?s)\n## `converge\\.(?:" + names + ")[.`].*?(?=\n## )");
+  }
+
+  private static String found(Pattern sections, String page) {
+    String text =
+        String.join("", sections.matcher(page).results().map(MatchResult::group).toList());
+    if (text.isEmpty()) {
+      throw new IllegalStateException("reference-converge.conf has no section like " + sections);
+    }
+    return text;
   }
 
   private String at(String key) {

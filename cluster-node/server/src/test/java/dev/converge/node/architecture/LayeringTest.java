@@ -94,6 +94,18 @@ class LayeringTest {
         .check(ALL);
   }
 
+  @Test
+  void access_rules_are_reached_only_as_a_service() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.converge.node.rules")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.converge.node.rules")
+        .because("a node without rules and schemas must run without that module")
+        .check(ALL);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "org.h2.., pekko.journal.database.(H2Lock|CarriedRows)",
@@ -102,6 +114,9 @@ class LayeringTest {
     "io.reactivex.., edge.mqtt.BrokerConnection",
     "org.bouncycastle.., node.security.(CertificateAuthority|KeyFiles)",
     "com.nimbusds.., node.security.jwt.(IssuerKeys|JwtCredentials)",
+    "dev.cel.., node.rules.(Expression|RuleCompiler|RuleKind|Usage)",
+    "com.networknt.., node.rules.DocumentSchema",
+    "com.google.re2j.., node.rules.DocumentSchema",
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
     "org.apache.pekko.cluster.., node.(actors.ActorCluster|extension.Members|store.StoreActor)",
     "org.apache.pekko.remote.., node.security.RemotingTls"

@@ -31,6 +31,7 @@ class ManualTest {
   private static final Set<Path> GENERATED =
       Set.of(
           DOCS.resolve("configuration.md"),
+          DOCS.resolve("configuration-devices.md"),
           DOCS.resolve("configuration-security.md"),
           DOCS.resolve("cli.md"));
   private static final Set<String> SKIPPED_DIRECTORIES =

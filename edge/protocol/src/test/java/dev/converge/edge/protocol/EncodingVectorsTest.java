@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Deltas and digests as {@code docs/sync-protocol.md} describes them. */
+/** Deltas ({@code docs/sync-transports.md}) and digests ({@code docs/sync-protocol.md}). */
 class EncodingVectorsTest {
   @TestFactory
   List<DynamicTest> deltas() {
