@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -150,13 +151,20 @@ public final class FinalStates {
   }
 
   private <C, E, S> Result fold(EntityType<C, E, S> type, String key, Prefix prefix) {
-    EntityStorage<S, E> storage;
+    EntityMemory<S, E> memory;
     try {
-      storage = EntityStorage.of(type, key, hosting.parts());
+      memory =
+          EntityStorage.of(type, key, hosting.parts())
+              .loadUpTo(prefix.dots(), prefix.checkpoints());
+    } catch (JournalException
+        | UnreadableException
+        | JournalFold.TooLargeException
+        | EntityUnavailableException
+        | FoldException e) {
+      throw e;
     } catch (Throwable e) {
-      throw UserCode.failure("the entity's factory", e);
+      throw UserCode.failure("the entity's factory, emptyState, a codec or an upcaster", e);
     }
-    EntityMemory<S, E> memory = storage.loadUpTo(prefix.dots(), prefix.checkpoints());
     if (!memory.parked().isEmpty()) {
       return new NeedsUpgrade();
     }
