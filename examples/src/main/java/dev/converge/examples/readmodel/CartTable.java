@@ -4,7 +4,6 @@ import dev.converge.node.entity.Cart;
 import dev.converge.node.entity.CartEvent;
 import dev.converge.projection.Change;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /** The read model: a row for each item of each cart. */
@@ -32,7 +31,7 @@ final class CartTable {
   }
 
   static void update(Connection db, String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = db.prepareStatement(sql)) {
+    try (var statement = db.prepareStatement(sql)) {
       for (int i = 0; i < values.length; i++) {
         statement.setObject(i + 1, values[i]);
       }

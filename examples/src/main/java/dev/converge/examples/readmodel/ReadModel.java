@@ -1,6 +1,7 @@
 package dev.converge.examples.readmodel;
 
 import dev.converge.examples.Await;
+import dev.converge.examples.FormerUrlOption;
 import dev.converge.examples.NodesInJvm;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.ExampleMain;
@@ -11,13 +12,13 @@ import dev.converge.projection.JdbcProjections;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Projects the carts of three nodes into H2, while the node that runs the projection restarts. */
@@ -27,9 +28,15 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class ReadModel implements ExampleMain {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final int CARTS = 10;
 
   @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin FormerUrlOption url = new FormerUrlOption();
+
+  @Option(names = "--baskets", paramLabel = "N", description = "Number of carts. Default: 10.")
+  private int carts = 10;
+
+  @Option(names = "--kills", paramLabel = "N", description = "Number of restarts. Default: 1.")
+  private int restarts = 1;
 
   @Override
   public Integer call() throws StartupException, InterruptedException, SQLException {
@@ -40,15 +47,17 @@ public final class ReadModel implements ExampleMain {
       out.println("1. The projection starts after the first writes, with the carts' states.");
       fill(nodes, 0, "tea");
       nodes.nodes().forEach(ReadModel::project);
-      boolean good = report(out, db, CARTS);
+      boolean good = report(out, db, carts);
       out.println("2. It follows the events of all nodes.");
       fill(nodes, 1, "jam");
-      good &= report(out, db, 2 * CARTS);
-      out.println("3. node-1 restarts. Another node resumes from the stored offset.");
-      nodes.stop(0);
-      fill(nodes, 2, "tea");
-      project(nodes.startAgain(0));
-      good &= report(out, db, 3 * CARTS);
+      good &= report(out, db, 2 * carts);
+      for (int i = 0; i < restarts; i++) {
+        out.println("3. node-" + (i % 3 + 1) + " restarts. Another resumes from the offset.");
+        nodes.stop(i % 3);
+        fill(nodes, (i + 2) % 3, "tea");
+        project(nodes.startAgain(i % 3));
+        good &= report(out, db, (3 + i) * carts);
+      }
       return good ? 0 : 1;
     }
   }
@@ -67,9 +76,9 @@ public final class ReadModel implements ExampleMain {
                 system, "carts", carts, ReadModel::connect, CartTable::apply));
   }
 
-  private static void fill(NodesInJvm nodes, int at, String item) throws InterruptedException {
+  private void fill(NodesInJvm nodes, int at, String item) throws InterruptedException {
     Await.until(LIMIT, nodes.nodes().get(at)::isReady, isReady -> isReady);
-    for (int cart = 1; cart <= CARTS; cart++) {
+    for (int cart = 1; cart <= carts; cart++) {
       nodes.clients().get(at).cart("cart-" + cart).add(item, 1).toCompletableFuture().join();
     }
   }
@@ -82,8 +91,8 @@ public final class ReadModel implements ExampleMain {
   }
 
   private static int total(Connection db) {
-    try (Statement query = db.createStatement();
-        ResultSet sum = query.executeQuery("SELECT SUM(quantity) FROM cart_item")) {
+    try (var query = db.createStatement();
+        var sum = query.executeQuery("SELECT SUM(quantity) FROM cart_item")) {
       return sum.next() ? sum.getInt(1) : 0;
     } catch (SQLException e) {
       throw new IllegalStateException("cannot read the table cart_item: " + e, e);

@@ -19,4 +19,13 @@ class ReadModelTest {
             "   The table has 30 of 30 items.");
     assertThat(run.exit()).isZero();
   }
+
+  @Test
+  void acceptsTheOptionsOfEarlierReleases() {
+    Run run =
+        Run.of(new ReadModel(), "--baskets", "3", "--kills", "0", "--url", "http://127.0.0.1:8551");
+
+    assertThat(run.lines()).endsWith("   The table has 6 of 6 items.");
+    assertThat(run.exit()).isZero();
+  }
 }
