@@ -32,7 +32,8 @@ class ManualTest {
       Set.of(
           DOCS.resolve("configuration.md"),
           DOCS.resolve("configuration-security.md"),
-          DOCS.resolve("cli.md"));
+          DOCS.resolve("cli.md"),
+          DOCS.resolve("cli-data.md"));
   private static final Set<String> SKIPPED_DIRECTORIES =
       Set.of(".git", ".idea", "data", "node_modules", "target");
 

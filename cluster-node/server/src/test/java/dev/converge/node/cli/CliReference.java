@@ -3,14 +3,16 @@ package dev.converge.node.cli;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Generates {@code docs/cli.md} from the picocli model. */
+/** Generates {@code docs/cli.md} and {@code docs/cli-data.md} from the picocli model. */
 final class CliReference {
   private static final String HEAD =
       """
@@ -24,6 +26,18 @@ final class CliReference {
       | Command | Description |
       | --- | --- |
       """;
+
+  private static final String DATA_HEAD =
+      """
+      # Command-line reference: data
+
+      <!-- Generated from the picocli commands by CliReferenceTest. Do not edit. -->
+
+      These commands read and write entities. The [command-line reference](cli.md) has all others, and the exit codes.
+      """;
+
+  private static final Set<String> DATA_COMMANDS =
+      Set.of("get", "list", "find", "history", "run", "feed", "import", "export");
 
   private static final String CONNECTION =
       """
@@ -75,7 +89,7 @@ final class CliReference {
 
   private static final String DEFAULT = " Default: ";
 
-  private final StringBuilder page = new StringBuilder(HEAD);
+  private final StringBuilder page = new StringBuilder();
   private final List<OptionSpec> connectionOptions;
 
   private CliReference(CommandSpec root) {
@@ -84,9 +98,11 @@ final class CliReference {
         options(Objects.requireNonNull(root.subcommands().get("status")).getCommandSpec());
   }
 
-  /** Returns the page. */
-  static String of(CommandSpec root) {
-    return new CliReference(root).render(root);
+  /** Returns the pages by file name. */
+  static Map<String, String> pages(CommandSpec root) {
+    return Map.of(
+        "cli.md", new CliReference(root).render(root),
+        "cli-data.md", new CliReference(root).renderData(root));
   }
 
   /** Returns the direct subcommands, each once despite its aliases. */
@@ -115,14 +131,26 @@ final class CliReference {
     return header.length > 0 ? header[0] : command.usageMessage().description()[0];
   }
 
+  private static boolean isForData(CommandSpec command) {
+    return command.parent().parent() == null && DATA_COMMANDS.contains(command.name());
+  }
+
+  private String renderData(CommandSpec root) {
+    page.append(DATA_HEAD);
+    all(root).stream().filter(CliReference::isForData).forEach(this::section);
+    return page.toString();
+  }
+
   private String render(CommandSpec root) {
+    page.append(HEAD);
     for (CommandSpec command : subcommands(root)) {
       String name = command.name();
-      page.append("| [`" + name + "`](#converge-" + name + ") | " + summary(command) + " |\n");
+      String link = (isForData(command) ? "cli-data.md" : "") + "#converge-" + name;
+      page.append("| [`" + name + "`](" + link + ") | " + summary(command) + " |\n");
     }
     page.append(CONNECTION);
     table(connectionOptions);
-    all(root).forEach(this::section);
+    all(root).stream().filter(command -> !isForData(command)).forEach(this::section);
     return page.append(FOOT).toString();
   }
 
@@ -145,7 +173,8 @@ final class CliReference {
       paragraph("`converge " + alias + "` is an alias of this command.");
     }
     if (connects) {
-      paragraph("Accepts the [connection options](#connection-options).");
+      String file = isForData(command) ? "cli.md" : "";
+      paragraph("Accepts the [connection options](" + file + "#connection-options).");
     }
     List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
     arguments.removeIf(ArgSpec::hidden);
