@@ -3,7 +3,8 @@
 //
 //   node benchmarks/documents/find.mjs [DOCUMENTS [QUERY_SECONDS]]    1000000 and 30 by default
 //
-// PARTITIONS=4 partitions the node. FIELD=email indexes a field whose values are distinct and arrive in random order.
+// PARTITIONS=1,4 measures a node with each number of partitions.
+// FIELD=email indexes a field whose values are distinct and arrive in random order.
 import { setTimeout as pause } from 'node:timers/promises';
 import { cpu, peakResident, request, run, startConverge, startCouchDb, stopAll } from './servers.mjs';
 import { fieldsOf, load, writeConverge, writeCouchDb } from './workload.mjs';
@@ -11,7 +12,7 @@ import { fieldsOf, load, writeConverge, writeCouchDb } from './workload.mjs';
 const ROWS = 100;
 const count = Number(process.argv[2] ?? 1_000_000);
 const seconds = Number(process.argv[3] ?? 30);
-const partitions = process.env.PARTITIONS ?? '1';
+const partitionCounts = (process.env.PARTITIONS ?? '1').split(',');
 const field = process.env.FIELD ?? 'city';
 const isRange = field === 'email';
 if (!isRange && field !== 'city') throw new Error('FIELD must be city or email');
@@ -23,10 +24,10 @@ function randomValue() {
   return isRange && value >= 'x' ? randomValue() : value;
 }
 
-const converge = {
+const converge = (partitions) => ({
   start: (isIndexed) =>
     startConverge({
-      name: isIndexed ? 'converge-indexed' : 'converge-plain',
+      name: `converge-${partitions}-${isIndexed ? 'indexed' : 'plain'}`,
       options: ['--partitions', partitions],
       javaOptions: isIndexed ? `-Dconverge.indexes.note.by-field=fields.${field}` : '',
     }),
@@ -38,7 +39,7 @@ const converge = {
     return request('GET', `${server.url}/v1/entities/note?index=by-field&${bound}&states=true&limit=${ROWS}`);
   },
   rows: (body) => body.entities.map((entity) => entity.state.fields),
-};
+});
 
 const couchDb = {
   async start(isIndexed) {
@@ -122,12 +123,17 @@ async function measure(side) {
 }
 
 await run(async () => {
-  const ours = await measure(converge);
-  const theirs = await measure(couchDb);
+  const columns = [];
+  for (const partitions of partitionCounts) {
+    columns.push(await measure(converge(partitions)));
+    console.error(`partitions: ${partitions}`, columns.at(-1));
+  }
+  columns.push(await measure(couchDb));
   const shown = (value) => value.toLocaleString('en', { maximumFractionDigits: value < 100 ? 1 : 0 });
-  console.log(`| ${shown(count)} documents by ${field}, partitions: ${partitions} | Converge | CouchDB | ratio |`);
-  console.log('| --- | --- | --- | --- |');
-  for (const [row, value] of Object.entries(ours)) {
-    console.log(`| ${row} | ${shown(value)} | ${shown(theirs[row])} | ${(value / theirs[row]).toFixed(2)} |`);
+  const headings = [...partitionCounts.map((partitions) => `Converge, partitions: ${partitions}`), 'CouchDB'];
+  console.log(`| ${shown(count)} documents by ${field} | ${headings.join(' | ')} |`);
+  console.log(`| --- |${' --- |'.repeat(columns.length)}`);
+  for (const row of Object.keys(columns[0])) {
+    console.log(`| ${row} | ${columns.map((column) => shown(column[row])).join(' | ')} |`);
   }
 });
