@@ -343,8 +343,9 @@ public final class ClockedCluster implements AutoCloseable {
   /** Waits until every running node has every acknowledged write. */
   public void replicate() {
     for (int node : running()) {
+      // A list waits for every partition, whereas a read waits only for that of its entity.
       await(name(node) + " has all writes")
-          .untilAsserted(() -> read(node, "counter/unrelated").expect(200));
+          .untilAsserted(() -> list(node, "counter?read=session&limit=1").expect(200));
     }
   }
 
