@@ -1,9 +1,14 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
+import dev.converge.pekko.EntityDamagedException;
+import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
 import java.util.Collection;
@@ -124,14 +129,24 @@ public final class Outcomes {
   /** Adds the events that have left memory. */
   private <C, E, S> WithStates<E, S> old(
       EntityType<C, E, S> type, String key, InMemory<E, S> live, boolean needsStates) {
-    return hosting.lookAtOld(
-        type,
-        key,
-        Wanted.events(live.others()),
-        live.gone(),
-        replica -> {
-          live.others().forEach(dot -> add(replica, dot, needsStates, live.known()));
-          return live.known();
-        });
+    try {
+      return hosting.lookAtOld(
+          type,
+          key,
+          Wanted.events(live.others()),
+          live.gone(),
+          replica -> {
+            live.others().forEach(dot -> add(replica, dot, needsStates, live.known()));
+            return live.known();
+          });
+    } catch (EntityUnavailableException
+        | EntityDamagedException
+        | EntityErasedException
+        | FoldException e) {
+      throw e;
+    } catch (Throwable e) {
+      // The entity may have loaded from a snapshot, without decoding these events.
+      throw UserCode.failure("the entity's factory, emptyState, a codec or an upcaster", e);
+    }
   }
 }

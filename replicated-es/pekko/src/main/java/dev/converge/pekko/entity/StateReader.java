@@ -1,13 +1,16 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.journal.JournalException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -64,12 +67,12 @@ public final class StateReader {
 
   /**
    * Returns a state that includes every row committed before the call. Asks the entity if it is in
-   * memory, and otherwise folds its journal. Blocks, and propagates the failures of the type's
-   * code.
+   * memory, and otherwise folds its journal. Blocks. A failure of the type's code is a {@link
+   * FoldException} or a {@code UserCodeException}.
    *
    * @param isWanted false to end a long fold with a {@code CancellationException}
-   * @throws dev.converge.pekko.EntityUnavailableException caused by a {@link JournalException} if
-   *     the journal cannot be read now
+   * @throws EntityUnavailableException caused by a {@link JournalException} if the journal cannot
+   *     be read now
    */
   public <S> Reading<S> read(EntityType<?, ?, S> type, String id, BooleanSupplier isWanted) {
     String key = type.key(id);
@@ -130,7 +133,18 @@ public final class StateReader {
     EntityStorage.Load load =
         new EntityStorage.Load(
             List.of(), FoldLimits.DEFAULT, false, Long.MAX_VALUE, Integer.MAX_VALUE, isWanted);
-    return reading(EntityStorage.of(type, key, hosting.parts()).load(load).finish());
+    try {
+      return reading(EntityStorage.of(type, key, hosting.parts()).load(load).finish());
+    } catch (JournalException
+        | UnreadableException
+        | JournalFold.TooLargeException
+        | EntityUnavailableException
+        | FoldException
+        | CancellationException e) {
+      throw e;
+    } catch (Throwable e) {
+      throw UserCode.failure("the entity's factory, emptyState, a codec or an upcaster", e);
+    }
   }
 
   private static Optional<Reading<?>> ifExact(EntityMemory<?, ?> memory) {
