@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.engine.event.OriginId;
+import dev.converge.engine.fold.FoldException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,13 +64,15 @@ final class ReactionCall<S> implements ReactionContext<S> {
       cause = cause.getCause();
     }
     if (cause instanceof EntityUnavailableException
-        || cause instanceof WriteLevelNotReachedException) {
+        || cause instanceof WriteLevelNotReachedException
+        || cause instanceof EntityDamagedException
+        || cause instanceof FoldException) {
       throw new CompletionException(cause);
     }
     return true;
   }
 
-  /** Completes when all commands so far have ended; fails if the outcome of one is unknown. */
+  /** Completes when all commands so far have ended; fails if one must be sent again. */
   synchronized CompletionStage<Void> commandsDone() {
     return CompletableFuture.allOf(outcomes.toArray(new CompletableFuture<?>[0]));
   }

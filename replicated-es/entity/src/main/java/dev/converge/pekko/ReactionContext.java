@@ -33,8 +33,8 @@ public interface ReactionContext<S> {
    * remembered, so a repeated call can get another result; if that matters, let the target record
    * its decision as an event, and react to that.
    *
-   * <p>If the outcome of a command is unknown, the reaction is retried even if it ignores the
-   * result.
+   * <p>If the outcome of a command is unknown, or its target is damaged or cannot be folded, the
+   * reaction is retried even if it ignores the result.
    *
    * @param type identifies the target's type by its name
    * @return the target's present state. Fails with {@link CommandRefusedException} if the target
