@@ -350,7 +350,7 @@ final class NodeWiring {
     NodeBackup backup = new NodeBackup(config.name(), partitions, store::export, wallMillis);
     List<RouteGroup> routes =
         List.of(
-            new EntityApi(entities, partitions, indexes),
+            new EntityApi(entities, partitions, indexService.forResponses()),
             new StoreApi(store),
             new StreamApi(entities, store),
             new AdminApi(

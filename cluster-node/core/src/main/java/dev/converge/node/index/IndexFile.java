@@ -200,7 +200,8 @@ final class IndexFile implements AutoCloseable {
         connection -> {
           new IndexWrites(connection, index.type().name())
               .move(stored(index).number(), entry, since, target);
-          return true;
+          // If the journal lost the firing that removed an entry, the file must not be used.
+          return save(connection);
         });
   }
 

@@ -13,6 +13,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The queries of an {@link IndexFile}. An index is given by its number in that file. */
@@ -68,6 +70,45 @@ final class IndexReads {
       bind(query, index, range, prefixes);
       try (ResultSet row = query.executeQuery()) {
         return row.next() ? row.getLong(1) : 0;
+      }
+    }
+  }
+
+  /** Counts {@code slice} entries at a time; returns empty if it is not wanted after a slice. */
+  static OptionalLong countWhile(
+      Connection connection,
+      int index,
+      KeyRange range,
+      List<String> prefixes,
+      int slice,
+      BooleanSupplier isWanted)
+      throws SQLException {
+    long total = 0;
+    KeyRange rest = range;
+    Position end = entryAt(connection, index, rest, slice);
+    while (end != null) {
+      if (!isWanted.getAsBoolean()) {
+        return OptionalLong.empty();
+      }
+      KeyRange part = new KeyRange(rest.after(), end);
+      total += prefixes.contains("") ? slice : count(connection, index, part, prefixes);
+      // Ranges exclude both of their ends, so no slice has this entry.
+      total += prefixes.stream().anyMatch(end.id()::startsWith) ? 1 : 0;
+      rest = new KeyRange(end, rest.before());
+      end = entryAt(connection, index, rest, slice);
+    }
+    return OptionalLong.of(total + count(connection, index, rest, prefixes));
+  }
+
+  private static @Nullable Position entryAt(
+      Connection connection, int index, KeyRange range, int offset) throws SQLException {
+    String sql = "SELECT sort_key, id" + IN_RANGE + " ORDER BY sort_key, id LIMIT 1 OFFSET ?";
+    try (PreparedStatement query = connection.prepareStatement(sql)) {
+      query.setInt(bind(query, index, range, ALL_IDS), offset);
+      try (ResultSet row = query.executeQuery()) {
+        return row.next()
+            ? new Position(StoredKeys.withoutIndex(row.getBytes(1)), row.getString(2))
+            : null;
       }
     }
   }

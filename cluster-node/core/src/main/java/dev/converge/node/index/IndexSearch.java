@@ -1,12 +1,16 @@
 package dev.converge.node.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.converge.node.index.IndexPage.Hit;
 import dev.converge.node.index.IndexReads.EntityRow;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.entity.StateReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -37,8 +41,10 @@ final class IndexSearch {
     this.range = range;
   }
 
-  IndexCount count() {
-    long count = views.stream().mapToLong(view -> view.count(range, query.idPrefixes())).sum();
+  IndexCount count(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    long count =
+        views.stream().mapToLong(view -> view.countBy(deadline, range, query.idPrefixes())).sum();
     return new IndexCount(count, unreadable());
   }
 
@@ -46,20 +52,27 @@ final class IndexSearch {
     return views.stream().mapToLong(view -> view.unreadable(query.idPrefixes())).sum();
   }
 
-  IndexPage page() {
+  /**
+   * Returns the page.
+   *
+   * @param isRaw see {@link IndexService#forResponses}
+   */
+  IndexPage page(boolean isRaw) {
     List<Found> merged = merged();
     List<Found> page = merged.subList(0, Math.min(merged.size(), query.maxHits()));
     if (query.hasStates()) {
       for (IndexView view : views) {
-        List<String> ids =
-            page.stream().filter(one -> one.view() == view).map(one -> one.entry().id()).toList();
-        rows.putAll(view.rows(ids, true));
+        if (view.isCurrent()) {
+          List<String> ids =
+              page.stream().filter(one -> one.view() == view).map(one -> one.entry().id()).toList();
+          rows.putAll(view.rows(ids, true));
+        }
       }
     }
     List<Hit> hits = new ArrayList<>();
     int used = 0;
     while (used < page.size() && bytes < PAGE_BYTES) {
-      hit(page.get(used++)).ifPresent(hits::add);
+      hit(page.get(used++), isRaw).ifPresent(hits::add);
     }
     Optional<String> next =
         used < merged.size() ? Optional.of(page.get(used - 1).entry().cursor()) : Optional.empty();
@@ -81,7 +94,7 @@ final class IndexSearch {
     return all;
   }
 
-  private Optional<Hit> hit(Found found) {
+  private Optional<Hit> hit(Found found, boolean isRaw) {
     IndexView view = found.view();
     String id = found.entry().id();
     if (view.isErased(id)) {
@@ -101,8 +114,12 @@ final class IndexSearch {
     if (copy == null) {
       return checked(found);
     }
+    bytes += copy.length;
+    if (isRaw) {
+      RawValue text = new RawValue(new String(copy, StandardCharsets.UTF_8));
+      return Optional.of(new Hit(id, new POJONode(text)));
+    }
     try {
-      bytes += copy.length;
       return Optional.of(new Hit(id, Json.read(copy)));
     } catch (BadInputException e) {
       return checked(found); // the parser has limits, such as on nesting, that states do not

@@ -126,12 +126,40 @@ public final class IndexService implements Indexes, AutoCloseable {
 
   @Override
   public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
-    return search(type, query, query.token() != null, IndexSearch::page);
+    return search(type, query, query.token() != null, it -> it.page(false));
   }
 
   @Override
   public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
-    return search(type, query, true, IndexSearch::count);
+    return search(type, query, true, it -> it.count(timeoutOf(query)));
+  }
+
+  /**
+   * Returns these indexes for a caller that only serializes the states. A state may then be an
+   * opaque node with the stored JSON text, which saves parsing and rendering it again.
+   */
+  public Indexes forResponses() {
+    return new Indexes() {
+      @Override
+      public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
+        return search(type, query, query.token() != null, it -> it.page(true));
+      }
+
+      @Override
+      public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
+        return IndexService.this.count(type, query);
+      }
+
+      @Override
+      public List<IndexStatus> status() {
+        return IndexService.this.status();
+      }
+    };
+  }
+
+  private static Duration timeoutOf(IndexQuery query) {
+    Duration asked = query.timeout();
+    return asked == null ? DEFAULT_TIMEOUT : asked;
   }
 
   private <T> CompletionStage<T> search(
@@ -192,8 +220,7 @@ public final class IndexService implements Indexes, AutoCloseable {
   private CompletableFuture<IndexView> view(
       PartitionIndexes indexes, IndexDefinition index, IndexQuery query, boolean mustBeCurrent) {
     SessionToken token = query.token();
-    Duration asked = query.timeout();
-    Duration timeout = asked == null ? DEFAULT_TIMEOUT : asked;
+    Duration timeout = timeoutOf(query);
     if (token == null) {
       return caughtUp(indexes, index, timeout, mustBeCurrent);
     }

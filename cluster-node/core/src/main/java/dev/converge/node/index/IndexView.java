@@ -7,6 +7,8 @@ import dev.converge.pekko.journal.Tables;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * A built index in one partition, for the duration of one query. Its reads block, and throw {@link
@@ -18,6 +20,9 @@ import java.util.Map;
  * @param isCurrent whether the file included every change that preceded the query
  */
 record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, boolean isCurrent) {
+  /** The entries that a count reads between two looks at the clock. */
+  private static final int COUNT_SLICE = 100_000;
+
   int number() {
     return file.stored(index).number();
   }
@@ -29,6 +34,20 @@ record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, 
 
   long count(KeyRange range, List<String> prefixes) {
     return read(connection -> IndexReads.count(connection, number(), range, prefixes));
+  }
+
+  /** Counts, but gives up at a {@link System#nanoTime}, as timers and closing wait for queries. */
+  long countBy(long deadline, KeyRange range, List<String> prefixes) {
+    BooleanSupplier isWanted = () -> System.nanoTime() - deadline < 0;
+    OptionalLong count =
+        read(
+            connection ->
+                IndexReads.countWhile(
+                    connection, number(), range, prefixes, COUNT_SLICE, isWanted));
+    if (count.isEmpty()) {
+      throw unavailable(index, "has too many entries in this range to count them in time");
+    }
+    return count.getAsLong();
   }
 
   long unreadable(List<String> prefixes) {

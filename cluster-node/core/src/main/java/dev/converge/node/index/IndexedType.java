@@ -90,7 +90,7 @@ final class IndexedType {
     if (anyDeclared == null) {
       return new EntityEntries(id, all, null, false);
     }
-    byte[] copy = Json.write(json);
+    byte[] copy = Json.show(json); // responses include these bytes unchanged
     return new EntityEntries(id, all, copy.length > MAX_COPY_BYTES ? null : copy, false);
   }
 

@@ -25,7 +25,7 @@ public interface Indexes {
 
   /**
    * Counts the matching entries, in O(their number), once the index includes this node's journal.
-   * Ignores the query's limit and cursor.
+   * Ignores the query's limit and cursor, and fails if counting outlasts the query's timeout.
    */
   CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query);
 
