@@ -131,7 +131,19 @@ public final class IndexService implements Indexes, AutoCloseable {
         type,
         query,
         query.token() != null,
-        (views, range) -> new IndexSearch(views, query, range).page());
+        (views, range) -> new IndexSearch(views, query, range).page(false));
+  }
+
+  /**
+   * Works like {@link Indexes#find} for a caller that only serializes the states. A state may then
+   * be an opaque node with the stored JSON text, which saves parsing and rendering it again.
+   */
+  public CompletionStage<IndexPage> findForResponse(EntityType<?, ?, ?> type, IndexQuery query) {
+    return search(
+        type,
+        query,
+        query.token() != null,
+        (views, range) -> new IndexSearch(views, query, range).page(true));
   }
 
   /**
@@ -151,7 +163,7 @@ public final class IndexService implements Indexes, AutoCloseable {
   @Override
   public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
     return search(
-        type, query, true, (views, range) -> new IndexSearch(views, query, range).count());
+        type, query, true, (views, range) -> new IndexSearch(views, query, range).count(timeoutOf(query)));
   }
 
   /** Works like {@link Indexes#count} among candidates, and reads the state of each match. */
@@ -162,6 +174,11 @@ public final class IndexService implements Indexes, AutoCloseable {
         query,
         true,
         (views, range) -> new CandidateSearch(views, query, range, among).count());
+  }
+
+  private static Duration timeoutOf(IndexQuery query) {
+    Duration asked = query.timeout();
+    return asked == null ? DEFAULT_TIMEOUT : asked;
   }
 
   private <T> CompletionStage<T> search(
@@ -222,8 +239,7 @@ public final class IndexService implements Indexes, AutoCloseable {
   private CompletableFuture<IndexView> view(
       PartitionIndexes indexes, IndexDefinition index, IndexQuery query, boolean mustBeCurrent) {
     SessionToken token = query.token();
-    Duration asked = query.timeout();
-    Duration timeout = asked == null ? DEFAULT_TIMEOUT : asked;
+    Duration timeout = timeoutOf(query);
     if (token == null) {
       return caughtUp(indexes, index, timeout, mustBeCurrent);
     }

@@ -41,7 +41,7 @@ public interface ListHost {
           EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among) {
         return among.isPresent()
             ? indexes.find(type, query, among.get())
-            : indexes.find(type, query);
+            : indexes.findForResponse(type, query);
       }
 
       @Override
