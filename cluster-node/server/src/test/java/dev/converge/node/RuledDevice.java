@@ -152,8 +152,7 @@ final class RuledDevice {
         .atMost(LIMIT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> poll(0) instanceof Frame.Changes last && !last.more() && suspects.isEmpty());
+        .until(() -> poll(0) instanceof Frame.Changes last && !last.more() && suspects.isEmpty());
     return Set.copyOf(held.keySet());
   }
 

@@ -182,7 +182,7 @@ class StrangerOverHttpTest {
     for (String command :
         List.of(
             CREATE,
-            "{'command':'patch','fields':{'team':'a'}}",
+            "{'command':'patch','fields':{'team':'b'}}",
             "{'command':'patch','fields':{'title':'secret title'}}",
             "{'command':'patch','fields':{'team':'b','title':7}}",
             "{'command':'delete'}")) {

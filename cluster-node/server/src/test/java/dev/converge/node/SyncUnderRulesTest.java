@@ -155,7 +155,8 @@ class SyncUnderRulesTest {
     assertThat(eve.ask(new Frame.Presence("text", "hidden", Json.text("here"))))
         .isEqualTo(new Frame.Peers("text", "hidden", List.of(), true));
     assertThat(
-            eve.write(eve.patch("job", "hidden", "'team':'eve'"), eve.item("text", "hidden", SPLICE)))
+            eve.write(
+                eve.patch("job", "hidden", "'team':'eve'"), eve.item("text", "hidden", SPLICE)))
         .extracting(Verdict::rule)
         .containsExactly("not-allowed", "not-allowed");
     assertThat(eve.heard.toString()).doesNotContain("secret", "others");

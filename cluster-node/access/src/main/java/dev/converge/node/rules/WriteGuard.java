@@ -60,7 +60,10 @@ record WriteGuard<S>(
       // otherwise satisfy a rule with the part that is certain to lose.
       @Override
       public void resolved(S merged) {
-        if (caller != null && followed == null && !merged.equals(checked) && !merged.equals(state)) {
+        if (caller != null
+            && followed == null
+            && !merged.equals(checked)
+            && !merged.equals(state)) {
           Content before = isRecreated(state, merged) ? Content.ABSENT : old;
           Content next = states.of(type, merged);
           book.requireRule(type, id, caller, before, next, next.changedSince(before));

@@ -33,14 +33,17 @@ import java.util.TreeSet;
  * @param maxLag how long a node without a majority serves users; empty for no limit
  */
 public record AccessSettings(
-    Map<String, Map<String, Source>> rules, Map<String, Source> schemas, Optional<Duration> maxLag) {
+    Map<String, Map<String, Source>> rules,
+    Map<String, Source> schemas,
+    Optional<Duration> maxLag) {
   /** The key that names the type whose rules a type follows. */
   public static final String LIKE = "like";
 
   private static final String PATH = "converge.access";
   private static final String MAX_LAG = "max-lag";
   private static final String SCHEMA = "schema";
-  private static final String SCHEMA_VALUES = "must be a JSON Schema object or the path of its file";
+  private static final String SCHEMA_VALUES =
+      "must be a JSON Schema object or the path of its file";
   private static final List<String> EXPRESSIONS =
       List.of("readers", "grants", "create", "update", "delete", "history");
 

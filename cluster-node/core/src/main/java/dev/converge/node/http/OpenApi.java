@@ -63,7 +63,9 @@ public final class OpenApi {
     }
     if (rules.isEnabled()) {
       makeStateOptional(schemas.get("Entity"));
-      types.names().forEach(it -> makeStateOptional(schemas.get(TypeForms.className(it, "entity"))));
+      types
+          .names()
+          .forEach(it -> makeStateOptional(schemas.get(TypeForms.className(it, "entity"))));
     }
     components.putObject("schemas").setAll(schemas);
     return document;

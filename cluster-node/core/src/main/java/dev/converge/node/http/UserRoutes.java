@@ -4,9 +4,9 @@ import dev.converge.node.security.access.Principal;
 import java.util.Set;
 
 /**
- * The routes that a user under access rules may call. Any other route that requires a role is closed
- * to such a user, so a new route reveals nothing until it is listed here. A listed route that
- * touches entities must use {@link RuleCheck}, or leave that to the gateway.
+ * The routes that a user under access rules may call. Any other route that requires a role is
+ * closed to such a user, so a new route reveals nothing until it is listed here. A listed route
+ * that touches entities must use {@link RuleCheck}, or leave that to the gateway.
  */
 final class UserRoutes {
   private static final String ENTITY = "/v1/entities/{type}/{id}";

@@ -163,7 +163,10 @@ public final class IndexService implements Indexes, AutoCloseable {
   @Override
   public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
     return search(
-        type, query, true, (views, range) -> new IndexSearch(views, query, range).count(timeoutOf(query)));
+        type,
+        query,
+        true,
+        (views, range) -> new IndexSearch(views, query, range).count(timeoutOf(query)));
   }
 
   /** Works like {@link Indexes#count} among candidates, and reads the state of each match. */

@@ -10,8 +10,8 @@ final class Comparisons {
   private static final int MOST_AHEAD = 128;
 
   /**
-   * The named entities whose state was sent before the index had it. If such an entity leaves its groups
-   * at once, the index never learns that it was in them.
+   * The named entities whose state was sent before the index had it. If such an entity leaves its
+   * groups at once, the index never learns that it was in them.
    */
   private final Set<String> ahead = new HashSet<>();
 

@@ -70,7 +70,9 @@ public final class DeviceDirectory {
     return list(prefix, after, onlineOnly, limit, Optional.empty());
   }
 
-  /** Lists devices; if a user is given, only those whose latest session at a node was that user's. */
+  /**
+   * Lists devices; if a user is given, only those whose latest session at a node was that user's.
+   */
   public CompletionStage<ObjectNode> list(
       String prefix, String after, boolean onlineOnly, int limit, Optional<String> user) {
     ObjectNode query =

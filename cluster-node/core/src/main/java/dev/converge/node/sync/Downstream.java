@@ -275,7 +275,8 @@ final class Downstream {
               Frame.Changes changes = filled.frame(got.ask(), upTo, question, finalTo, node.now());
               if (user != null) {
                 return user.finish(got, changes)
-                    .thenApply(all -> new Page(all, filled.isDeferred(), false, filled.cost(), user));
+                    .thenApply(
+                        all -> new Page(all, filled.isDeferred(), false, filled.cost(), user));
               }
               if (changes.more() || wanted.isComplete()) {
                 return completedFuture(

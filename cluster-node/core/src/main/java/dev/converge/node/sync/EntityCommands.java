@@ -131,8 +131,7 @@ final class EntityCommands {
   private CompletionStage<Boolean> mayRead(WriteItem item, User user) {
     PartitionSide partition = node.findFor(item.id()).orElse(null);
     if (partition == null) {
-      return CompletableFuture.failedFuture(
-          node.unavailable(node.layout().partitionOf(item.id())));
+      return CompletableFuture.failedFuture(node.unavailable(node.layout().partitionOf(item.id())));
     }
     return node.rules()
         .readersOf(item.type(), item.id(), partition::entity)

@@ -171,7 +171,9 @@ final class GroupFile implements AutoCloseable {
     return progress.upTo();
   }
 
-  /** Returns the last key that the build has indexed; empty at first, and {@link #BUILT} at last. */
+  /**
+   * Returns the last key that the build has indexed; empty at first, and {@link #BUILT} at last.
+   */
   String buildAfter() {
     return progress.buildAfter();
   }

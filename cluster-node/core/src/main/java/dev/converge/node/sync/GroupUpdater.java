@@ -212,7 +212,8 @@ final class GroupUpdater {
     }
   }
 
-  private Judged judge(EntityType<?, ?, ?> type, String key, PendingChanges.@Nullable Change known) {
+  private Judged judge(
+      EntityType<?, ?, ?> type, String key, PendingChanges.@Nullable Change known) {
     if (!isWanted.getAsBoolean()) {
       throw new CancellationException();
     }
@@ -233,7 +234,8 @@ final class GroupUpdater {
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       if (e instanceof CancellationException
-          || (e instanceof EntityUnavailableException && e.getCause() instanceof JournalException)) {
+          || (e instanceof EntityUnavailableException
+              && e.getCause() instanceof JournalException)) {
         throw (RuntimeException) e;
       }
       LOG.warn(

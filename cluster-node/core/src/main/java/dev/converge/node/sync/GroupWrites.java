@@ -74,7 +74,9 @@ final class GroupWrites {
     }
   }
 
-  /** Notes whether an entity has to be read again by the next process, which may have other code. */
+  /**
+   * Notes whether an entity has to be read again by the next process, which may have other code.
+   */
   void setUnreadable(String key, boolean isUnreadable) throws SQLException {
     sql.update(
         isUnreadable

@@ -77,8 +77,7 @@ final class RoomAccess {
                 if (!may) {
                   rooms.evict(open, room);
                 }
-              } else if (!(Failures.cause(error)
-                  instanceof ReadDeferredException)) {
+              } else if (!(Failures.cause(error) instanceof ReadDeferredException)) {
                 sessions.end(open, UNCHECKED);
               }
             });

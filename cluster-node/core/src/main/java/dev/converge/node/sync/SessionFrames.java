@@ -156,7 +156,11 @@ final class SessionFrames {
   }
 
   private CompletionStage<List<Frame>> changes(
-      OpenSession open, Frame.Got got, Checkpoint from, @Nullable GroupCursor held, long decisions) {
+      OpenSession open,
+      Frame.Got got,
+      Checkpoint from,
+      @Nullable GroupCursor held,
+      long decisions) {
     return downstream
         .changes(open, got, from, held)
         .thenCompose(

@@ -196,8 +196,7 @@ class PartitionedBackupFileTest {
     byte[] newer = backup.clone();
     newer[16] = '4';
     assertThatThrownBy(() -> check(newer))
-        .hasMessage(
-            "the backup has format version 4, but this release reads only versions 1 to 3");
+        .hasMessage("the backup has format version 4, but this release reads only versions 1 to 3");
   }
 
   private static void assertComplete(BackupContents contents) {

@@ -29,8 +29,8 @@ final class Arrivals {
   }
 
   /**
-   * Returns the messages to process now. The patch for an edit of a text can overtake the verdict of
-   * that edit. The machine would have to drop it and fetch the whole text, so it waits here.
+   * Returns the messages to process now. The patch for an edit of a text can overtake the verdict
+   * of that edit. The machine would have to drop it and fetch the whole text, so it waits here.
    */
   List<List<Frame>> inOrder(long link, List<Frame> message, DeviceState state) {
     if (link != heldLink) {

@@ -139,7 +139,8 @@ final class Attachments {
     try {
       FileStore.Name name = new FileStore.Name(entity, reference.hash());
       byte[] stored = files.read(name);
-      byte[] content = reference.content(stored == null ? download(name, reference.size()) : stored);
+      byte[] content =
+          reference.content(stored == null ? download(name, reference.size()) : stored);
       callbacks.complete(() -> result.complete(content));
     } catch (RuntimeException | OutOfMemoryError e) {
       Throwable failure = loop.isClosed() ? EdgeException.closed() : e;

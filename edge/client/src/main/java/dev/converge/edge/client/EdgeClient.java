@@ -276,11 +276,12 @@ public final class EdgeClient implements AutoCloseable {
   /**
    * Declares all indexes of a type, and replaces earlier ones. Call it after each {@link #open}.
    *
-   * <p>An index is a list of paths. A query uses it if it tests the leading paths with {@code equal}
-   * or {@code in}, or bounds or sorts by the next ones. A path that ends with {@code []} indexes the
-   * elements of an array for {@code contains}. Indexes are built in the background, and a query
-   * waits for them. They are stored, except with a {@linkplain EdgeConfig#storageKey storage key} or
-   * {@linkplain EdgeConfig#sealed sealed fields}: those are rebuilt in memory in each run.
+   * <p>An index is a list of paths. A query uses it if it tests the leading paths with {@code
+   * equal} or {@code in}, or bounds or sorts by the next ones. A path that ends with {@code []}
+   * indexes the elements of an array for {@code contains}. Indexes are built in the background, and
+   * a query waits for them. They are stored, except with a {@linkplain EdgeConfig#storageKey
+   * storage key} or {@linkplain EdgeConfig#sealed sealed fields}: those are rebuilt in memory in
+   * each run.
    *
    * @param indexes for example {@code List.of(List.of("fields.state", "fields.due"))}; empty
    *     deletes the stored indexes
@@ -324,8 +325,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Sets the validator of a document type. A write that introduces an error, or changes a value that
-   * has one, throws {@link RefusedException} with the code {@code invalid} and is not queued.
+   * Sets the validator of a document type. A write that introduces an error, or changes a value
+   * that has one, throws {@link RefusedException} with the code {@code invalid} and is not queued.
    */
   public void validate(String type, Validator validator) {
     writes.validate(type, validator);
@@ -340,8 +341,8 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Limits the size of the attachments that the device caches, for this run. The default is 256 MiB.
-   * The least recently used files are evicted, but never {@linkplain #uploads unsent} ones.
+   * Limits the size of the attachments that the device caches, for this run. The default is 256
+   * MiB. The least recently used files are evicted, but never {@linkplain #uploads unsent} ones.
    */
   public void limitFileCache(long bytes) {
     if (bytes < 0) {

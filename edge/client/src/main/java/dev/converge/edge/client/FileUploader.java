@@ -143,7 +143,8 @@ final class FileUploader {
       if (content == null) {
         postpone(
             progress,
-            new SyncError("wrong-hash", "the copy on this device is damaged; attach the file again"));
+            new SyncError(
+                "wrong-hash", "the copy on this device is damaged; attach the file again"));
         return;
       }
       reply = send(path, content, reply, progress);
@@ -165,7 +166,8 @@ final class FileUploader {
     int stalls = 0;
     int furthest = -1;
     while (true) {
-      boolean isTooLong = reply.status() == 408 || (reply.status() == 413 && !LASTING.contains(reply.code()));
+      boolean isTooLong =
+          reply.status() == 408 || (reply.status() == 413 && !LASTING.contains(reply.code()));
       if (isTooLong) {
         chunk = Math.max(SMALLEST_CHUNK, chunk / 2);
       } else if (reply.isOk() || reply.code().equals("wrong-offset")) {

@@ -109,7 +109,8 @@ final class IndexPlan {
     canSeek = !keys.removeIf(key -> constant.contains(key.path()));
     isDescending = keys.isEmpty() ? ordering.isReversed() : ordering.descends(keys.get(0));
     // Read backwards, an index has nulls first. Only those of one path can be read separately.
-    int most = Math.min(paths.size() - fixed, Math.min(keys.size(), isDescending ? 1 : keys.size()));
+    int most =
+        Math.min(paths.size() - fixed, Math.min(keys.size(), isDescending ? 1 : keys.size()));
     while (ordered < most
         && keys.get(ordered).path().equals(paths.get(fixed + ordered))
         && keys.get(ordered).strings() == null

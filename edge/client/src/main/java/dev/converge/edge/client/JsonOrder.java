@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import java.math.BigDecimal;
 
 /**
- * The order of values in queries, which the browser client shares ({@code edge/vectors/queries.json}),
- * and ASCII keys that sort in the same order.
+ * The order of values in queries, which the browser client shares ({@code
+ * edge/vectors/queries.json}), and ASCII keys that sort in the same order.
  */
 final class JsonOrder {
   /** Ends a key. It sorts before every other character of a key. */

@@ -89,7 +89,8 @@ final class Queries {
         Predicate<String> matches = id -> rows.matching(query, id) != null;
         Predicate<String> inRange =
             plan.isExact() ? id -> id.startsWith(query.area().prefix()) : matches;
-        if (propose(ofType, plan, Long.MAX_VALUE, counting(inRange, count), counting(matches, count))) {
+        if (propose(
+            ofType, plan, Long.MAX_VALUE, counting(inRange, count), counting(matches, count))) {
           return count[0];
         }
       }

@@ -93,7 +93,8 @@ final class TypeIndexes {
    * @param inRange takes an id from the plan's ranges, and returns whether it matches
    * @param unordered takes the id of an entity whose values are too long for a key
    */
-  void propose(IndexPlan plan, long wanted, Predicate<String> inRange, Predicate<String> unordered) {
+  void propose(
+      IndexPlan plan, long wanted, Predicate<String> inRange, Predicate<String> unordered) {
     updateAll();
     for (List<Range> run : plan.runs()) {
       read(plan, run, wanted, inRange);

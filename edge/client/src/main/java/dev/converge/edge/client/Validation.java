@@ -40,7 +40,9 @@ final class Validation {
     validators.put(type, validator);
   }
 
-  /** Throws {@link RefusedException} if a command is invalid. Call it under the lock of the loop. */
+  /**
+   * Throws {@link RefusedException} if a command is invalid. Call it under the lock of the loop.
+   */
   void check(EntityName name, JsonNode given) {
     Validator validator = validators.get(name.type());
     JsonNode command = validator != null && Decision.is(given) ? Decision.choose(given) : given;
@@ -82,7 +84,10 @@ final class Validation {
     Sealing sealing = types.sealing(name.type());
     JsonNode value = sealing == null ? stored : new SealedDocument(sealing, name, stored).value();
     Map<String, JsonNode> fields = new TreeMap<>();
-    value.path("fields").properties().forEach(field -> fields.put(field.getKey(), field.getValue()));
+    value
+        .path("fields")
+        .properties()
+        .forEach(field -> fields.put(field.getKey(), field.getValue()));
     fields.keySet().removeIf(FileReference::isMarker);
     return fields;
   }

@@ -44,7 +44,10 @@ class AttachmentsTest {
   }
 
   private EdgeConfig config() {
-    return EdgeConfig.in(folder.toFile()).documents("job").gateway(server.address()).settings(QUICK);
+    return EdgeConfig.in(folder.toFile())
+        .documents("job")
+        .gateway(server.address())
+        .settings(QUICK);
   }
 
   /** Opens a paused device. No state confirms its writes, so they stay in its view. */
@@ -164,7 +167,8 @@ class AttachmentsTest {
       await(() -> copies().size() == 3);
       phone.leave("job", JOB);
       await(() -> copies().size() == 2);
-      gateway.states = List.of(EntityState.erased("job", "erased", NodeStates.token(2), 2, "asked"));
+      gateway.states =
+          List.of(EntityState.erased("job", "erased", NodeStates.token(2), 2, "asked"));
       phone.sync().join();
       await(() -> copies().size() == 1);
       phone.signOut();
@@ -175,7 +179,8 @@ class AttachmentsTest {
   @Test
   void a_file_of_a_sealed_field_leaves_the_device_encrypted() {
     byte[] scan = "a confidential scan".getBytes(ISO_8859_1);
-    try (EdgeClient phone = open(config().sealed("job", Keyring.of("k", AesGcm.newKey()), "scans"))) {
+    try (EdgeClient phone =
+        open(config().sealed("job", Keyring.of("k", AesGcm.newKey()), "scans"))) {
       EdgeDocument job = phone.document("job", JOB);
       JsonNode reference = job.attach("scans", scan, "text/plain");
       String hash = reference.path("$file").asText();

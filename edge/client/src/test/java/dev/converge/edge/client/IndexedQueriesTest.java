@@ -24,16 +24,38 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Indexes and watches give what a plain scan gives. {@code -Dconverge.seed=N} replays a history. */
+/**
+ * Indexes and watches give what a plain scan gives. {@code -Dconverge.seed=N} replays a history.
+ */
 @Timeout(120)
 class IndexedQueriesTest {
   private static final List<List<String>> INDEXES =
       List.of(
-          List.of("fields.a", "fields.b"), List.of("fields.b"), List.of("fields.tags[]", "fields.a"));
+          List.of("fields.a", "fields.b"),
+          List.of("fields.b"),
+          List.of("fields.tags[]", "fields.a"));
   private static final List<Object> SCALARS =
       List.of(
-          -120, -1.25, -1.2, 0, 0.5, 7, 70, "", "a", "a b", "a!", "ab", "~", "é", "😀", "～", false,
-          true, "x".repeat(2_000), "x".repeat(2_000) + "y");
+          -120,
+          -1.25,
+          -1.2,
+          0,
+          0.5,
+          7,
+          70,
+          "",
+          "a",
+          "a b",
+          "a!",
+          "ab",
+          "~",
+          "é",
+          "😀",
+          "～",
+          false,
+          true,
+          "x".repeat(2_000),
+          "x".repeat(2_000) + "y");
   private static final Query JOBS = Query.of("job");
 
   @TempDir Path folder;
@@ -216,7 +238,8 @@ class IndexedQueriesTest {
     sync(
         phone,
         IntStream.range(0, jobs)
-            .mapToObj(i -> NodeStates.document("job", "j" + i, ++events, Map.of("a", i % 2, "b", i)))
+            .mapToObj(
+                i -> NodeStates.document("job", "j" + i, ++events, Map.of("a", i % 2, "b", i)))
             .toList());
   }
 

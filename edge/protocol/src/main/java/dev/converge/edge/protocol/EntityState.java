@@ -106,7 +106,8 @@ public record EntityState(
     StatePatch made = StatePatch.between(base.seen, base.state, state, form);
     long size = FrameCodec.bytes(made.steps()).length + (long) base.seen.length();
     return size * 10 < FrameCodec.bytes(state).length * 8L
-        ? new EntityState(type, id, seen, time, null, form, version, null, made, false, null, groups)
+        ? new EntityState(
+            type, id, seen, time, null, form, version, null, made, false, null, groups)
         : this;
   }
 

@@ -28,7 +28,8 @@ public record ProviderUsers(Credentials provider, Predicate<String> isTaken)
   private Principal distinct(Principal who) {
     String name = who.name();
     return name.startsWith(PREFIX) || name.startsWith(DEVICE) || isTaken.test(name)
-        ? new Principal(PREFIX + name, who.role(), who.scopes(), who.until(), who.device(), who.user())
+        ? new Principal(
+            PREFIX + name, who.role(), who.scopes(), who.until(), who.device(), who.user())
         : who;
   }
 }

@@ -164,7 +164,10 @@ final class Applier {
     if (state.gone()) {
       if (Groups.govern(turn) && !turn.isStale && (isMore || isAllThereIs)) {
         Groups.gone(turn, name, known, seen, isUnsure(turn, name, seen));
-      } else if (known.isMatch() && !turn.isInArea(name) && !turn.isStale && (isMore || isAllThereIs)) {
+      } else if (known.isMatch()
+          && !turn.isInArea(name)
+          && !turn.isStale
+          && (isMore || isAllThereIs)) {
         turn.leave(name);
       } else {
         turn.behind(name, known);

@@ -108,8 +108,9 @@ public final class DeviceSync {
       end(turn, new SyncError(SyncError.PAUSED, ""));
       turn.go(Phase.PAUSED);
     } else if (input instanceof Input.AcceptNewUser) {
-      turn.facts = new ClusterFacts(
-          turn.facts.history(), null, turn.facts.commandLimit(), turn.facts.access());
+      turn.facts =
+          new ClusterFacts(
+              turn.facts.history(), null, turn.facts.commandLimit(), turn.facts.access());
       if (turn.phase != Phase.PAUSED) {
         begin(turn);
       }

@@ -84,7 +84,9 @@ public final class FileClient {
     return ascii.toString();
   }
 
-  /** Appends {@code length} bytes from {@code offset}. With no bytes, it only asks for the offset. */
+  /**
+   * Appends {@code length} bytes from {@code offset}. With no bytes, it only asks for the offset.
+   */
   public Reply append(long gateway, String path, byte[] content, int offset, int length) {
     try {
       HttpURLConnection request = open(gateway, path);
@@ -124,7 +126,8 @@ public final class FileClient {
         copy(in, bytes, size);
       }
       if (bytes.size() < size) {
-        throw new IOException("the response ended after " + bytes.size() + " of " + size + " bytes");
+        throw new IOException(
+            "the response ended after " + bytes.size() + " of " + size + " bytes");
       }
       return new Reply(status, "", "", MissingNode.getInstance());
     } catch (IOException | BearerToken.UnavailableException e) {
@@ -169,7 +172,10 @@ public final class FileClient {
     return new Reply(
         status,
         code.isEmpty() ? "http-" + status : code,
-        ShownAddress.of(address(gateway)) + " returned " + status + (detail.isEmpty() ? "" : ": " + detail),
+        ShownAddress.of(address(gateway))
+            + " returned "
+            + status
+            + (detail.isEmpty() ? "" : ": " + detail),
         body);
   }
 

@@ -82,7 +82,8 @@ public final class FileStore {
   private void adopt(EntityName entity, File file) {
     Matcher parts = FILE.matcher(file.getName());
     if (!parts.matches()) {
-      var unused = file.getName().matches(FILES) && file.getName().endsWith(".part") && file.delete();
+      var unused =
+          file.getName().matches(FILES) && file.getName().endsWith(".part") && file.delete();
       return;
     }
     Name name = new Name(entity, String.valueOf(parts.group(1)));
@@ -153,7 +154,8 @@ public final class FileStore {
     File owner = new File(directory, ENTITY);
     if (!owner.exists()) {
       Files.createDirectories(directory.toPath());
-      DurableFiles.replace(owner.toPath(), Json.write(Json.array().add(entity.type()).add(entity.id())));
+      DurableFiles.replace(
+          owner.toPath(), Json.write(Json.array().add(entity.type()).add(entity.id())));
       DurableFiles.syncName(directory.toPath());
       DurableFiles.syncName(root.toPath());
     }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The sorted index keys of one entity type. Keys are ASCII and unique. Used by one thread at a time;
- * its methods throw {@link StoreException} on disk failures.
+ * The sorted index keys of one entity type. Keys are ASCII and unique. Used by one thread at a
+ * time; its methods throw {@link StoreException} on disk failures.
  */
 public interface KeyTable {
   /** A key, and the id of its entity. */

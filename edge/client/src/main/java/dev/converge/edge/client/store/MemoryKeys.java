@@ -33,7 +33,8 @@ public final class MemoryKeys implements KeyTable {
   public List<Entry> scan(String from, String to, boolean isDescending, int limit) {
     NavigableMap<String, String> range = ids.subMap(from, true, to, false);
     List<Entry> page = new ArrayList<>();
-    for (Map.Entry<String, String> key : (isDescending ? range.descendingMap() : range).entrySet()) {
+    for (Map.Entry<String, String> key :
+        (isDescending ? range.descendingMap() : range).entrySet()) {
       if (page.size() == limit) {
         break;
       }

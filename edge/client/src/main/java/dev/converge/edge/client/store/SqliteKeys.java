@@ -71,7 +71,8 @@ final class SqliteKeys implements KeyTable {
                 "INSERT INTO index_stale SELECT type, id FROM entity WHERE type = ?", type);
           }
           database.execute(
-              "INSERT OR IGNORE INTO index_stale SELECT type, id FROM pending WHERE type = ?", type);
+              "INSERT OR IGNORE INTO index_stale SELECT type, id FROM pending WHERE type = ?",
+              type);
         });
     return new SqliteKeys(database, type);
   }
