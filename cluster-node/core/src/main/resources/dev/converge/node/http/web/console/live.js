@@ -69,15 +69,13 @@ export function useAnswers(paths, interval = INTERVAL_MILLIS) {
   const [answers, setAnswers] = useState(/** @type {Record<string, Answer<T> | undefined>} */ ({}));
   useEffect(() => {
     setAnswers((old) => Object.fromEntries(paths.map((path) => [path, old[path]])));
-    const stops = paths
-      .filter(Boolean)
-      .map((path) =>
-        poll(
-          (signal) => ask('GET', path, { signal }),
-          interval,
-          (/** @type {Answer<T>} */ answer) => setAnswers((old) => ({ ...old, [path]: { ...old[path], ...answer } })),
-        ),
-      );
+    const stops = paths.filter(Boolean).map((path) =>
+      poll(
+        (signal) => ask('GET', path, { signal }),
+        interval,
+        (/** @type {Answer<T>} */ answer) => setAnswers((old) => ({ ...old, [path]: { ...old[path], ...answer } })),
+      ),
+    );
     return () => {
       for (const stop of stops) stop();
     };
