@@ -43,7 +43,7 @@ export function useDocument(type, id) {
     const subscribe = (/** @type {() => void} */ notify) => lingering(handle.watch(notify));
     return { handle, subscribe, read: () => handle.view() };
   }, [client, type, id]);
-  return /** @type {DocumentOf<N>} */ ([useSource(source), source.handle]);
+  return /** @type {DocumentOf<N>} */ (/** @type {unknown} */ ([useSource(source), source.handle]));
 }
 
 /** @template T @param {(client: EdgeClient) => T} read */
