@@ -48,6 +48,16 @@
         <directory>plugin/src/main</directory>
         <targetPath>dev/converge/examples/plugin/sources</targetPath>
       </resource>
+      <resource>
+        <!-- The settings and the committed build of the work-orders application, which runs without Node.js. -->
+        <directory>work-orders</directory>
+        <targetPath>dev/converge/examples/workorders</targetPath>
+        <includes>
+          <include>node.conf</include>
+          <include>*.schema.json</include>
+          <include>dist/*</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

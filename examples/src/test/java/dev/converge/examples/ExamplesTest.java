@@ -21,7 +21,8 @@ class ExamplesTest {
           "read-model",
           "replicated-counter",
           "take-over",
-          "edge-telemetry");
+          "edge-telemetry",
+          "work-orders");
 
   @Test
   void everyExampleHasANameAndALineAndThoseThatSpeakHttpTakeAUrl() {
@@ -41,7 +42,8 @@ class ExamplesTest {
             "read-model",
             "replicated-counter",
             "shopping-cart-orset",
-            "take-over");
+            "take-over",
+            "work-orders");
     for (ExampleMain example : examples) {
       CommandLine line = new CommandLine(example);
       assertThat(line.getCommandSpec().usageMessage().description()).hasSize(1);

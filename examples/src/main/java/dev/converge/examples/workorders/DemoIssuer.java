@@ -1,0 +1,79 @@
+package dev.converge.examples.workorders;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A stand-in for an identity provider, for demonstration only: it signs tokens without
+ * authenticating anyone. Its key exists only in memory. Thread-safe.
+ */
+final class DemoIssuer {
+  static final String AUDIENCE = "converge";
+  static final String ROLES_CLAIM = "roles";
+  static final String ADMIN = "admin";
+
+  private static final Set<String> USERS =
+      Set.of("lead", "lead-2", "worker-1", "worker-2", "worker-3");
+  private static final Duration LIFETIME = Duration.ofHours(1);
+
+  private final URI url;
+  private final ECKey key;
+
+  DemoIssuer(URI url) {
+    this.url = url;
+    try {
+      this.key = new ECKeyGenerator(Curve.P_256).keyIDFromThumbprint(true).generate();
+    } catch (JOSEException e) {
+      throw new IllegalStateException("this JVM cannot generate a P-256 key", e);
+    }
+  }
+
+  /** Returns the public key as a JSON Web Key Set. */
+  String keys() {
+    return new JWKSet(key.toPublicJWK()).toString();
+  }
+
+  /** Returns a token for a demo user. It names no team: membership documents grant those. */
+  Optional<String> userToken(String user) {
+    return USERS.contains(user) ? Optional.of(sign(user, List.of("write"))) : Optional.empty();
+  }
+
+  /** Returns a token that is exempt from the access rules. It is never served. */
+  String adminToken() {
+    return sign(ADMIN, List.of("write", ADMIN));
+  }
+
+  private String sign(String subject, List<String> roles) {
+    JWTClaimsSet claims =
+        new JWTClaimsSet.Builder()
+            .issuer(url.toString())
+            .audience(AUDIENCE)
+            .subject(subject)
+            .expirationTime(Date.from(Instant.now().plus(LIFETIME)))
+            .claim(ROLES_CLAIM, roles)
+            .build();
+    JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build();
+    SignedJWT token = new SignedJWT(header, claims);
+    try {
+      token.sign(new ECDSASigner(key));
+    } catch (JOSEException e) {
+      throw new IllegalStateException("this JVM cannot sign with ES256", e);
+    }
+    return token.serialize();
+  }
+}

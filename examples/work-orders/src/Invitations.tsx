@@ -1,0 +1,31 @@
+import { useClient } from '@converge/edge/react';
+import { useTeams } from './memberships';
+import { useAttempt } from './Toasts';
+import { Icon } from './ui';
+
+export function Invitations() {
+  const client = useClient();
+  const attempt = useAttempt();
+  return useTeams().invitations.map(({ id, team, role }) => {
+    const member = client.document('member', id);
+    return (
+      <div className="banner" key={id}>
+        <Icon name="mail" />
+        <div>
+          <strong>You are invited to team {team}</strong>
+          <p>
+            As a {role}, you will see {role === 'lead' ? 'all of its jobs' : 'the jobs that are assigned to you'}.
+          </p>
+        </div>
+        <div className="actions">
+          <button type="button" className="primary" onClick={() => attempt(() => member.patch({ accepted: true }))}>
+            Accept
+          </button>
+          <button type="button" onClick={() => attempt(() => member.delete())}>
+            Decline
+          </button>
+        </div>
+      </div>
+    );
+  });
+}

@@ -1,0 +1,36 @@
+// Describes failed writes to users.
+import type { Edit, Write } from '@converge/edge';
+import { nameOf } from './demo';
+import { type Job, STATES } from './documents';
+
+/** An error of the client. A write that violates a schema has `errors`. */
+export type Failure = Pick<Write, 'errors'> & { message?: string };
+
+export const reasonOf = ({ errors, message = 'The write failed.' }: Failure) =>
+  errors?.length ? errors.map((error) => error.message).join(' ') : message;
+
+export function refusalOf({ rule, why, errors }: Write) {
+  if (rule !== 'not-allowed') return reasonOf({ errors, message: why });
+  return 'You did not have permission when it arrived. A job may have been reassigned, or your team may have changed.';
+}
+
+function describeField([name, value]: [string, unknown]) {
+  if (name === 'state') return `Set the status to “${STATES[value as Job['state']]}”`;
+  if (name === 'assignee') return value ? `Assign to ${nameOf(String(value))}` : 'Remove the assignee';
+  return `Set ${name} to “${value}”`;
+}
+
+/** Describes what writes to one entity contain, so that the user can pass it on. */
+export function contentOf(writes: readonly Write[]) {
+  const commands = writes.map((write) => write.command);
+  if (writes[0]?.type === 'text') {
+    const typed = commands.flatMap(({ runs = {} }) => Object.values<{ text?: string }>(runs).map((run) => run.text));
+    return typed.length ? `Add to the note: “${typed.join('')}”` : 'Delete from the note';
+  }
+  const parts = commands.flatMap(({ command, fields = {}, edits = [] }) => {
+    if (command === 'delete') return 'Delete';
+    const photos = (edits as Edit[]).map(({ op }) => (op === 'push' ? 'Add a photo' : 'Remove a photo'));
+    return [...Object.entries(fields).map(describeField), ...photos];
+  });
+  return parts.join(' · ');
+}

@@ -1,0 +1,85 @@
+// Small components that several pages share.
+import { type ReactNode, useEffect, useRef } from 'react';
+import { formatDate, today } from './dates';
+import { nameOf, USERS } from './demo';
+import type { Job } from './documents';
+import logo from './icon.svg';
+
+const ICONS = {
+  alert: 'M12 8v5m0 3.5v.01M21 12a9 9 0 1 1-18 0 9 9 0 0 1 18 0',
+  back: 'm14 6-6 6 6 6',
+  calendar: 'M4 10h16M8 3v4m8-4v4M6 5h12a2 2 0 0 1 2 2v11a2 2 0 0 1-2 2H6a2 2 0 0 1-2-2V7a2 2 0 0 1 2-2',
+  camera:
+    'M5 7h3l2-3h4l2 3h3a2 2 0 0 1 2 2v9a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2V9a2 2 0 0 1 2-2m10 6a3 3 0 1 1-6 0 3 3 0 0 1 6 0',
+  clock: 'M12 7v5l3 2m6-2a9 9 0 1 1-18 0 9 9 0 0 1 18 0',
+  close: 'm7 7 10 10M17 7 7 17',
+  jobs: 'm3 7 2 2 4-4M3 17l2 2 4-4m4-8h8m-8 10h8',
+  mail: 'm3 8 9 6 9-6M5 5h14a2 2 0 0 1 2 2v10a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2V7a2 2 0 0 1 2-2',
+  next: 'm10 6 6 6-6 6',
+  pin: 'M12 21s7-6 7-11a7 7 0 0 0-14 0c0 5 7 11 7 11m2-11a2 2 0 1 1-4 0 2 2 0 0 1 4 0',
+  plus: 'M12 5v14M5 12h14',
+  teams: 'M2 20a7 6 0 0 1 14 0M13 7a4 4 0 1 1-8 0 4 4 0 0 1 8 0m4-3a4 4 0 0 1 0 6m2 5a6 6 0 0 1 3 5',
+};
+
+export function Icon({ name }: { name: keyof typeof ICONS }) {
+  return (
+    <svg className="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={ICONS[name]} />
+    </svg>
+  );
+}
+
+export function Brand() {
+  return (
+    <div className="brand">
+      <img src={logo} alt="" />
+      <span>Work orders</span>
+    </div>
+  );
+}
+
+export function Avatar({ user = '' }: { user?: string }) {
+  const name = nameOf(user);
+  return (
+    <span className="avatar" data-color={Object.keys(USERS).indexOf(user)} role="img" aria-label={name} title={name}>
+      {user
+        ? name
+            .split(' ')
+            .map((word) => word.charAt(0))
+            .join('')
+        : '–'}
+    </span>
+  );
+}
+
+export function Due({ due = '', state }: Partial<Pick<Job, 'due' | 'state'>>) {
+  const isOverdue = state !== 'done' && due < today();
+  return (
+    <span className={isOverdue ? 'fact overdue' : 'fact'}>
+      <Icon name="calendar" />
+      {formatDate(due)}
+      {isOverdue && ', overdue'}
+    </span>
+  );
+}
+
+export function Empty({ title, children }: { title: string; children?: ReactNode }) {
+  return (
+    <div className="empty">
+      <Icon name="jobs" />
+      <strong>{title}</strong>
+      <p>{children}</p>
+    </div>
+  );
+}
+
+export function Dialog({ title, onClose, children }: { title: string; onClose: () => void; children: ReactNode }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} onClose={onClose} aria-label={title}>
+      <h2>{title}</h2>
+      {children}
+    </dialog>
+  );
+}
