@@ -10,6 +10,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.NodeBuilder;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +61,7 @@ public final class ClockedCluster implements AutoCloseable {
   private final Path folder;
   private final TestClock clock;
   private final Supplier<DatabaseConfig> databases;
+  private final Optional<Accounts> accounts;
   private final List<Peer> peers = new ArrayList<>();
   private final Map<Integer, Storage> storage = new ConcurrentSkipListMap<>();
   private final Map<Integer, ConvergeNode> running = new ConcurrentSkipListMap<>();
@@ -83,6 +86,17 @@ public final class ClockedCluster implements AutoCloseable {
   /** Reserves ports for {@code size} nodes; {@code databases} creates an empty database. */
   public ClockedCluster(
       Path folder, int size, TestClock clock, Supplier<DatabaseConfig> databases) {
+    this(folder, size, clock, databases, null);
+  }
+
+  /** With accounts, the nodes require tokens and have the document types of {@link TeamRules}. */
+  ClockedCluster(
+      Path folder,
+      int size,
+      TestClock clock,
+      Supplier<DatabaseConfig> databases,
+      @Nullable Accounts accounts) {
+    this.accounts = Optional.ofNullable(accounts);
     this.folder = folder;
     this.clock = clock;
     this.databases = databases;
@@ -121,6 +135,15 @@ public final class ClockedCluster implements AutoCloseable {
                     type,
                     new DocumentTypeConfig(
                         resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
+    if (accounts.isPresent()) {
+      Map.of("member", OnCreateCreate.FIRST_WINS, "job", OnCreateCreate.MERGE)
+          .forEach(
+              (type, creation) ->
+                  documents.put(
+                      type,
+                      new DocumentTypeConfig(
+                          Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, creation)));
+    }
     Peer self = peers.get(node);
     return NodeConfig.builder(self.name())
         .dataDir(own.folder())
@@ -130,6 +153,7 @@ public final class ClockedCluster implements AutoCloseable {
         .peers(peers)
         .faultsEnabled(true)
         .documents(documents)
+        .access(accounts.map(Accounts::config).orElse(AccessConfig.DEFAULT))
         .build();
   }
 
@@ -192,7 +216,7 @@ public final class ClockedCluster implements AutoCloseable {
   Path backUp(int from) throws Exception {
     Path file = folder.resolve("cluster-" + names.addAndGet(1) + ".backup");
     Files.createDirectories(folder);
-    HttpRequest backup = HttpRequest.newBuilder(uri(from, "/v1/backup?complete=true")).build();
+    HttpRequest backup = request(from, "/v1/backup?complete=true").build();
     assertThat(HTTP.send(backup, BodyHandlers.ofFile(file)).statusCode()).isEqualTo(200);
     return file;
   }
@@ -232,23 +256,47 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   EdgeConfig deviceConfig(String name) {
-    return EdgeConfig.in(folder.resolve(name).toFile())
-        .device(name)
-        .documents("note")
-        .documents("contract")
-        .documents("offer")
-        .platform(clock);
+    EdgeConfig config =
+        EdgeConfig.in(folder.resolve(name).toFile())
+            .device(name)
+            .documents("note")
+            .documents("contract")
+            .documents("offer")
+            .platform(clock);
+    return accounts.isPresent() ? config.credential(Accounts.OPERATOR) : config;
+  }
+
+  Accounts accounts() {
+    return accounts.orElseThrow();
+  }
+
+  /** Starts a request of the operator. */
+  private HttpRequest.Builder request(int node, String path) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(uri(node, path));
+    return accounts.isPresent()
+        ? request.header("Authorization", "Bearer " + Accounts.OPERATOR)
+        : request;
+  }
+
+  /** Sends a user's request, with the context of every acknowledged write. */
+  HttpResponse<byte[]> getAs(String user, int node, String path) {
+    HttpRequest request =
+        withContext(request(node, path), acknowledged.text())
+            .setHeader("Authorization", "Bearer " + accounts().token(user))
+            .timeout(LIMIT)
+            .build();
+    return HTTP.sendAsync(request, BodyHandlers.ofByteArray()).join();
   }
 
   public Response get(int node, String path) {
-    return send(HttpRequest.newBuilder(uri(node, path)));
+    return send(request(node, path));
   }
 
   /** Reads an entity, such as {@code cart/c1}, once the node has every acknowledged write. */
   public Response read(int node, String entity) {
     return send(
         withContext(
-            HttpRequest.newBuilder(uri(node, "/v1/entities/" + entity + "?read=session")),
+            request(node, "/v1/entities/" + entity + "?read=session"),
             acknowledged.text()));
   }
 
@@ -256,7 +304,7 @@ public final class ClockedCluster implements AutoCloseable {
   Response list(int node, String query) {
     return send(
         withContext(
-            HttpRequest.newBuilder(uri(node, "/v1/entities/" + query)), acknowledged.text()));
+            request(node, "/v1/entities/" + query), acknowledged.text()));
   }
 
   /** Returns the states of a type that a node has, by id. */
@@ -304,7 +352,7 @@ public final class ClockedCluster implements AutoCloseable {
     clock.advance(Duration.ofMillis(1));
     Response response =
         send(
-            withContext(HttpRequest.newBuilder(uri(node, path)), context)
+            withContext(request(node, path), context)
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofByteArray(Json.write(body))));
     if (!path.startsWith("/v1/data")) { // the store has tokens of its own
@@ -402,7 +450,7 @@ public final class ClockedCluster implements AutoCloseable {
   public boolean isCompacted(int node, String entity) {
     JsonNode version = read(node, entity).expect(200).body().path("version");
     HttpRequest export =
-        HttpRequest.newBuilder(uri(node, "/v1/entities/" + entity + "/export")).build();
+        request(node, "/v1/entities/" + entity + "/export").build();
     HttpResponse<String> response = HTTP.sendAsync(export, BodyHandlers.ofString()).join();
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     long rows = response.body().lines().filter(line -> line.contains("\"dot\"")).count();

@@ -60,25 +60,29 @@ final class Lifecycle implements AutoCloseable {
   private final TestClock clock = TestClock.inThePast();
   private final long began = clock.wallMillis();
   private final Oracle oracle = new Oracle();
+  private final Accounts accounts;
   private final ClockedCluster cluster;
   private final Workload workload;
   private final Consumers consumers;
   private final Reminders reminders;
+  private final TeamJobs jobs;
   private final OfflineAuthors authors;
   private final int[] versions = new int[3];
   private final List<String> log = new ArrayList<>();
   private @Nullable TroubledDevice troubled;
 
-  Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) {
+  Lifecycle(long seed, Path folder, Supplier<DatabaseConfig> databases) throws Exception {
     this.folder = folder;
     this.databases = databases;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.hasBusyPartition = seed % 3 == 0;
     this.hasReboot = seed % 3 == 2 && databases == SQLITE && BootId.read() != null;
-    this.cluster = new ClockedCluster(folder, versions.length, clock, databases);
+    this.accounts = new Accounts(folder);
+    this.cluster = new ClockedCluster(folder, versions.length, clock, databases, accounts);
     this.workload = new Workload(random, oracle);
     this.consumers = new Consumers(cluster);
     this.reminders = new Reminders(cluster, clock);
+    this.jobs = new TeamJobs(cluster);
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
   }
 
@@ -125,6 +129,7 @@ final class Lifecycle implements AutoCloseable {
     while (authors.nextReturn() != Long.MAX_VALUE) {
       passUntil(authors.nextReturn());
     }
+    take(new Step("users return after ninety days", jobs::devicesReturn));
     take(new Step("end", this::end));
     take(new Step("a read model begins during writes", this::newReadModel));
     take(new Step("export and import", this::exportAndImport));
@@ -194,10 +199,12 @@ final class Lifecycle implements AutoCloseable {
     }
     List.of("cart/a", "contract/a", "offer/a", "note/a", "counter/a", "ledger/a")
         .forEach(entity -> burst(anyNode(), entity));
+    jobs.begin(BURST);
     deliverEverything();
     // Checkpoints cover only what has left memory, and the first ones are needed for compaction.
     for (int node : cluster.running()) {
       everyEntity().forEach(entity -> cluster.read(node, entity));
+      jobs.load(node);
       cluster.awaitRelease(node);
     }
   }
@@ -250,6 +257,7 @@ final class Lifecycle implements AutoCloseable {
     // Reading final events makes the node write checkpoints of them when it stops.
     cluster.settle();
     oracle.entities().forEach(entity -> cluster.read(node, entity));
+    jobs.load(node);
     cluster.stop(node);
     versions[node] = version;
     cluster.start(deployment(version), node);
@@ -317,6 +325,8 @@ final class Lifecycle implements AutoCloseable {
     for (String type : List.of("cart", "ledger")) {
       new StatesReader(cluster, type).verify(0, oracle.states(type, versions[0]));
     }
+    jobs.awaitCompaction();
+    jobs.withdrawAccess();
   }
 
   /** The writes follow the first states, and must arrive as events, even at another node. */
@@ -428,6 +438,7 @@ final class Lifecycle implements AutoCloseable {
         }
       }
       IndexQueries.verify(cluster, node, oracle, versions[node]);
+      jobs.verify(node, rules(versions[node]));
     }
     reminders.verifyRings();
   }
@@ -435,7 +446,13 @@ final class Lifecycle implements AutoCloseable {
   private Deployment deployment(int version) {
     Deployment ledgers = Ledgers.deployment(version, consumers::mail);
     return new Deployment(
-        ledgers.offers(), node -> Reminders.addTo(IndexQueries.addTo(ledgers.types().apply(node))));
+        ledgers.offers(),
+        node ->
+            rules(version).addTo(Reminders.addTo(IndexQueries.addTo(ledgers.types().apply(node)))));
+  }
+
+  private static TeamRules rules(int version) {
+    return version == Ledgers.NEWEST ? TeamRules.SECOND : TeamRules.FIRST;
   }
 
   private int anyNode() {
@@ -456,5 +473,6 @@ final class Lifecycle implements AutoCloseable {
       troubled.close();
     }
     cluster.close();
+    accounts.close();
   }
 }

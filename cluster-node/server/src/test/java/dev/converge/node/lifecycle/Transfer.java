@@ -26,7 +26,8 @@ final class Transfer {
       Path file,
       Map<String, JsonNode> expected)
       throws IOException {
-    converge("export", type, "--out", file.toString(), "--url", url(source));
+    String token = source.accounts().operatorFile().toString();
+    converge("export", type, "--out", file.toString(), "--url", url(source), "--token-file", token);
     converge("import", type, file.toString(), "--url", url(target));
     String what = "the import of " + Files.readString(file);
     // An empty cart needs no command, so the target does not list it.

@@ -1,0 +1,118 @@
+package dev.converge.node.lifecycle;
+
+import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.NodeBuilder;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Access rules for teams and their jobs, and an oracle for them that shares no code with the nodes.
+ * Contents are keyed by {@code type/id}.
+ *
+ * @param personField the field that names the user who may read a job besides the team's leads
+ * @param maxTitle the schema's limit on the length of a job's title
+ */
+record TeamRules(String personField, int maxTitle) {
+  static final TeamRules FIRST = new TeamRules("assignee", 100);
+
+  /** Gives and takes access without any write, and makes stored documents invalid. */
+  static final TeamRules SECOND = new TeamRules("inspector", 20);
+
+  static final List<String> TYPES = List.of("member", "job", "text");
+
+  NodeBuilder addTo(NodeBuilder node) {
+    String settings =
+        """
+        converge {
+          files.enabled = on
+          documents.job.schema {
+            type = object
+            required = [team, assignee]
+            properties.title { type = string, maxLength = %d }
+          }
+          access {
+            member {
+              readers = "['team:' + doc.team]"
+              grants = "{doc.user: ['team:' + doc.team, doc.role + ':' + doc.team]}"
+              create = "'lead:' + doc.team in user.groups"
+              delete = "'lead:' + old.team in user.groups || old.user == user.id"
+            }
+            job {
+              readers = "['lead:' + doc.team, 'user:' + doc.%s]"
+              update = "'lead:' + old.team in user.groups || changed.all(f, f in ['title', 'state', 'photos'])"
+            }
+            text.like = job
+          }
+        }
+        """
+            .formatted(maxTitle, personField);
+    return node.settings(ConfigFactory.parseString(settings));
+  }
+
+  /** Returns the part of all contents that a user may read. */
+  Map<String, JsonNode> readable(String user, Map<String, JsonNode> all) {
+    Set<String> teams = new HashSet<>();
+    Set<String> led = new HashSet<>();
+    all.forEach(
+        (key, fields) -> {
+          if (key.startsWith("member/") && fields.path("user").asText().equals(user)) {
+            teams.add(fields.path("team").asText());
+            if (fields.path("role").asText().equals("lead")) {
+              led.add(fields.path("team").asText());
+            }
+          }
+        });
+    Map<String, JsonNode> readable = new TreeMap<>();
+    all.forEach(
+        (key, content) -> {
+          JsonNode job = all.getOrDefault(key.replace("text/", "job/"), json("{}"));
+          boolean mayRead =
+              key.startsWith("member/")
+                  ? teams.contains(content.path("team").asText())
+                  : (led.contains(job.path("team").asText())
+                      || job.path(personField).asText().equals(user));
+          if (mayRead) {
+            readable.put(key, content);
+          }
+        });
+    return readable;
+  }
+
+  /** Returns all contents that a node shows to the operator, with every acknowledged write. */
+  static Map<String, JsonNode> contents(ClockedCluster cluster, int node) {
+    Map<String, JsonNode> all = new TreeMap<>();
+    for (String type : TYPES) {
+      all.putAll(contents(type, cluster.list(node, query(type)).expect(200).body()));
+    }
+    return all;
+  }
+
+  static String query(String type) {
+    return type + "?states=true&read=session&limit=1000";
+  }
+
+  /** Returns the contents in the response to a {@link #query}, without deleted documents. */
+  static Map<String, JsonNode> contents(String type, JsonNode page) {
+    assertThat(page.path("next").isTextual()).as("a further page of %s", type).isFalse();
+    Map<String, JsonNode> contents = new TreeMap<>();
+    for (JsonNode entity : page.required("entities")) {
+      JsonNode state = entity.required("state");
+      if (!state.path("deleted").asBoolean()) {
+        contents.put(type + "/" + entity.path("id").asText(), content(type, state));
+      }
+    }
+    return contents;
+  }
+
+  /** Returns a text's characters or a document's fields, parsed again so that numbers compare. */
+  static JsonNode content(String type, JsonNode state) {
+    return type.equals("text") ? state.required("text") : json("%s", state.required("fields"));
+  }
+}

@@ -1,0 +1,256 @@
+package dev.converge.node.lifecycle;
+
+import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.lifecycle.ClockedCluster.Deployment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Memberships and jobs change on three nodes and on their users' devices, during network partitions
+ * and outages. A seed fixes the choices, but not the timing of replication and sync.
+ */
+final class TeamSimulation implements AutoCloseable {
+  private static final TeamRules RULES = TeamRules.FIRST;
+  private static final Deployment DEPLOYMENT =
+      new Deployment(Deployment.BUILT_IN.offers(), RULES::addTo);
+  private static final List<String> USERS = List.of("ann", "bob", "cay", "dan");
+  private static final List<String> TEAMS = List.of("north", "south", "west");
+  private static final int NODES = 3;
+  private static final int JOBS = 12;
+  private static final int STEPS_PER_ROUND = 20;
+
+  /** Is in no team and has no job, so that anything on this user's device is a leak. */
+  private static final String STRANGER = "eve";
+
+  private final Random random;
+  private final Accounts accounts;
+  private final ClockedCluster cluster;
+  private final List<UserDevice> devices = new ArrayList<>();
+  private final List<String> log = new ArrayList<>();
+
+  /** Each device and key for which a verification has found content. */
+  private final Set<String> everHeld = new HashSet<>();
+
+  TeamSimulation(long seed, Path folder) throws Exception {
+    this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+    this.accounts = new Accounts(folder);
+    this.cluster =
+        new ClockedCluster(folder, NODES, TestClock.inThePast(), Lifecycle.SQLITE, accounts);
+  }
+
+  /** Returns the steps so far, one on each line. */
+  String log() {
+    return String.join("\n", log);
+  }
+
+  void run() {
+    begin();
+    verifyOnlineDevices();
+    List<Runnable> rounds =
+        new ArrayList<>(List.<Runnable>of(this::steps, this::partition, this::partition, this::outage));
+    Collections.shuffle(rounds, random);
+    for (Runnable round : rounds) {
+      round.run();
+      if (random.nextBoolean()) {
+        verifyOnlineDevices();
+      }
+    }
+    devices.forEach(device -> device.setOnline(true));
+    verifyOnlineDevices();
+    assertThat(everHeld.size())
+        .as("a run must take data away from some device")
+        .isGreaterThan(devices.stream().mapToInt(device -> device.contents().size()).sum());
+  }
+
+  private void begin() {
+    cluster.start(DEPLOYMENT, 0, 1, 2);
+    for (int i = 0; i < TEAMS.size(); i++) {
+      patch(0, newMember(), membership(USERS.get(i), TEAMS.get(i), "lead"));
+    }
+    for (int job = 0; job < JOBS; job++) {
+      patch(0, "job/j" + job, assignment());
+    }
+    List<String> owners = new ArrayList<>(USERS);
+    owners.add(USERS.get(0));
+    owners.add(STRANGER);
+    for (String user : owners) {
+      String name = user + "-" + devices.size();
+      devices.add(new UserDevice(cluster, user, name, anyNode(), random.nextBoolean()));
+    }
+  }
+
+  private void partition() {
+    int alone = anyNode();
+    log.add(cluster.name(alone) + " is cut off");
+    List<Integer> others = cluster.running().stream().filter(node -> node != alone).toList();
+    Set<String> names = others.stream().map(cluster::name).collect(Collectors.toSet());
+    cluster.node(alone).faults().cut(names);
+    others.forEach(node -> cluster.node(node).faults().cut(Set.of(cluster.name(alone))));
+    steps();
+    log.add("the network heals");
+    cluster.running().forEach(node -> cluster.node(node).faults().heal());
+  }
+
+  private void outage() {
+    int node = anyNode();
+    log.add(cluster.name(node) + " stops");
+    cluster.stop(node);
+    steps();
+    log.add(cluster.name(node) + " starts");
+    cluster.start(DEPLOYMENT, node);
+  }
+
+  private void steps() {
+    for (int i = 0; i < STEPS_PER_ROUND; i++) {
+      UserDevice device = pick(devices);
+      switch (random.nextInt(10)) {
+        case 0, 1, 2, 3 -> operate(anyNode());
+        case 4, 5, 6 -> writeOn(device);
+        case 7 -> {
+          device.setOnline(!device.isOnline());
+          note(device, device.isOnline() ? "goes online" : "goes offline");
+        }
+        default -> {
+          int gateway = anyNode();
+          note(device, "restarts at " + cluster.name(gateway));
+          device.moveTo(gateway);
+        }
+      }
+      device.trySync();
+      devices.stream()
+          .filter(it -> it.user().equals(STRANGER))
+          .forEach(it -> assertThat(it.contents()).as("the stranger's device").isEmpty());
+    }
+  }
+
+  /** A deleted job hides the readers of its text from the oracle, so those with texts remain. */
+  private void operate(int node) {
+    int pair = 2 * random.nextInt(JOBS / 2);
+    switch (random.nextInt(8)) {
+      case 0, 1 -> patch(node, newMember(), anyMembership(pick(TEAMS)));
+      case 2 -> anyMember(node).ifPresent(id -> delete(node, "member/" + id));
+      case 3 -> delete(node, "job/j" + (pair + 1));
+      case 4 ->
+          send(
+              node,
+              "text/j" + pair,
+              json("{'command':'splice','index':0,'delete':0,'text':'x','author':'a%d'}", log.size()));
+      default -> patch(node, "job/j" + random.nextInt(JOBS), assignment());
+    }
+  }
+
+  private Optional<String> anyMember(int node) {
+    Map<String, JsonNode> members = cluster.states(node, "member");
+    members.values().removeIf(state -> state.path("deleted").asBoolean());
+    return any(members.keySet(), "");
+  }
+
+  /** The rules refuse many of these writes: the user is no lead, or has lost access meanwhile. */
+  private void writeOn(UserDevice device) {
+    Map<String, JsonNode> held = device.contents();
+    Optional<String> job = any(held.keySet(), "job/");
+    Optional<String> member = any(held.keySet(), "member/");
+    Map<String, String> assignment = assignment();
+    String team = held.getOrDefault(member.orElse(""), json("{}")).path("team").asText();
+    Map<String, String> invitation = anyMembership(team);
+    switch (random.nextInt(5)) {
+      case 0 -> job.ifPresent(key -> patch(device, key, Map.of("title", "step " + log.size())));
+      case 1, 2 -> job.ifPresent(key -> patch(device, key, assignment));
+      case 3 -> member.ifPresent(key -> patch(device, newMember(), invitation));
+      default ->
+          member.ifPresent(
+              key -> {
+                note(device, "deletes " + key);
+                device.document(key).delete();
+              });
+    }
+  }
+
+  private void verifyOnlineDevices() {
+    log.add("verification");
+    cluster.replicate();
+    List<UserDevice> online = devices.stream().filter(UserDevice::isOnline).toList();
+    // Every queue is sent first, since it can change what the other users may read.
+    for (UserDevice device : online) {
+      ClockedCluster.await("the queue of " + device.user()).untilAsserted(device::assertSynced);
+    }
+    for (UserDevice device : online) {
+      device.awaitExactlyReadable(RULES);
+      device.contents().keySet().forEach(key -> everHeld.add(device.client().device() + " " + key));
+    }
+  }
+
+  private void patch(int node, String key, Map<String, String> fields) {
+    var command = json("{'command':'patch','fields':{}}");
+    fields.forEach((name, value) -> command.withObject("/fields").put(name, value));
+    send(node, key, command);
+  }
+
+  private void delete(int node, String key) {
+    send(node, key, json("{'command':'delete'}"));
+  }
+
+  private void send(int node, String key, JsonNode command) {
+    log.add("the operator at " + cluster.name(node) + ": " + key + " " + command);
+    cluster.write(node, key, command).expect(200);
+  }
+
+  private void patch(UserDevice device, String key, Map<String, String> fields) {
+    note(device, "patches " + key + " with " + fields);
+    device.document(key).patch(fields);
+  }
+
+  private void note(UserDevice device, String what) {
+    log.add(device.client().device() + " " + what);
+  }
+
+  private String newMember() {
+    return "member/m" + log.size();
+  }
+
+  private Map<String, String> anyMembership(String team) {
+    return membership(pick(USERS), team, random.nextBoolean() ? "lead" : "worker");
+  }
+
+  private static Map<String, String> membership(String user, String team, String role) {
+    return Map.of("user", user, "team", team, "role", role);
+  }
+
+  private Map<String, String> assignment() {
+    return Map.of("team", pick(TEAMS), "assignee", pick(USERS));
+  }
+
+  private int anyNode() {
+    return pick(cluster.running());
+  }
+
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** Draws one number whatever the keys are, so that timing does not shift the later choices. */
+  private Optional<String> any(Collection<String> keys, String prefix) {
+    double position = random.nextDouble();
+    List<String> matches = keys.stream().filter(key -> key.startsWith(prefix)).toList();
+    return matches.stream().skip((long) (position * matches.size())).findFirst();
+  }
+
+  @Override
+  public void close() {
+    devices.forEach(UserDevice::close);
+    cluster.close();
+    accounts.close();
+  }
+}
