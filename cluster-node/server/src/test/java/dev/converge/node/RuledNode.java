@@ -70,9 +70,15 @@ final class RuledNode implements AutoCloseable {
 
   private final Issuer issuer = new Issuer();
   private final int port = FreePorts.row(2, new Random());
-  private final ConvergeNode node;
+  private final LoadedConfig config;
+  private ConvergeNode node;
 
   RuledNode(Path folder) throws Exception {
+    this(folder, "");
+  }
+
+  /** Starts the node with further settings. */
+  RuledNode(Path folder, String more) throws Exception {
     Principal operator = new Principal("ops", Role.OPERATE, Scopes.ALL, Optional.empty());
     Files.write(folder.resolve("tokens"), List.of(Token.of(operator, OPERATOR).line()));
     String settings =
@@ -87,14 +93,27 @@ final class RuledNode implements AutoCloseable {
         """
             .formatted(
                 folder.resolve("data"), port, port + 1, folder.resolve("tokens"), issuer.url());
-    LoadedConfig config =
-        ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + RULES));
+    config =
+        ConfigLoader.load(Files.writeString(folder.resolve("node.conf"), settings + RULES + more));
     node = ConvergeNode.start(config.node(), config.raw());
     String user = issuer.token("first", "read");
     for (String path :
         List.of("/health/ready", "/v1/entities/job", "/v1/entities/job?index=by-rank&count=true")) {
       await().atMost(LIMIT).until(() -> send(user, "GET", path, "").statusCode() == 200);
     }
+  }
+
+  void stop() {
+    node.stop();
+  }
+
+  /** Starts the stopped node on its data. */
+  void start() throws Exception {
+    node = ConvergeNode.start(config.node(), config.raw());
+  }
+
+  int partitionOf(String id) {
+    return node.partitions().layout().partitionOf(id);
   }
 
   /** Makes a user a member of a team, and returns the user's token. */

@@ -1,0 +1,165 @@
+package dev.converge.node;
+
+import static dev.converge.node.RuledNode.OPERATOR;
+import static dev.converge.node.RuledNode.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Decision;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Token;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files and conflicts are visible only to the present readers of their entity. */
+@Tag("integration")
+@Tag("any-partitions")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HiddenDataUnderRulesTest {
+  private static final String PHOTO = "the bytes of a photo";
+  private static final String HASH = HexFormat.of().formatHex(Token.hash(PHOTO));
+  private static final String REFERENCE =
+      "'photo':{'$file':'%s','size':%d}".formatted(HASH, PHOTO.getBytes(UTF_8).length);
+
+  private RuledNode node;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    node = new RuledNode(folder);
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  private HttpResponse<String> upload(String token, String job, int from, int to) throws Exception {
+    String offset = Integer.toString(from);
+    return node.send(token, "PATCH", file(job), PHOTO.substring(from, to), "Upload-Offset", offset);
+  }
+
+  private HttpResponse<String> download(String token, String job) throws Exception {
+    return node.send(token, "GET", file(job), "");
+  }
+
+  private static String file(String job) {
+    return "/v1/entities/job/" + job + "/files/" + HASH;
+  }
+
+  private static void assertProblem(HttpResponse<String> response, int status, String name) {
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    assertThat(json(response).path("type").asText()).isEqualTo("/problems/" + name);
+  }
+
+  private void remove(String user) throws Exception {
+    node.post(OPERATOR, "/v1/entities/member/" + user, "{'command':'delete'}");
+  }
+
+  @Test
+  void aFileFollowsItsJobToAnotherTeam() throws Exception {
+    String ann = node.member("ann", "first", "write");
+    String bob = node.member("bob", "second", "read");
+    node.put(ann, "job/moving", "'team':'first'," + REFERENCE);
+    assertThat(json(upload(ann, "moving", 0, PHOTO.length())).path("complete").asBoolean()).isTrue();
+    assertThat(download(ann, "moving").body()).isEqualTo(PHOTO);
+    assertProblem(download(bob, "moving"), 404, "not-found");
+
+    node.put(OPERATOR, "job/moving", "'team':'second'");
+    assertProblem(download(ann, "moving"), 404, "not-found");
+    assertThat(download(bob, "moving").body()).isEqualTo(PHOTO);
+    assertProblem(upload(bob, "moving", 0, PHOTO.length()), 403, "forbidden");
+  }
+
+  @Test
+  void anUploadStopsWhenItsUserIsRemovedAndResumesAfterAnInvitation() throws Exception {
+    String cem = node.member("cem", "resuming", "write");
+    node.put(cem, "job/resuming", "'team':'resuming'," + REFERENCE);
+    assertThat(json(upload(cem, "resuming", 0, 5)).path("offset").asInt()).isEqualTo(5);
+
+    remove("cem");
+    HttpResponse<String> refused = upload(cem, "resuming", 5, PHOTO.length());
+    assertProblem(refused, 404, "not-found");
+    assertThat(refused.headers().firstValue("Upload-Offset")).isEmpty();
+    assertProblem(download(OPERATOR, "resuming"), 404, "file-missing");
+
+    node.put(OPERATOR, "member/cem-again", "'user':'cem','team':'resuming'");
+    assertThat(upload(cem, "resuming", 5, PHOTO.length()).statusCode()).isEqualTo(200);
+    assertThat(download(cem, "resuming").body()).isEqualTo(PHOTO);
+  }
+
+  @Test
+  void aReferenceToTheHashOfAForeignFileGivesNoAccessToIt() throws Exception {
+    node.put(OPERATOR, "job/original", "'team':'owners'," + REFERENCE);
+    assertThat(upload(OPERATOR, "original", 0, PHOTO.length()).statusCode()).isEqualTo(200);
+
+    String dan = node.member("dan", "copying", "write");
+    node.put(dan, "job/copy", "'team':'copying'," + REFERENCE);
+    assertProblem(download(dan, "copy"), 404, "file-missing");
+    assertThat(json(upload(dan, "copy", 0, 0)).path("offset").asInt(-1)).isZero();
+  }
+
+  @Test
+  void pagesOfConflictsSkipForeignOnesWithoutNamingThem() throws Exception {
+    String eli = node.member("eli", "paging", "read");
+    for (int i = 0; i < 5; i++) {
+      node.conflict("page-" + i, i % 2 == 1 ? "paging" : "others");
+    }
+    List<String> listed = new ArrayList<>();
+    JsonNode page = node.get(eli, "/v1/conflicts?limit=1");
+    while (page.path("next").isTextual()) {
+      listed.addAll(page.findValuesAsText("entity"));
+      String next = page.path("next").asText();
+      assertThat(next).isIn("report/page-1", "report/page-3");
+      page = node.get(eli, "/v1/conflicts?limit=1&after=" + next);
+    }
+    listed.addAll(page.findValuesAsText("entity"));
+    assertThat(listed).containsExactly("page-1", "page-3");
+
+    remove("eli");
+    assertThat(node.get(eli, "/v1/conflicts").path("conflicts").size()).isZero();
+  }
+
+  @Test
+  void aRemovedUsersDeviceNeitherLearnsOfAConflictNorResolvesIt() throws Exception {
+    String fay = node.member("fay", "disputing", "write");
+    node.put(OPERATOR, "report/disputed", "'team':'disputing'");
+    RuledDevice device =
+        new RuledDevice(
+            "phone", (body, headers) -> node.send(fay, "POST", "/v1/sync", body, headers), "report");
+    device.hello();
+    device.awaitKeys("report|disputed");
+    node.put(OPERATOR, "report/disputed", "'title':'confidential'");
+    WriteItem edit = device.patch("report", "disputed", "'title':'mine'");
+    Verdict asReader = device.write(edit).get(0);
+    assertThat(asReader.is()).isEqualTo(Verdict.Is.CONFLICT);
+    String conflict = Objects.requireNonNull(asReader.conflict());
+
+    remove("fay");
+    device.hello();
+    Verdict repeated = device.write(edit).get(0);
+    assertThat(repeated.is()).isEqualTo(Verdict.Is.APPLIED);
+    assertThat(repeated.conflict()).isNull();
+    assertThat(repeated.why()).isNull();
+    for (String choice : List.of("as-it-is", "nobody:1")) {
+      String decision = Decision.of(conflict, Json.text(choice)).toString();
+      Verdict verdict = device.write(device.item("report", "disputed", decision)).get(0);
+      assertThat(verdict.rule()).as("%s", verdict).isEqualTo("not-allowed");
+    }
+    assertThat(device.heard.toString()).doesNotContain("confidential");
+    JsonNode open = node.get(OPERATOR, "/v1/entities/report/disputed/conflicts");
+    assertThat(open.path("conflicts").size()).isEqualTo(1);
+  }
+}
