@@ -11,6 +11,16 @@ import java.util.Random;
  * of the bodies such as a client might send, some bytes damaged.
  */
 final class FuzzedRequests {
+  static final String FILE = "photo";
+  static final String FILE_HASH =
+      "55c64d0fcd6f9d5f7c828093857e3fdfda68478bb4e9bd24d481ef391c7804e8";
+
+  /** An entity that references the file and has it, so that downloads reach their ranges. */
+  static final String WITH_FILE = "/v1/entities/note/uploaded";
+
+  /** An entity that references the file but lacks it, so that uploads reach their offsets. */
+  static final String WITHOUT_FILE = "/v1/entities/note/announced";
+
   private static final List<String> METHODS =
       List.of("GET", "GET", "POST", "POST", "POST", "DELETE", "PUT", "PATCH", "HEAD", "OPTIONS");
   private static final List<String> PATHS =
@@ -27,6 +37,12 @@ final class FuzzedRequests {
           "/v1/entities/counter",
           "/v1/entities/note?states=true",
           "/v1/entities/note?index=@",
+          "/v1/entities/note?count=true",
+          "/v1/entities/note/@/files/@",
+          "/v1/entities/@/@/files/" + FILE_HASH,
+          WITH_FILE + "/files/" + FILE_HASH,
+          WITHOUT_FILE + "/files/" + FILE_HASH,
+          "/v1/types/@",
           "/v1/types/@/indexes",
           "/v1/entities/cart/@/history",
           "/v1/entities/cart/@/export",
@@ -41,7 +57,9 @@ final class FuzzedRequests {
           "/v1/feed",
           "/v1/stream",
           "/v1/devices",
+          "/v1/devices?user=@",
           "/v1/devices/@",
+          "/client/@",
           "/v1/cluster",
           "/v1/status",
           "/v1/entities/cart/@/conflicts",
@@ -73,6 +91,7 @@ final class FuzzedRequests {
           "equal",
           "count",
           "type",
+          "user",
           "@");
   private static final List<String> VALUES =
       List.of(
@@ -85,6 +104,7 @@ final class FuzzedRequests {
           "-1",
           "0",
           "99999999999",
+          "true",
           "2s",
           "1ms",
           "start",
@@ -94,6 +114,10 @@ final class FuzzedRequests {
           "%00",
           "%ff",
           "%");
+  private static final List<String> OFFSETS =
+      List.of("0", "0", "0", "1", "-1", "9".repeat(18), "9".repeat(30), "", "@");
+  private static final List<String> RANGES =
+      List.of("bytes=0-", "bytes=-1", "bytes=9-1", "bytes=0-1,3-4", "bytes=0-" + "9".repeat(30), "@");
   private static final List<String> FIELDS =
       List.of(
           "type",
@@ -111,6 +135,8 @@ final class FuzzedRequests {
           "fields",
           "operations",
           "choose",
+          "$file",
+          "size",
           "key",
           "update",
           "to",
@@ -235,8 +261,10 @@ final class FuzzedRequests {
       target.append(odd(any(QUERIES))).append('=').append(odd(any(VALUES)));
     }
     String method = random.nextInt(50) == 0 ? "BREW" : any(METHODS);
+    boolean isFile = target.indexOf("/files/") >= 0;
+    boolean isUpload = isFile && (method.equals("PATCH") || method.equals("PUT"));
     byte[] body =
-        method.equals("POST") || random.nextInt(10) == 0
+        method.equals("POST") || isUpload || random.nextInt(10) == 0
             ? body().getBytes(StandardCharsets.ISO_8859_1)
             : new byte[0];
     StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: node\r\n");
@@ -247,6 +275,10 @@ final class FuzzedRequests {
       head.append("Content-Type: ")
           .append(random.nextInt(20) == 0 ? "text/plain" : "application/json")
           .append("\r\n");
+    }
+    if (isFile) {
+      head.append("Upload-Offset: ").append(odd(any(OFFSETS))).append("\r\n");
+      head.append("Range: ").append(odd(any(RANGES))).append("\r\n");
     }
     header(head, "Converge-Context");
     header(head, "Idempotency-Key");

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 @MultiNodeTest(
     nodes = {"node-1"},
-    node = ConvergeTestNode.class)
+    node = ConvergeTestNode.class,
+    config = "converge.files.enabled = on")
 class HttpFuzzTest {
   private static final int CONNECTIONS = 8;
   private static final long SEED = Long.getLong("converge.seed", 1);
@@ -53,6 +54,7 @@ class HttpFuzzTest {
     nodes.await(
         "the node is ready",
         () -> node.post("/v1/entities/counter/up", "{'command':'increment'}").status() == 200);
+    attachFile(node);
     long start = System.nanoTime();
     send(0, count / 5);
     long before = heapKib();
@@ -68,6 +70,18 @@ class HttpFuzzTest {
         count, (System.nanoTime() - start) / 1_000_000_000, statuses, before, after);
     assertThat(statuses).containsKeys(200, 400, 404, 405);
     assertThat(after).as("KiB of heap in use").isLessThan(before * 5 / 4 + 16_384);
+  }
+
+  private static void attachFile(Http node) {
+    String reference =
+        "{'command':'patch','fields':{'photo':{'$file':'%s','size':%d}}}"
+            .formatted(FuzzedRequests.FILE_HASH, FuzzedRequests.FILE.length());
+    for (String entity : List.of(FuzzedRequests.WITH_FILE, FuzzedRequests.WITHOUT_FILE)) {
+      assertThat(node.post(entity, reference).status()).isEqualTo(200);
+    }
+    String file = FuzzedRequests.WITH_FILE + "/files/" + FuzzedRequests.FILE_HASH;
+    assertThat(node.call("PATCH", file, FuzzedRequests.FILE, "Upload-Offset", "0").status())
+        .isEqualTo(200);
   }
 
   /** Sends so many over all connections; each has a row of requests of its own. */
