@@ -73,7 +73,8 @@ class HiddenDataUnderRulesTest {
     String ann = node.member("ann", "first", "write");
     String bob = node.member("bob", "second", "read");
     node.put(ann, "job/moving", "'team':'first'," + REFERENCE);
-    assertThat(json(upload(ann, "moving", 0, PHOTO.length())).path("complete").asBoolean()).isTrue();
+    assertThat(json(upload(ann, "moving", 0, PHOTO.length())).path("complete").asBoolean())
+        .isTrue();
     assertThat(download(ann, "moving").body()).isEqualTo(PHOTO);
     assertProblem(download(bob, "moving"), 404, "not-found");
 
@@ -138,7 +139,9 @@ class HiddenDataUnderRulesTest {
     node.put(OPERATOR, "report/disputed", "'team':'disputing'");
     RuledDevice device =
         new RuledDevice(
-            "phone", (body, headers) -> node.send(fay, "POST", "/v1/sync", body, headers), "report");
+            "phone",
+            (body, headers) -> node.send(fay, "POST", "/v1/sync", body, headers),
+            "report");
     device.hello();
     device.awaitKeys("report|disputed");
     node.put(OPERATOR, "report/disputed", "'title':'confidential'");

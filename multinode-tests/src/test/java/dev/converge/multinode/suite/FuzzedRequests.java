@@ -117,7 +117,8 @@ final class FuzzedRequests {
   private static final List<String> OFFSETS =
       List.of("0", "0", "0", "1", "-1", "9".repeat(18), "9".repeat(30), "", "@");
   private static final List<String> RANGES =
-      List.of("bytes=0-", "bytes=-1", "bytes=9-1", "bytes=0-1,3-4", "bytes=0-" + "9".repeat(30), "@");
+      List.of(
+          "bytes=0-", "bytes=-1", "bytes=9-1", "bytes=0-1,3-4", "bytes=0-" + "9".repeat(30), "@");
   private static final List<String> FIELDS =
       List.of(
           "type",

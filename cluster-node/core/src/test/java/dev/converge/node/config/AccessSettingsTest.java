@@ -85,8 +85,10 @@ class AccessSettingsTest {
       })
   void grantsRequireThatARemovalAlwaysWins(String weaker) throws Exception {
     String text =
-        "access.member { readers = r, grants = g }\n"
-            + "documents.member.on-create-create = first-wins\n";
+        """
+        access.member { readers = r, grants = g }
+        documents.member.on-create-create = first-wins
+        """;
 
     assertThat(settings(text).rules()).containsKey("member");
     assertThatThrownBy(() -> load(text + "documents.member." + weaker))

@@ -296,15 +296,12 @@ public final class ClockedCluster implements AutoCloseable {
   public Response read(int node, String entity) {
     return send(
         withContext(
-            request(node, "/v1/entities/" + entity + "?read=session"),
-            acknowledged.text()));
+            request(node, "/v1/entities/" + entity + "?read=session"), acknowledged.text()));
   }
 
   /** Sends a list request, such as {@code cart?read=session}, with every acknowledged write. */
   Response list(int node, String query) {
-    return send(
-        withContext(
-            request(node, "/v1/entities/" + query), acknowledged.text()));
+    return send(withContext(request(node, "/v1/entities/" + query), acknowledged.text()));
   }
 
   /** Returns the states of a type that a node has, by id. */
@@ -450,8 +447,7 @@ public final class ClockedCluster implements AutoCloseable {
   /** Asks the journal through an export, since the history may be served from memory. */
   public boolean isCompacted(int node, String entity) {
     JsonNode version = read(node, entity).expect(200).body().path("version");
-    HttpRequest export =
-        request(node, "/v1/entities/" + entity + "/export").build();
+    HttpRequest export = request(node, "/v1/entities/" + entity + "/export").build();
     HttpResponse<String> response = HTTP.sendAsync(export, BodyHandlers.ofString()).join();
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     long rows = response.body().lines().filter(line -> line.contains("\"dot\"")).count();

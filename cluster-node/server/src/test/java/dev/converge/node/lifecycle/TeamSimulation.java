@@ -59,7 +59,8 @@ final class TeamSimulation implements AutoCloseable {
     begin();
     verifyOnlineDevices();
     List<Runnable> rounds =
-        new ArrayList<>(List.<Runnable>of(this::steps, this::partition, this::partition, this::outage));
+        new ArrayList<>(
+            List.<Runnable>of(this::steps, this::partition, this::partition, this::outage));
     Collections.shuffle(rounds, random);
     for (Runnable round : rounds) {
       round.run();
@@ -146,7 +147,9 @@ final class TeamSimulation implements AutoCloseable {
           send(
               node,
               "text/j" + pair,
-              json("{'command':'splice','index':0,'delete':0,'text':'x','author':'a%d'}", log.size()));
+              json(
+                  "{'command':'splice','index':0,'delete':0,'text':'x','author':'a%d'}",
+                  log.size()));
       default -> patch(node, "job/j" + random.nextInt(JOBS), assignment());
     }
   }

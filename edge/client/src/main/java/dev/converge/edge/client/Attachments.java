@@ -135,6 +135,7 @@ final class Attachments {
     return result;
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // a CompletableFuture equals only itself
   private void load(EntityName entity, FileReference reference, CompletableFuture<byte[]> result) {
     try {
       FileStore.Name name = new FileStore.Name(entity, reference.hash());
