@@ -398,9 +398,7 @@ final class NodeWiring {
     parts.add("groups", groups::close);
     Optional<Edge> edge =
         config.edge().enabled() ? Optional.of(startEdge(metrics.sync(), groups)) : Optional.empty();
-    NodeBackup backup =
-        new NodeBackup(
-            config.name(), partitions, store::export, files.map(FileService::store), wallMillis);
+    NodeBackup backup = new NodeBackup(config.name(), partitions, store::export, files, wallMillis);
     List<RouteGroup> routes =
         List.of(
             new EntityApi(entities, partitions, indexService),

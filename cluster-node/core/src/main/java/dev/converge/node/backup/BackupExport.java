@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.files.FileStore;
+import dev.converge.node.files.RemoteFiles;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.entity.HookMarks;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -95,6 +96,11 @@ final class BackupExport {
    * @throws IOException if the stream cannot be written
    */
   void write(Supplier<StoreExport> store) throws IOException {
+    write(store, Optional.empty());
+  }
+
+  /** Works like {@link #write(Supplier)}, and adds the files that only peers have. */
+  void write(Supplier<StoreExport> store, Optional<RemoteFiles> remote) throws IOException {
     try {
       LOG.info("backup started");
       store.get().each(writer::store);
@@ -102,7 +108,7 @@ final class BackupExport {
       BackupEnd end = journals();
       // Last, because a file is uploaded after the event that references it.
       if (files.isPresent()) {
-        new FileExport(files.get(), writer).write();
+        new FileExport(files.get(), writer).write(remote);
       }
       writer.end(end);
       LOG.info("backup completed");

@@ -1,6 +1,6 @@
 package dev.converge.node.backup;
 
-import dev.converge.node.files.FileStore;
+import dev.converge.node.files.FileService;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
@@ -22,7 +22,7 @@ public final class NodeBackup {
   private final String node;
   private final Partitions partitions;
   private final Supplier<StoreExport> store;
-  private final Optional<FileStore> files;
+  private final Optional<FileService> files;
   private final LongSupplier wallMillis;
   private final AtomicBoolean isUnderWay = new AtomicBoolean();
 
@@ -41,7 +41,7 @@ public final class NodeBackup {
       String node,
       Partitions partitions,
       Supplier<StoreExport> store,
-      Optional<FileStore> files,
+      Optional<FileService> files,
       LongSupplier wallMillis) {
     this.files = files;
     this.node = node;
@@ -96,15 +96,26 @@ public final class NodeBackup {
    *     journals; nothing is written then
    */
   public void write(List<Partition> selected, OutputStream out) throws IOException {
+    write(selected, false, out);
+  }
+
+  /**
+   * Works like {@link #write(List, OutputStream)}.
+   *
+   * @param isComplete whether to add the files that only reachable peers have
+   */
+  public void write(List<Partition> selected, boolean isComplete, OutputStream out)
+      throws IOException {
     List<BackupExport.Source> sources = selected.stream().map(this::source).toList();
     BackupExport export =
-        new BackupExport(node, partitions.layout(), sources, files, wallMillis, out);
+        new BackupExport(
+            node, partitions.layout(), sources, files.map(FileService::store), wallMillis, out);
     if (!isUnderWay.compareAndSet(false, true)) {
       export.refuse("another backup is already in progress on " + node);
       return;
     }
     try {
-      export.write(store);
+      export.write(store, isComplete ? files.map(FileService::remote) : Optional.empty());
     } finally {
       isUnderWay.set(false);
     }

@@ -14,6 +14,14 @@ interface Catalog {
    */
   Map<String, Long> referenced(EntityKey entity, Set<String> hashes);
 
+  /**
+   * Returns whether the deployed code skips events or properties of an entity, which may reference
+   * any file. Blocks.
+   */
+  default boolean hasUnreadEvents(EntityKey entity) {
+    return false;
+  }
+
   /** Returns the time up to which this node has all events of the entity's partition. */
   long finalMillis(EntityKey entity);
 }

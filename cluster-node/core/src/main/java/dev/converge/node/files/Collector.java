@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
  * Deletes the files of erased entities, and files that have long been without a reference.
  *
  * <p>A late write can bring a reference back. The retention period therefore runs in final time: it
- * does not end while a node that might hold such a write is unreachable.
+ * does not end while a node that might hold such a write is unreachable. It starts again
+ * with each event that names the file. Only {@link #committed} is thread-safe.
  */
 final class Collector {
   private final FileStore store;
@@ -22,6 +23,10 @@ final class Collector {
   private final FileStatistics statistics;
   private final long keepMillis;
   private final LongSupplier wallMillis;
+  private final Mentions mentions = new Mentions();
+
+  /** When a mention was last lost, so that no earlier mark can be trusted. */
+  private long uncertainAt;
 
   Collector(
       FileStore store,
@@ -40,8 +45,36 @@ final class Collector {
     this.wallMillis = wallMillis;
   }
 
+  /** Takes a new event of an entity, before the entity is reviewed for it. Does not block. */
+  void committed(EntityKey entity, byte[] event) {
+    mentions.add(entity, event);
+  }
+
+  /** Removes the marks of the files that events have named. */
+  private void restartPeriods() throws IOException {
+    if (mentions.takeOverflow()) {
+      uncertainAt = wallMillis.getAsLong();
+    }
+    try {
+      for (FileKey key : mentions.take()) {
+        if (work.unusedSince(key.entity()).containsKey(key.hash())) {
+          local.change(
+              key.entity(),
+              () -> {
+                work.forget(key);
+                return true;
+              });
+        }
+      }
+    } catch (IOException e) {
+      uncertainAt = wallMillis.getAsLong();
+      throw e;
+    }
+  }
+
   /** Compares an entity's files with its references. Deletes nothing if it cannot be read. */
   void review(EntityKey entity) throws IOException {
+    restartPeriods();
     Set<String> stored = store.list(entity).keySet();
     if (stored.isEmpty() && !work.has(entity)) {
       return;
@@ -52,7 +85,11 @@ final class Collector {
     }
     // Read first, so that the state includes all events up to this time.
     long finalMillis = catalog.finalMillis(entity);
-    Set<String> used = catalog.referenced(entity, stored).keySet();
+    Set<String> referenced = catalog.referenced(entity, stored).keySet();
+    Set<String> used =
+        referenced.containsAll(stored) || catalog.hasUnreadEvents(entity) ? stored : referenced;
+    // Again, for the events that came while the state was read.
+    restartPeriods();
     statistics.add(
         Count.COLLECTED, local.change(entity, () -> collect(entity, stored, used, finalMillis)));
   }
@@ -72,7 +109,7 @@ final class Collector {
       FileKey key = new FileKey(entity, mark.getKey());
       if (used.contains(key.hash()) || !stored.contains(key.hash())) {
         work.forget(key);
-      } else if (finalMillis - mark.getValue() >= keepMillis) {
+      } else if (finalMillis - Math.max(mark.getValue(), uncertainAt) >= keepMillis) {
         store.delete(key);
         work.forget(key);
         deleted++;

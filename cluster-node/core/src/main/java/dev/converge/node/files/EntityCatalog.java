@@ -51,6 +51,12 @@ final class EntityCatalog implements Catalog {
   }
 
   @Override
+  public boolean hasUnreadEvents(EntityKey entity) {
+    String id = entity.id();
+    return !entitiesOf(id).stateReader().read(typeOf(entity).type(), id, () -> true).isComplete();
+  }
+
+  @Override
   public long finalMillis(EntityKey entity) {
     return entitiesOf(entity.id()).finalTime().millis();
   }

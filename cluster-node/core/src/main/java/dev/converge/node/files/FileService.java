@@ -136,18 +136,20 @@ public final class FileService implements AutoCloseable {
     Upkeep upkeep = new Upkeep(store, former, work, local, collector, statistics, keep, wallMillis);
     CatchUp catchUp = new CatchUp(store, catalog, peers, replicator);
     partitions.onOpen(
-        partition -> partition.database().addRowListener(rows -> committed(rows, upkeep)));
+        partition ->
+            partition.database().addRowListener(rows -> committed(rows, collector, upkeep)));
     peers.serve(store, disk, replicator::offered);
     timer.scheduleWithFixedDelay(upkeep::run, 0, 1, TimeUnit.SECONDS);
     timer.scheduleWithFixedDelay(catchUp::run, 0, 1, TimeUnit.SECONDS);
   }
 
-  private void committed(List<LogRow> rows, Upkeep upkeep) {
+  private void committed(List<LogRow> rows, Collector collector, Upkeep upkeep) {
     for (LogRow row : rows) {
       if (row.entry() instanceof LogEntry.Event event) {
-        String type = Keys.typeOf(event.key());
-        if (catalog.isHosted(type)) {
-          upkeep.changed(new EntityKey(type, Keys.idOf(event.key())));
+        EntityKey entity = new EntityKey(Keys.typeOf(event.key()), Keys.idOf(event.key()));
+        collector.committed(entity, event.encoded());
+        if (catalog.isHosted(entity.type())) {
+          upkeep.changed(entity);
         }
       }
     }
@@ -159,6 +161,12 @@ public final class FileService implements AutoCloseable {
 
   public FileStore store() {
     return store;
+  }
+
+  /** Returns the files of the reachable peers. */
+  public RemoteFiles remote() {
+    return new RemoteFiles(
+        peers, entity -> catalog.isHosted(entity.type()) && catalog.isErased(entity));
   }
 
   public FileStatistics statistics() {

@@ -81,23 +81,23 @@ final class BackupRoutes {
               return HttpResponse.create()
                   .withEntity(
                       HttpEntities.createChunked(
-                          ContentTypes.APPLICATION_OCTET_STREAM, written(partitions)));
+                          ContentTypes.APPLICATION_OCTET_STREAM, written(partitions, isComplete)));
             });
   }
 
-  private Source<ByteString, ?> written(List<Partition> partitions) {
+  private Source<ByteString, ?> written(List<Partition> partitions, boolean isComplete) {
     return StreamConverters.asOutputStream(SLOWEST)
         .addAttributes(Attributes.inputBuffer(PIECES, PIECES))
         .mapMaterializedValue(
             out -> {
-              Daemon.thread("backup", () -> write(partitions, out)).start();
+              Daemon.thread("backup", () -> write(partitions, isComplete, out)).start();
               return out;
             });
   }
 
-  private void write(List<Partition> partitions, OutputStream out) {
+  private void write(List<Partition> partitions, boolean isComplete, OutputStream out) {
     try (OutputStream pieces = new BufferedOutputStream(out, PIECE_BYTES)) {
-      backup.write(partitions, pieces);
+      backup.write(partitions, isComplete, pieces);
     } catch (IOException e) {
       LOG.debug("the client stopped reading the backup", e);
     } catch (JournalException e) {
