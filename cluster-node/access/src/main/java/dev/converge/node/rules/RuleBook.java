@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.AccessSettings.Source;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.Problem;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.entity.SealedFields;
@@ -17,6 +18,7 @@ import dev.converge.node.security.access.User;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,7 @@ final class RuleBook {
   private final Map<String, TypeRules> rules = new HashMap<>();
   private final Map<String, String> likes = new HashMap<>();
   private final Map<String, DocumentSchema> schemas = new HashMap<>();
+  private final Set<String> writtenWhole = new HashSet<>();
   private final Set<String> types;
   private final String hash;
 
@@ -47,9 +50,13 @@ final class RuleBook {
       RuleCompiler compiler = new RuleCompiler();
       for (Map.Entry<String, Map<String, Source>> entry : settings.rules().entrySet()) {
         String type = entry.getKey();
+        DocumentTypeConfig document = documents.get(type);
+        if (document != null && document.resolver() == Resolver.LAST_WRITER_WINS) {
+          writtenWhole.add(type);
+        }
         Source like = entry.getValue().get(AccessSettings.LIKE);
         if (like == null) {
-          SealedFields sealed = sealed(documents.get(type));
+          SealedFields sealed = sealed(document);
           rules.put(
               type, new TypeRules(type, compile(compiler, entry.getValue(), sealed, problems)));
         } else {
@@ -116,6 +123,11 @@ final class RuleBook {
 
   boolean followsAnother(String type) {
     return likes.containsKey(type);
+  }
+
+  /** Returns whether a type with rules stores each write as a whole document. */
+  boolean writesWhole(String type) {
+    return writtenWhole.contains(type);
   }
 
   /** Returns a type's own rules; if it has none, rules that deny everything. */

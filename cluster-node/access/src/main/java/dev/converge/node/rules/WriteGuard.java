@@ -46,6 +46,24 @@ record WriteGuard<S>(
     return new Check<>() {
       private @Nullable S checked;
 
+      // A patch under last-writer-wins writes all that its author saw. A user can name any old
+      // context, and would then read its values in the result.
+      @Override
+      @SuppressWarnings("unchecked") // S is the document's state
+      public S disclosed(S seen) {
+        if (caller != null
+            && book.writesWhole(type)
+            && seen instanceof Document.State earlier
+            && state instanceof Document.State present
+            && earlier.status() == Status.LIVE
+            && !earlier.equals(present)
+            && !book.rulesOf(book.decidingType(type))
+                .mayReadHistory(caller, id, followed == null ? old : followed)) {
+          return (S) new Document.State(Status.LIVE, present.fields(), earlier.deletions());
+        }
+        return seen;
+      }
+
       @Override
       public void persisting(Supplier<S> after) {
         if (followed == null || book.schemaOf(type).isPresent()) {

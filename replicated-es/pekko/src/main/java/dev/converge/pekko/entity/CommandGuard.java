@@ -15,6 +15,11 @@ import java.util.function.Supplier;
 public interface CommandGuard<S> {
   /** The check of what an admitted command does. */
   interface Check<S> {
+    /** Returns the state that the command handler receives as the one that the author saw. */
+    default S disclosed(S seen) {
+      return seen;
+    }
+
     /**
      * Checks a command that has events.
      *

@@ -333,7 +333,7 @@ final class LiveEntity<C, E, S> {
     OriginId name = storedName(request);
     List<Dot> counted = name == null ? List.of() : replica().fold().standsFor(name);
     if (name != null && !counted.isEmpty()) {
-      requireSame(name, request.commandHash());
+      requireSame(name, request);
       return new Decided<>(replica().state(), replica().vector(), counted, List.of());
     }
     CommandGuard.Check<S> check = admit(request);
@@ -346,13 +346,17 @@ final class LiveEntity<C, E, S> {
     boolean isStale = author != null && usesContext && (request == lacksTail || author.isStale());
     // Null is everything here. A command that ignores its context need not load old events for it.
     CausalContext context = author == null || isStale ? null : author.context(usesContext);
+    Supplier<S> seenState =
+        () -> {
+          S seen = stateSeenBy(author, context);
+          return check == null ? seen : check.disclosed(seen);
+        };
     Effect<E> effect;
     try {
       effect =
           author != null && isStale
               ? decideStale(command, author, request)
-              : decide.apply(
-                  replica().state(), request.authorWith(() -> stateSeenBy(author, context)));
+              : decide.apply(replica().state(), request.authorWith(seenState));
     } catch (IllegalArgumentException e) {
       throw new CommandRefusedException(String.valueOf(e.getMessage()));
     }
@@ -448,9 +452,11 @@ final class LiveEntity<C, E, S> {
     }
   }
 
-  private void requireSame(OriginId name, @Nullable Long commandHash) {
+  private void requireSame(OriginId name, Request request) {
+    Long commandHash = request.commandHash();
     Optional<Long> counted = replica().fold().commandHash(name);
     if (commandHash != null && counted.isPresent() && !counted.get().equals(commandHash)) {
+      admit(request); // a caller whom the guard rejects must not learn that the name is in use
       throw new RequestReusedException(name);
     }
   }
