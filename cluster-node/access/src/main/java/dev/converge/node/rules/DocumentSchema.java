@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.re2j.Pattern;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
@@ -34,8 +35,27 @@ final class DocumentSchema {
   /** Only what a relative {@code $id} is resolved against. */
   private static final String BASE = "https://schema.invalid/document";
 
+  /** The keywords at the root that do not make one field's validity depend on another field. */
+  private static final Set<String> PER_FIELD =
+      Set.of(
+          "$schema",
+          "$id",
+          "$defs",
+          "$comment",
+          "title",
+          "description",
+          "type",
+          "required",
+          "properties",
+          "patternProperties",
+          "additionalProperties");
+
   private final JsonNode json;
   private final Schema schema;
+
+  /** Validates any subset of the fields; null if fields can only be validated together. */
+  private final @Nullable Schema partial;
+
   private final SealedFields sealed;
 
   /** What makes an error the same one before and after a write. */
@@ -57,6 +77,7 @@ final class DocumentSchema {
   private DocumentSchema(JsonNode json, Schema schema, SealedFields sealed) {
     this.json = json;
     this.schema = schema;
+    this.partial = partial(json);
     this.sealed = sealed;
   }
 
@@ -88,6 +109,22 @@ final class DocumentSchema {
     } catch (StackOverflowError e) {
       throw new RuleException("has a $ref that leads back to itself; remove the cycle");
     }
+  }
+
+  private static @Nullable Schema partial(JsonNode json) {
+    boolean isPerField =
+        json.properties().stream().allMatch(keyword -> PER_FIELD.contains(keyword.getKey()))
+            && json.findValues("$ref").stream().allMatch(ref -> ref.asText().startsWith("#/$defs/"))
+            && json.findValues("$dynamicRef").isEmpty()
+            && json.findValues("$recursiveRef").isEmpty();
+    if (!isPerField) {
+      return null;
+    }
+    ObjectNode relaxed = json.deepCopy();
+    relaxed.remove("required");
+    Schema compiled = registry(true).getSchema(SchemaLocation.of(BASE), relaxed);
+    compiled.initializeValidators();
+    return compiled;
   }
 
   private static SchemaRegistry registry(boolean checksFormats) {
@@ -123,6 +160,9 @@ final class DocumentSchema {
    * @param old the fields before the write; null if it creates the document
    */
   List<Violation> violations(@Nullable JsonNode old, JsonNode doc) {
+    if (old != null && setsOnlyValidFields(old, doc)) {
+      return List.of();
+    }
     List<Error> errors = errors(doc);
     if (errors.isEmpty()) {
       return List.of();
@@ -146,6 +186,22 @@ final class DocumentSchema {
       }
     }
     return List.copyOf(violations);
+  }
+
+  /** Spares most writes the validation of the fields that they leave alone. */
+  private boolean setsOnlyValidFields(JsonNode old, JsonNode doc) {
+    if (partial == null) {
+      return false;
+    }
+    ObjectNode changed = Json.object();
+    for (String name : Content.live(doc).changedSince(Content.live(old))) {
+      JsonNode value = doc.get(name);
+      if (value == null) {
+        return false;
+      }
+      changed.set(name, value);
+    }
+    return partial.validate(changed).isEmpty();
   }
 
   /** Returns whether a write leaves a value alone, or changes only what is inside it. */

@@ -1,6 +1,7 @@
 package dev.converge.node.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelVariableResolver;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * whenever it reads a part; a rule therefore costs the same on large documents. Thread-safe.
  */
 final class Expression {
+  private static final int SHORT_TEXT = 100;
+
   private final Program program;
   private final Usage usage;
 
@@ -45,6 +48,30 @@ final class Expression {
   /** Returns whether changing these fields of {@code doc} can change the result. */
   boolean dependsOn(List<String> changed) {
     return usage.fieldsOf("doc").map(read -> !Collections.disjoint(read, changed)).orElse(true);
+  }
+
+  /**
+   * Returns the values that determine the result of a rule on only {@code id} and {@code doc}.
+   *
+   * @return null unless each is a short text or missing, and thus cheap to compare and to keep
+   */
+  @Nullable List<JsonNode> arguments(String id, JsonNode doc) {
+    Optional<Set<String>> read = usage.fieldsOf("doc");
+    if (read.isEmpty() || !doc.isObject()) {
+      return null;
+    }
+    List<JsonNode> arguments = new ArrayList<>();
+    if (usage.uses("id")) {
+      arguments.add(TextNode.valueOf(id));
+    }
+    for (String name : read.get()) {
+      JsonNode value = doc.path(name);
+      if (!value.isMissingNode() && !(value.isTextual() && value.asText().length() <= SHORT_TEXT)) {
+        return null;
+      }
+      arguments.add(value);
+    }
+    return arguments;
   }
 
   Object evaluate(Input input) throws RuleException {

@@ -1,5 +1,6 @@
 package dev.converge.node.rules;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.rules.Expression.Input;
 import dev.converge.node.security.access.AccessDeniedException;
@@ -21,6 +22,7 @@ final class TypeRules {
   private final String type;
   private final Map<RuleKind, Expression> rules;
   private final FailureLog failures;
+  private final RecentReaders recent = new RecentReaders();
 
   TypeRules(String type, Map<RuleKind, Expression> rules) {
     this.type = type;
@@ -134,9 +136,18 @@ final class TypeRules {
 
   private Set<String> evaluateReaders(String id, Content content) throws RuleException {
     Expression rule = rules.get(RuleKind.READERS);
-    return rule == null
-        ? Set.of()
-        : groups(RuleKind.READERS, rule.evaluate(new Input(id, content.doc(), null)));
+    if (rule == null) {
+      return Set.of();
+    }
+    List<JsonNode> arguments = rule.arguments(id, content.doc());
+    Set<String> readers = arguments == null ? null : recent.get(arguments);
+    if (readers == null) {
+      readers = groups(RuleKind.READERS, rule.evaluate(new Input(id, content.doc(), null)));
+      if (arguments != null) {
+        recent.put(arguments, readers);
+      }
+    }
+    return readers;
   }
 
   private Map<String, Set<String>> evaluateGrants(String id, Content content) throws RuleException {
