@@ -9,7 +9,7 @@ import { count } from './format.js';
 import { Findings } from './health-page.js';
 import { History } from './history.js';
 import { ClusterMap } from './map.js';
-import { Counts, RecentWrites } from './overview.js';
+import { Overview } from './overview.js';
 import { href, paramsOf, subjectOf } from './route.js';
 import { startTour, Tour } from './tour.js';
 import { button, icon, pageHead, submits } from './ui.js';
@@ -97,7 +97,7 @@ export function ClusterPage({ params }) {
             title: `${subject.type} “${subject.id}”`,
             isReadOnly: Boolean(params.tour),
           })
-        : h('div', { class: 'stack' }, h(Counts, null), h(RecentWrites, null)),
+        : h(Overview, null),
     ),
     !subject && cluster.findings.length > 0 && h(Findings, null),
     subject?.kind === 'entity' && h(History, { key, subject, params }),

@@ -2,9 +2,9 @@
 
 /** @import { Answer, Cluster, Link, Status, Visit } from './types.js' */
 import { createContext } from 'preact';
-import { useContext, useRef } from 'preact/hooks';
+import { useContext, useRef, useState } from 'preact/hooks';
 import { ask } from './api.js';
-import { EMPTY_TAIL } from './feed-tail.js';
+import { EMPTY_TAIL, isCheapToScan } from './feed-tail.js';
 import { findingsOf, ofFinality } from './findings.js';
 import { useAnswer, useAnswers } from './live.js';
 import { linksOf } from './topology.js';
@@ -31,6 +31,8 @@ export function useLiveCluster({ session, index, types }) {
   const laggingSince = useRef(Infinity);
   laggingSince.current = ofFinality(nodes).next().done ? Infinity : Math.min(laggingSince.current, now);
   const feed = useRef(EMPTY_TAIL);
+  const [wantsScans, setWantsScans] = useState(false);
+  const isSmall = own.data && isCheapToScan(own.data.held);
   const hasFaults = index.routes.includes('POST /v1/faults/partition');
   const isScoped = session.keys !== undefined;
   return {
@@ -43,6 +45,8 @@ export function useLiveCluster({ session, index, types }) {
     hasDevices: index.routes.includes('GET /v1/devices') && !isScoped,
     hasNotes: index.routes.some((route) => route.startsWith('GET /notes')),
     feed,
+    mayScan: wantsScans || isSmall,
+    allowScans: () => setWantsScans(true),
     mayRevoke: session.role === 'operate' && !isScoped,
     mayWrite: session.role !== 'read',
     mayCut: hasFaults && session.role === 'operate' && !isScoped,

@@ -1,8 +1,15 @@
 // The newest entries of the change feed, which can only be read forwards.
 
-/** @import { FeedPage, FeedTail } from './types.js' */
+/** @import { FeedPage, FeedTail, Version } from './types.js' */
 
 const KEPT = 8;
+const MOST_ROWS_TO_SCAN = 100_000;
+
+/**
+ * Tells whether the feed and the counts may be read unasked. A node's first read of the feed scans its whole journal.
+ * @type {(held: Version) => boolean}
+ */
+export const isCheapToScan = (held) => Object.values(held).reduce((sum, rows) => sum + rows, 0) <= MOST_ROWS_TO_SCAN;
 
 /** @type {FeedTail} */
 export const EMPTY_TAIL = { from: 'end', entries: [], hasGap: false };

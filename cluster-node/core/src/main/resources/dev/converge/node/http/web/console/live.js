@@ -104,10 +104,13 @@ export function useAnswer(path, interval = INTERVAL_MILLIS) {
  * @param {number} interval
  * @returns {Answer<T>}
  */
-export function usePolled(read, interval) {
+export function usePolled(read, interval, isActive = true) {
   const [answer, setAnswer] = useState(/** @type {Answer<T>} */ ({}));
-  useEffect(() => poll(read, interval, (next) => setAnswer((old) => ({ ...old, ...next }))), [interval]);
-  return answer;
+  useEffect(
+    () => (isActive ? poll(read, interval, (next) => setAnswer((old) => ({ ...old, ...next }))) : undefined),
+    [interval, isActive],
+  );
+  return isActive ? answer : {};
 }
 
 /** Runs one action at a time, keeps its error until the next, and then refreshes all views. */

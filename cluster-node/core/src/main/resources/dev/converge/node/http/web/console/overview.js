@@ -22,8 +22,9 @@ const GONE = 410;
  * and a caller's scans share one queue, so the types are counted one after the other.
  */
 export function useCounts() {
-  const { types } = useCluster();
-  return usePolled(async (signal) => {
+  const { types, mayScan = false } = useCluster();
+  /** @param {AbortSignal} signal */
+  const read = async (signal) => {
     /** @type {Map<string, number | undefined>} */
     const counts = new Map();
     for (const type of types.entities) {
@@ -32,10 +33,23 @@ export function useCounts() {
       counts.set(type, answer?.count);
     }
     return counts;
-  }, COUNT_INTERVAL_MILLIS).data;
+  };
+  return usePolled(read, COUNT_INTERVAL_MILLIS, mayScan).data;
 }
 
-export function Counts() {
+/** Offers the reads that are too expensive to start unasked on a large node. */
+function ScanOffer() {
+  const { self, allowScans } = useCluster();
+  return panel(
+    'counts',
+    `Data on ${self}`,
+    h('a', { href: href('data') }, 'Browse'),
+    h('p', { class: 'muted small' }, 'This node has a large journal. Counts and recent writes require a scan of it.'),
+    h('p', null, h('button', { type: 'button', onClick: allowScans }, 'Show counts and recent writes')),
+  );
+}
+
+function Counts() {
   const { self, nodes } = useCluster();
   const counts = useCounts();
   const keys = nodes.find(({ name }) => name === self)?.status?.keys;
@@ -68,9 +82,10 @@ const writeCells = (entry) => [
   originOf(entry),
 ];
 
-export function RecentWrites() {
-  const { feed } = useCluster();
-  const { data, error } = usePolled(async (signal) => {
+function RecentWrites() {
+  const { feed, mayScan = false } = useCluster();
+  /** @param {AbortSignal} signal */
+  const read = async (signal) => {
     try {
       /** @type {FeedPage} */
       const page = await ask('GET', withQuery('/v1/feed', { from: feed.current.from, limit: FEED_PAGE }), { signal });
@@ -80,7 +95,8 @@ export function RecentWrites() {
       feed.current = EMPTY_TAIL;
     }
     return feed.current;
-  }, FEED_INTERVAL_MILLIS);
+  };
+  const { data, error } = usePolled(read, FEED_INTERVAL_MILLIS, mayScan);
   const { entries, hasGap } = feed.current;
   return panel(
     'recent',
@@ -95,4 +111,10 @@ export function RecentWrites() {
         )
       : !error && empty(data ? 'None yet.' : 'Loading…'),
   );
+}
+
+export function Overview() {
+  const { mayScan } = useCluster();
+  if (mayScan === false) return h(ScanOffer, null);
+  return h('div', { class: 'stack' }, h(Counts, null), h(RecentWrites, null));
 }

@@ -176,6 +176,9 @@ export type Cluster = {
   hasNotes: boolean;
   /** Outlives the first page, which therefore catches up when it is opened again. */
   feed: { current: FeedTail };
+  /** Whether counts and the feed are read; undefined until the size of the journal is known. */
+  mayScan: boolean | undefined;
+  allowScans: () => void;
   /** Returns the path under which a route of /v1 is answered by that node. */
   at(node: string, path: string): string;
 };
