@@ -23,7 +23,7 @@ export interface FileEvent extends Named {
   sent: number;
   /**
    * `sent`: one node has the file. `safe`: a majority has it. `failed`: the device keeps the file and will retry.
-   * `dropped`: the reference was removed, or the entity was erased or is no longer accessible.
+   * `dropped`: the reference was removed, its refused write was dropped, or the entity was erased.
    */
   status: 'sending' | 'sent' | 'safe' | 'failed' | 'dropped';
   code?: Code;

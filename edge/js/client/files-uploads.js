@@ -3,7 +3,7 @@
 /** @import { FileEvent, FileRow } from './files-types.js' */
 /** @import { FileWorker } from './files-worker.js' */
 /** @import { Tab } from './tab.js' */
-/** @typedef {{ release(): void, tries: number, notBefore: number, sent: number, isOrphan: boolean }} Attempts */
+/** @typedef {{ release(): void, tries: number, notBefore: number, sent: number, isOrphan: boolean, wasRefused?: boolean }} Attempts */
 import { FileLink } from './files-link.js';
 import { referencesOf } from './files-refs.js';
 import { lacksVerdict } from './queue.js';
@@ -44,6 +44,8 @@ export class FileUploads {
     for (const [key, row] of unsent) {
       const attempts = this.#attempts.get(key);
       if (!attempts || !this.#worker.isCurrent()) break;
+      const writes = this.#writesOf(row);
+      if (writes.length) attempts.wasRefused = writes.every(({ status }) => status === 'refused');
       if (this.#tab.mirror.models.has(row.type) && this.#tab.mirror.view(row).erased !== undefined) {
         await this.#finish(key, row, attempts, { status: 'dropped', code: 'erased' });
       } else if (this.#worker.isOnline() && !this.#awaitsWrite(row)) {
@@ -108,7 +110,8 @@ export class FileUploads {
   /** @param {string} key @param {FileRow} row @param {Attempts} attempts @param {FileError} error */
   async #failed(key, row, attempts, { code, message: error, problem, after }) {
     const isUnknown = problem === 'file-not-referenced';
-    const isRefused = isUnknown || problem === 'not-found' || problem === 'forbidden';
+    // After a loss of access the file stays, unless the application has dropped its refused write.
+    const isRefused = isUnknown || (attempts.wasRefused && (problem === 'not-found' || problem === 'forbidden'));
     // This is the only copy, so one refusal, which may come from a node that lags, is not enough.
     if (code === 'erased' || (isRefused && attempts.tries > 0 && this.#isOrphan(row)))
       return this.#finish(key, row, attempts, { status: 'dropped', ...(isUnknown ? {} : { code, error }) });

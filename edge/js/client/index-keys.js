@@ -24,7 +24,9 @@ export function partOf(value) {
 export const isRounded = (part) =>
   typeof part === 'string'
     ? part.length >= LONGEST_STRING
-    : typeof part === 'number' && Math.abs(part) > Number.MAX_SAFE_INTEGER;
+    : typeof part === 'number'
+      ? Math.abs(part) > Number.MAX_SAFE_INTEGER
+      : part[0] === 2; // arrays and objects
 
 /** Ends a key at its first rounded part, because later parts would not be in the order of their rows. @param {Key} key */
 export function cut(key) {

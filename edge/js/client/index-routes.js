@@ -1,6 +1,6 @@
 // Chooses the index for a query and the ranges of it to read. The ranges may hold more than the result, so the
 // query still tests and sorts each row.
-/** @import { Key, Part } from './index-keys.js' */
+/** @import { Key } from './index-keys.js' */
 /** @import { Plan } from './query.js' */
 /** @import { Json, View } from './types.js' */
 /** @typedef {{ lower: Key, upper: Key }} Range both bounds are inclusive */
@@ -102,15 +102,13 @@ function routeBy(plan, paths, index) {
   const { lower, upper } = rangeOf(plan, [], rest[0]);
   const isBounded = rest.length ? lower.length + upper.length > 1 : !!plan.prefix;
   const operators = Object.values(plan.conditions).flatMap((it) => (isObject(it) ? Object.keys(it) : 'equals'));
-  /** @param {Part} part */
-  const isVague = (part) => isRounded(part) || part === PARTS.composite;
   return {
     index,
     score: 8 * fixed.length + 4 * +isBounded + 2 * +(served.length > 0) + +servesId,
     walks: heads.map((head) => walkOf(head).filter((range) => compareKeys(range.lower, range.upper) <= 0)),
     isReversed,
     depth: fixed.length + served.length + +servesId,
-    isExact: operators.length === fixed.length && !plan.prefix && !plan.after && !heads.some((it) => it.some(isVague)),
+    isExact: operators.length === fixed.length && !plan.prefix && !plan.after && !heads.flat().some(isRounded),
   };
 }
 

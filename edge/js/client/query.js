@@ -14,13 +14,18 @@ export function readerOf(path) {
 }
 
 /** @param {Json} value */
-const kindOf = (value) => (isNumber(value) ? 0 : typeof value === 'string' ? 1 : typeof value === 'boolean' ? 2 : 3);
+const kindOf = (value) =>
+  isNumber(value) ? 0 : typeof value === 'string' ? 1 : typeof value === 'boolean' ? 2 : Array.isArray(value) ? 3 : 4;
 
 /** @param {Json} a @param {Json} b */
 const isLess = (a, b) => kindOf(a) === kindOf(b) && kindOf(a) < 3 && a < b;
 
-/** Orders numbers, strings, booleans, and then all other values, which tie. @param {Json} a @param {Json} b */
-const compareValues = (a, b) => kindOf(a) - kindOf(b) || (kindOf(a) > 2 ? 0 : a < b ? -1 : a > b ? 1 : 0);
+/** Empties objects, since a field named `toString` would make `<` throw. @param {Json} value @returns {Json} */
+const sortable = (value) => (Array.isArray(value) ? value.map(sortable) : isObject(value) ? {} : value);
+
+/** Orders numbers, strings, booleans, arrays by their text, and objects, which tie. @param {Json} a @param {Json} b */
+const compareValues = (a, b) =>
+  kindOf(a) - kindOf(b) || (sortable(a) < sortable(b) ? -1 : +(sortable(a) > sortable(b)));
 
 /** @param {Json} value @param {Json} wanted one value, or a list of them */
 const isAmong = (value, wanted) =>

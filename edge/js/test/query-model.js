@@ -112,7 +112,7 @@ export function scan(rows, { where, prefix, orderBy, descending, locale, after, 
       const [a, b] = [at(first, key.path), at(second, key.path)];
       if ((a === null) !== (b === null)) return a === null ? 1 : -1;
       const within = () => (kind(a) === 3 ? 0 : kind(a) === 1 && locale ? a.localeCompare(b, locale) : sign(a, b));
-      const result = kind(a) - kind(b) || within();
+      const result = kind(a) - kind(b) || +Array.isArray(b) - +Array.isArray(a) || within();
       if (result) return result * direction * (key.descending ? -1 : 1);
     }
     return sign(first.id, second.id) * direction;

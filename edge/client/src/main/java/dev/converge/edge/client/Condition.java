@@ -18,7 +18,8 @@ sealed interface Condition {
   record OneOf(String path, List<JsonNode> values, Set<String> texts) implements Condition {
     @Override
     public boolean matches(JsonNode value) {
-      return texts.contains(CanonicalJson.text(JsonOrder.at(value, path)));
+      JsonNode found = JsonOrder.find(value, path);
+      return !found.isMissingNode() && texts.contains(CanonicalJson.text(found));
     }
   }
 

@@ -316,9 +316,10 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /**
-   * Calls {@code watcher} on a client thread with the query result, initially and whenever its rows
-   * change. Only changed entities are read again, until too few rows remain to fill the limit. Run
-   * the returned {@code Runnable} to stop watching.
+   * Calls {@code watcher} on a client thread with the query result, initially and after changes
+   * within its prefix. If the type has {@linkplain #index indexes}, only changed entities are read
+   * again, until too few rows remain to fill the limit. Run the returned {@code Runnable} to stop
+   * watching.
    */
   public Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
     return queries.watchQuery(query, watcher);

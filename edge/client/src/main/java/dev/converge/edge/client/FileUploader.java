@@ -44,6 +44,7 @@ final class FileUploader {
     long gateway;
     long notBefore = Long.MIN_VALUE;
     int failures;
+    boolean wasRefused;
     volatile int sent;
     volatile @Nullable SyncError error;
 
@@ -127,6 +128,7 @@ final class FileUploader {
 
   private void attempt(FileStore.Name name, Progress progress) {
     try {
+      progress.wasRefused = uses.isRefused(name, progress.wasRefused);
       if (!uses.awaitsVerdict(name)) {
         upload(name, progress);
       }
@@ -208,7 +210,7 @@ final class FileUploader {
       progress.sent = 0;
     }
     postpone(progress, new SyncError(reply.code(), reply.message()));
-    uses.dropIfUnused(name, reply.code());
+    uses.dropIfUnused(name, reply.code(), progress.wasRefused);
   }
 
   private void postpone(Progress progress, @Nullable SyncError error) {

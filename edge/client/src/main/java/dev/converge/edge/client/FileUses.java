@@ -1,6 +1,5 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
@@ -47,22 +46,26 @@ final class FileUses {
     return isInWrite(name, status -> status == Status.PENDING || status == Status.SENDING);
   }
 
+  /** Returns whether all writes that name a file are refused; {@code before} if there are none. */
+  boolean isRefused(FileStore.Name name, boolean before) {
+    synchronized (loop) {
+      return !isInWrite(name, status -> status != Status.REFUSED)
+          && (before || isInWrite(name, status -> true));
+    }
+  }
+
   /**
-   * Deletes an unsent file that a gateway has rejected with {@code code}, unless it may still be
-   * accepted. The files of refused writes stay with them.
+   * Deletes an unsent file that a gateway has rejected with {@code code}, if its entity is erased,
+   * its reference was removed, or the application has dropped its refused write. A loss of access
+   * deletes nothing, because this is the only copy.
    */
-  void dropIfUnused(FileStore.Name name, String code) {
+  void dropIfUnused(FileStore.Name name, String code, boolean wasRefused) {
     synchronized (attaching) {
-      DeviceState state = loop.state();
-      EntityName entity = name.entity();
-      // Under access rules, an entity that the user may not read is not found.
-      boolean isHidden = code.equals("not-found") && state.facts().access() != null;
-      boolean isLost =
-          (isHidden && state.isFetched(entity)) || hasError(entity, SyncError.NOT_ALLOWED);
+      boolean isDenied = code.equals("not-found") || code.equals(SyncError.NOT_ALLOWED);
       if (code.equals(SyncError.ERASED)
-          || ((isLost || isHidden || code.equals("file-not-referenced"))
-              && !shown(entity).contains(name.hash())
-              && !isInWrite(name, status -> !isLost || status != Status.SAFE))) {
+          || ((code.equals("file-not-referenced") || (isDenied && wasRefused))
+              && !shown(name.entity()).contains(name.hash())
+              && !isInWrite(name, status -> true))) {
         files.delete(name);
       }
     }

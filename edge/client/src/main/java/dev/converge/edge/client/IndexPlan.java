@@ -85,7 +85,10 @@ final class IndexPlan {
         values.forEach(value -> longer.add(prefix + JsonOrder.key(value)));
       }
       prefixes = List.copyOf(longer);
-      unanswered.remove(condition);
+      // A missing value has the key of null, but does not equal it.
+      if (values.stream().noneMatch(JsonNode::isNull)) {
+        unanswered.remove(condition);
+      }
       return true;
     }
     return false;

@@ -16,7 +16,7 @@ final class JsonOrder {
   static final char BEYOND = '~';
 
   /** The {@linkplain #kind kind} of null, which is the last one. */
-  static final char NULL = 'e';
+  static final char NULL = 'f';
 
   /** Gives every exponent of a {@link BigDecimal}, and its negation, eleven digits. */
   private static final long EXPONENT_BIAS = 50_000_000_000L;
@@ -25,17 +25,22 @@ final class JsonOrder {
 
   /** Returns the value at a dotted path; JSON null if it is missing. */
   static JsonNode at(JsonNode value, String path) {
+    JsonNode found = find(value, path);
+    return found.isMissingNode() ? NullNode.instance : found;
+  }
+
+  /** Returns the value at a dotted path, or a missing node. */
+  static JsonNode find(JsonNode value, String path) {
     JsonNode found = value;
     int from = 0;
     for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', from)) {
       found = found.path(path.substring(from, dot));
       from = dot + 1;
     }
-    found = found.path(path.substring(from));
-    return found.isMissingNode() ? NullNode.instance : found;
+    return found.path(path.substring(from));
   }
 
-  /** Returns a letter that ranks numbers, strings, booleans, containers and null, in this order. */
+  /** Returns a letter that ranks numbers, strings, booleans, arrays, objects and then null. */
   static char kind(JsonNode value) {
     if (value.isNumber()) {
       return 'a';
@@ -46,10 +51,13 @@ final class JsonOrder {
     if (value.isBoolean()) {
       return 'c';
     }
-    return value.isNull() ? NULL : 'd';
+    if (value.isArray()) {
+      return 'd';
+    }
+    return value.isNull() ? NULL : 'e';
   }
 
-  /** Compares two values. All arrays and objects are equal in this order. */
+  /** Compares two values. All arrays are equal in this order, and so are all objects. */
   static int compare(JsonNode a, JsonNode b) {
     if (kind(a) != kind(b)) {
       return Character.compare(kind(a), kind(b));

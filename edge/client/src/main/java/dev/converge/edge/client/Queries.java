@@ -180,6 +180,10 @@ final class Queries {
 
   private List<String> takeChanged(QueryWatch watch) {
     synchronized (loop) {
+      // Without indexes, a predicate may depend on more than the value, such as the time.
+      if (indexes.of(watch.query().area().type()) == null) {
+        watch.forgetRows();
+      }
       return watch.takeChanged();
     }
   }

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * An immutable query over the entities stored on a device, including its pending writes.
  *
  * <p>Paths are dot-separated and relative to {@link View#value}, for example {@code fields.price}.
- * A missing value is treated as null. A bound matches only values of its own JSON type. Deleted
- * documents and erased entities are never returned.
+ * A missing value matches no condition but {@link #notEqual}. A bound matches only values of its
+ * own JSON type. Deleted documents and erased entities are never returned.
  *
- * <p>Values sort as in the browser client: numbers, then strings by UTF-16 code units, false, true,
- * and arrays and objects. Nulls are last in both directions, and ties are sorted by id.
+ * <p>Numbers sort first, then strings by UTF-16 code units, false, true, arrays and objects. Nulls
+ * and missing values are last in both directions, and ties are sorted by id.
  *
  * <pre>{@code
  * Query.of("order").prefix("north/").equal("fields.state", "open").orderBy("fields.due").limit(20)
@@ -65,10 +65,13 @@ public final class Query {
     return and(oneOf(path, List.of(operand(value))));
   }
 
-  /** Restricts the query to entities whose value at a path differs from {@code value}. */
+  /**
+   * Restricts the query to entities whose value at a path differs from {@code value}. A missing
+   * value differs from every value but null.
+   */
   public Query notEqual(String path, @Nullable Object value) {
-    Condition equal = oneOf(path, List.of(operand(value)));
-    return where(state -> !equal.matches(state));
+    String text = CanonicalJson.text(operand(value));
+    return where(state -> !CanonicalJson.text(JsonOrder.at(state, path)).equals(text));
   }
 
   /** Restricts the query to entities whose value at a path is one of {@code values}. */
@@ -124,8 +127,8 @@ public final class Query {
   }
 
   /**
-   * Restricts the query to entities whose value matches a predicate. The result of the predicate
-   * must depend only on the value, because a watch tests an entity again only when it changes.
+   * Restricts the query to entities whose value matches a predicate. If the type has {@linkplain
+   * EdgeClient#index indexes}, a watch tests an entity again only when that entity changes.
    */
   public Query where(Predicate<JsonNode> test) {
     return and(new Condition.Other(test));

@@ -22,7 +22,6 @@ final class QueryWatch {
   private final Set<String> changed = new HashSet<>();
 
   private @Nullable Selection selection;
-  private @Nullable List<Query.Row> reported;
 
   /** Creates a watch; {@code select} runs the whole query for a number of rows. */
   QueryWatch(
@@ -48,31 +47,32 @@ final class QueryWatch {
     return ids;
   }
 
-  /** Applies changes, and calls the watcher if they affect the result. */
+  /** Applies changes, and calls the watcher. */
   void refresh(List<String> ids) {
     Selection next = selection;
     selection = null; // so that a failure below makes the next refresh run the whole query
-    boolean isAffected = next == null || apply(ids, next);
+    if (next != null) {
+      apply(ids, next);
+    }
     if (next == null || !next.covers(query.maxRows())) {
       next = select.apply((long) query.maxRows() + SPARE);
     }
     selection = next;
-    if (isAffected) {
-      List<Query.Row> result = next.first(query.maxRows());
-      if (!result.equals(reported)) {
-        reported = result;
-        watcher.accept(new ArrayList<>(result));
-      }
-    }
+    watcher.accept(next.first(query.maxRows()));
   }
 
-  private boolean apply(List<String> ids, Selection to) {
-    boolean isAffected = false;
+  /** Makes the next refresh run the whole query. */
+  void forgetRows() {
+    selection = null;
+  }
+
+  private void apply(List<String> ids, Selection to) {
     for (String id : ids) {
-      isAffected |= to.remove(id);
+      to.remove(id);
       Query.Row row = rows.matching(query, id);
-      isAffected |= row != null && to.offer(row);
+      if (row != null) {
+        to.offer(row);
+      }
     }
-    return isAffected;
   }
 }

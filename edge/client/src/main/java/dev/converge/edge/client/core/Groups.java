@@ -70,7 +70,6 @@ final class Groups {
 
   /** Deletes a state. An entity that was opened or has unfinished writes remains, as absent. */
   private static void remove(Turn turn, EntityName name, Known known, boolean staysBehind) {
-    turn.mustScrub |= hasState(known);
     if (!staysBehind && (known.isMatch() || turn.isInArea(name)) && isSettled(turn, name)) {
       turn.leave(name);
       return;

@@ -31,11 +31,19 @@ public final class SqliteStore implements DeviceStore {
   /** A mark that the files may still hold bytes of denied or erased data. */
   private static final String NEEDS_SCRUB = "needsScrub";
 
+  private static final String SECURE_DELETE = "PRAGMA secure_delete = ON";
+
   final SqlDatabase database;
   final StorageCipher cipher;
   private final Readers readers;
   private @Nullable Damage damage;
   private boolean needsScrub;
+
+  /** Whether SQLite overwrites what it deletes, which it does under access rules. */
+  private boolean overwrites;
+
+  /** Whether the log may hold states that were removed under access rules. */
+  private boolean needsCheckpoint;
 
   /**
    * The place and protection of a database.
@@ -62,6 +70,11 @@ public final class SqliteStore implements DeviceStore {
       this.cipher = Schema.prepare(database, options, device);
       this.readers = new Readers(database, cipher);
       this.needsScrub = meta(NEEDS_SCRUB) != null;
+      this.overwrites = Tables.exists(database, Readers.TABLE);
+      this.needsCheckpoint = overwrites;
+      if (overwrites) {
+        database.value(SECURE_DELETE);
+      }
     } catch (RuntimeException e) {
       database.close();
       throw e;
@@ -144,6 +157,15 @@ public final class SqliteStore implements DeviceStore {
   }
 
   private void write(Effect.Save what, @Nullable JsonNode command) {
+    if (!overwrites && what.facts() != null && what.facts().access() != null) {
+      database.value(SECURE_DELETE);
+      overwrites = true;
+      // Free space may hold copies of the states that were stored until now.
+      if (database.value("SELECT id FROM entity WHERE state IS NOT NULL LIMIT 1") != null) {
+        markForScrub();
+      }
+    }
+    needsCheckpoint |= overwrites && what.groups().values().stream().anyMatch(List::isEmpty);
     Queued made = what.made();
     if (made != null && command != null) {
       List<@Nullable Object> values = new ArrayList<>();
@@ -156,8 +178,7 @@ public final class SqliteStore implements DeviceStore {
       database.execute(Tables.UPDATE_PENDING, Tables.changing(write, cipher));
     }
     if (what.mustScrub() || what.states().stream().anyMatch(this::isNewlyErased)) {
-      database.execute(Tables.WRITE_META, NEEDS_SCRUB, "1");
-      needsScrub = true;
+      markForScrub();
     }
     for (long seq : what.scrubbed()) {
       database.execute(Tables.WRITE_COMMAND, ContentColumn.COMMAND.encrypt(cipher, "{}", seq), seq);
@@ -213,18 +234,30 @@ public final class SqliteStore implements DeviceStore {
     }
   }
 
+  private void markForScrub() {
+    database.execute(Tables.WRITE_META, NEEDS_SCRUB, "1");
+    needsScrub = true;
+  }
+
   private boolean isNewlyErased(EntityState state) {
     return state.erased() != null
         && database.value(Tables.READ_ERASED, state.type(), state.id()) == null;
   }
 
-  /** Rebuilds the database, since SQLite leaves copies of rows in free pages and in its log. */
+  /**
+   * Rebuilds the database after a denial or an erasure, since SQLite leaves copies of rows in free
+   * pages and in its log. Removals under access rules are routine, so their rows are overwritten
+   * instead, and only the log has to be emptied.
+   */
   @Override
   public void scrub() {
     if (needsScrub) {
       Schema.vacuum(database, NEEDS_SCRUB);
       needsScrub = false;
+    } else if (needsCheckpoint) {
+      database.value("PRAGMA wal_checkpoint(TRUNCATE)");
     }
+    needsCheckpoint = false;
   }
 
   /** Keeps no keys in an encrypted database, since their order would reveal the values. */
