@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
  * Deletes the files of erased entities, and files that have long been without a reference.
  *
  * <p>A late write can bring a reference back. The retention period therefore runs in final time: it
- * does not end while a node that might hold such a write is unreachable. It starts again
- * with each event that names the file. Only {@link #committed} is thread-safe.
+ * does not end while a node that might hold such a write is unreachable. It starts again with each
+ * event that names the file. Only {@link #committed} is thread-safe.
  */
 final class Collector {
   private final FileStore store;
