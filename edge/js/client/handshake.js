@@ -103,12 +103,11 @@ export function setAsideOf({ ledger, self }, session) {
   /** @type {SetAside[]} */
   const all = [];
   const { types, denied = [] } = session.welcome;
-  const used = new Set(ledger.progress.areas.map((area) => area.filter.type));
+  const used = new Set([...ledger.progress.areas.map((area) => area.filter.type), ...ledger.types.keys()]);
   for (const { type, prefix } of denied) {
     if (prefix !== undefined) all.push({ type, prefix, code: DENIED.code, error: DENIED.detail });
   }
-  for (const { type, id, problem } of ledger.states.values()) {
-    used.add(type);
+  for (const { type, id, problem } of ledger.unsettled.values()) {
     if (problem && own(types, type)) all.push({ type, id, code: problem.code, error: problem.detail ?? '' });
   }
   for (const type of used) {

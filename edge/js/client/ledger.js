@@ -37,6 +37,12 @@ export class Ledger {
   isNarrower = false;
   /** @type {Named[]} entities whose states were deleted for lack of access, until the application is told */
   removed = [];
+  /** @type {Map<string, Confirmed>} the states that are behind or have a problem, so that a sync need not scan all */
+  unsettled = new Map();
+  /** @type {Map<string, number>} the number of states by type */
+  types = new Map();
+  /** @type {Map<string, Confirmed>} */
+  states = new Map();
   /** @type {Map<string, number>} the number of watchers in all tabs, by key */
   #watchers = new Map();
   /** @type {Set<string>} */
@@ -49,7 +55,7 @@ export class Ledger {
   constructor({ head, writes, states }, keepUsed = true) {
     this.#keepUsed = keepUsed;
     this.progress = head.progress;
-    this.states = new Map(states.map((state) => [keyOf(state), state]));
+    for (const state of states) this.#put(keyOf(state), state.type, state);
     for (const write of writes) {
       // The database may be a copy that was put back, so any write may have been sent.
       this.queue.put({ ...write, status: write.status === 'pending' ? 'sending' : write.status, notBefore: 0 });
@@ -85,10 +91,18 @@ export class Ledger {
       this.#change.purged ??= [];
       this.#change.purged.push(key);
     }
-    if (state) this.states.set(key, state);
-    else this.states.delete(key);
+    this.#put(key, type, state);
     this.#touched.add(key);
     this.#change.states = (this.#change.states ?? new Map()).set(key, state);
+  }
+
+  /** @param {string} key @param {string} type @param {Confirmed | null} state */
+  #put(key, type, state) {
+    const { states, types, unsettled } = this;
+    const count = (types.get(type) ?? 0) + +!!state - +states.has(key);
+    count ? types.set(type, count) : types.delete(type);
+    state ? states.set(key, state) : states.delete(key);
+    state?.isBehind || state?.problem ? unsettled.set(key, state) : unsettled.delete(key);
   }
 
   /** @param {Partial<Progress>} fields */
@@ -203,7 +217,7 @@ export class Ledger {
 
   /** Returns the entities to ask for by name. @param {{ has(key: string): boolean }} deferred */
   behind(deferred) {
-    return [...this.states.values()].filter(
+    return [...this.unsettled.values()].filter(
       (known) =>
         known.isBehind &&
         !(known.problem && deferred.has(keyOf(known))) &&

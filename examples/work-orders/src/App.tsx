@@ -29,7 +29,7 @@ export function App() {
       </nav>
       <aside aria-label="Session">
         <SyncStatus />
-        <a className="account" href="/" aria-label={`${nameOf(user)}: switch the demo user`}>
+        <a className="account" href="/">
           <Avatar user={user} />
           <span>
             <strong>{nameOf(user)}</strong>
