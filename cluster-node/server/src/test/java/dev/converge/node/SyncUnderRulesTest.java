@@ -362,6 +362,20 @@ class SyncUnderRulesTest {
   }
 
   @Test
+  void aUserWhoJoinsARoomBeforeItsEntityExistsIsAdmittedLater() throws Exception {
+    RuledDevice uma = memberWithJob("uma");
+    Frame.Presence here = new Frame.Presence("job", "uma-2", Json.object());
+    assertThat(uma.ask(here)).isEqualTo(new Frame.Peers("job", "uma-2", List.of(), true));
+
+    assign(0, "uma-2", "uma");
+    Frame.Peers admitted = new Frame.Peers("job", "uma-2", List.of());
+    await()
+        .atMost(LIMIT)
+        .pollInSameThread()
+        .until(() -> uma.sync().contains("job|uma-2") && uma.heard.contains(admitted));
+  }
+
+  @Test
   void aForwardedRequestKeepsItsUser() throws Exception {
     RuledDevice quin = memberWithJob("quin");
     assign(0, "quin-2", "quin");

@@ -1,5 +1,6 @@
 package dev.converge.node.sync;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,10 +13,12 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.StatePatch;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.sync.PatchBases.Version;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
@@ -118,14 +121,11 @@ final class EncodedStates {
 
   private record Read(VersionVector at, CompletableFuture<Encoded> result, int size) {}
 
-  /** A whole state if {@code base} is null, else the form sent to those who have {@code base}. */
-  private record Version(String key, int form, String seen, @Nullable String base) {}
-
   private final NodeSide node;
   private final DeviceTypes types;
   private final Throttle throttle;
   private final Cache<Name, Read> reads;
-  private final Cache<Version, Encoded> versions;
+  private final PatchBases versions;
 
   EncodedStates(NodeSide node, DeviceTypes types, Throttle throttle, GatewayMemory memory) {
     this.node = node;
@@ -139,13 +139,7 @@ final class EncodedStates {
             .maximumWeight(memory.latestStates())
             .<Name, Read>weigher((name, read) -> heap(read.size()))
             .build();
-    this.versions =
-        Caffeine.newBuilder()
-            .executor(Runnable::run)
-            .expireAfterAccess(Duration.ofMinutes(30))
-            .maximumWeight(memory.patchBases())
-            .<Version, Encoded>weigher((version, state) -> heap(state.size()))
-            .build();
+    this.versions = new PatchBases(memory.patchBases());
   }
 
   private static int heap(int jsonBytes) {
@@ -223,7 +217,12 @@ final class EncodedStates {
   void forget(int partition) {
     Predicate<String> isThere = key -> node.layout().partitionOf(Keys.idOf(key)) == partition;
     reads.asMap().keySet().removeIf(name -> isThere.test(name.key()));
-    versions.asMap().keySet().removeIf(version -> isThere.test(version.key()));
+    versions.removeIf(isThere);
+  }
+
+  /** Releases the bases of patches that no session has used for a long time. */
+  void expire() {
+    versions.evict();
   }
 
   /** Reads an entity at a level, past the cache. */
@@ -345,23 +344,22 @@ final class EncodedStates {
     if (!isLarge) {
       return state;
     }
-    versions.put(new Version(key, state.form(), state.seen(), null), next);
-    Encoded base =
-        whole || before == null
-            ? null
-            : versions.getIfPresent(new Version(key, state.form(), before, null));
-    return base == null
-        ? state
-        : versions
-            .get(
-                new Version(key, state.form(), state.seen(), before),
-                version ->
-                    new Encoded(
-                        state.against(base.state()),
-                        next.seen(),
-                        next.shown(),
-                        next.size(),
-                        next.isComplete()))
-            .state();
+    boolean wantsPatch = !whole && before != null;
+    Version patch = new Version(key, state.form(), state.seen(), before);
+    EntityState known = wantsPatch ? versions.get(patch) : null;
+    // Before the new version is added, which may evict its base.
+    EntityState base =
+        wantsPatch && known == null
+            ? versions.get(new Version(key, state.form(), requireNonNull(before), null))
+            : null;
+    versions.put(new Version(key, state.form(), state.seen(), null), state, heap(next.size()));
+    if (base == null) {
+      return known == null ? state : known;
+    }
+    EntityState smallest = state.against(base);
+    StatePatch steps = smallest.patch();
+    int size = steps == null ? next.size() : DecodedSize.ofJson(FrameCodec.bytes(steps.steps()));
+    versions.put(patch, smallest, heap(size));
+    return smallest;
   }
 }

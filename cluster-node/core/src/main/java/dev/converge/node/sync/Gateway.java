@@ -342,8 +342,10 @@ public final class Gateway implements AutoCloseable {
   void expire(long now) {
     sessions.expire(now);
     rooms.expire(now);
+    states.expire();
     if (node.rules().isEnabled()) {
       roomAccess.review((user, id) -> true); // for max-lag, and for joins that raced with a loss
+      roomAccess.retryDenied();
     }
     SessionRelay through = relay;
     if (through != null) {

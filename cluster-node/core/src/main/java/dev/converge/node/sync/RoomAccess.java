@@ -1,10 +1,13 @@
 package dev.converge.node.sync;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 
@@ -21,6 +24,7 @@ final class RoomAccess {
   private final UserStates checks;
   private final Rooms rooms;
   private final Sessions sessions;
+  private final DeniedJoins denied = new DeniedJoins();
 
   RoomAccess(NodeSide node, EncodedStates states, Rooms rooms, Sessions sessions) {
     this.node = node;
@@ -30,9 +34,14 @@ final class RoomAccess {
     this.sessions = sessions;
   }
 
-  /** Joins or updates a room if the user may read its entity. */
+  /** Leaves a room, or joins or updates it if the user may read its entity. */
   CompletionStage<Frame> take(OpenSession open, User user, Frame.Presence presence) {
     String room = Keys.key(presence.type(), presence.id());
+    denied.remove(open, room);
+    JsonNode state = presence.state();
+    if (state == null) {
+      return CompletableFuture.completedFuture(rooms.take(open, presence));
+    }
     return mayRead(user, room)
         .<Frame>thenApply(
             may -> {
@@ -40,8 +49,30 @@ final class RoomAccess {
                 return rooms.take(open, presence);
               }
               rooms.evict(open, room);
+              CallerQuota.Holding memory = rooms.reserve(open, room, state);
+              if (memory != null) {
+                denied.add(new DeniedJoins.Join(open, room, presence, memory));
+              }
               return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
             });
+  }
+
+  /** Admits the users whose requests were denied, and who may read the entity by now. */
+  void retryDenied() {
+    for (DeniedJoins.Join join : denied.pending()) {
+      mayRead(join.session().who().user().orElseThrow(), join.room())
+          .thenAccept(
+              may -> {
+                if (may) {
+                  denied.complete(join, () -> admit(join));
+                }
+              });
+    }
+  }
+
+  private void admit(DeniedJoins.Join join) {
+    rooms.take(join.session(), join.presence());
+    join.session().roomChanged(join.room());
   }
 
   private CompletionStage<Boolean> mayRead(User user, String room) {

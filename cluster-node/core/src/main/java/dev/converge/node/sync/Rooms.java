@@ -76,8 +76,8 @@ final class Rooms {
     String user = session.who().user().map(User::id).orElse(null);
     Peer self = new Peer(session.device(), session.hello().run(), state, user);
     session.joined(room);
-    CallerQuota.Holding memory = quota.holding(session.who().name());
-    if (!memory.tryAdd(MEMBER_BYTES + 2L * room.length() + heap(state))) {
+    CallerQuota.Holding memory = reserve(session, room, state);
+    if (memory == null) {
       leave(session, room);
       return others(session, room);
     }
@@ -108,6 +108,12 @@ final class Rooms {
     tell(room, session);
     relay.accept(room);
     return others(session, room);
+  }
+
+  /** Takes a member's memory from the caller's quota; returns null if that is used up. */
+  CallerQuota.@Nullable Holding reserve(OpenSession session, String room, JsonNode state) {
+    CallerQuota.Holding memory = quota.holding(session.who().name());
+    return memory.tryAdd(MEMBER_BYTES + 2L * room.length() + heap(state)) ? memory : null;
   }
 
   private static long heap(JsonNode value) {

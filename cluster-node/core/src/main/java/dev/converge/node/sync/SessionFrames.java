@@ -96,7 +96,7 @@ final class SessionFrames {
       return say(new Frame.Peers(presence.type(), presence.id(), List.of()));
     }
     User user = open.who().user().orElse(null);
-    return user == null || presence.state() == null
+    return user == null
         ? say(rooms.take(open, presence))
         : roomAccess.take(open, user, presence).thenApply(List::of);
   }
