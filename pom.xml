@@ -263,11 +263,6 @@
         <version>${json-schema-validator.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>preact</artifactId>
-        <version>${preact.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.commonmark</groupId>
         <artifactId>commonmark</artifactId>
         <version>${commonmark.version}</version>
