@@ -194,7 +194,8 @@ final class Child {
   /** Sends SIGTERM and waits for the process to exit; kills it if that takes too long. */
   void terminate() {
     endExpected = true;
-    process.destroy();
+    // Process.destroy also closes the child's input, on which the child halts in mid-shutdown.
+    process.toHandle().destroy();
     awaitEnd();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.MultiNodeTest;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -205,6 +206,20 @@ class MultiNodeHarnessTest {
     assertThat(next).isEqualTo(life + 1);
     awaitLetter("a", "b");
     nodes.runOnAll(node -> node.barrier("with the new one"));
+  }
+
+  @Test
+  void aTerminatedNodeCompletesItsShutdownHooks() {
+    nodes.runOn(
+        "b",
+        node -> {
+          File stopped = node.dataFolder().resolve("stopped").toFile();
+          Runtime.getRuntime().addShutdownHook(new Thread(() -> stopped.mkdir()));
+        });
+    nodes.terminate("b");
+    assertThat(nodes.dataFolder("b").resolve("stopped")).isDirectory();
+    nodes.start("b");
+    openPosts();
   }
 
   @Test
