@@ -10,6 +10,7 @@ import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -248,6 +249,34 @@ class HooksTest {
     faults.clear();
     eventually(() -> assertThat(mailsOf("bad")).isEqualTo(mails("bad", 1, 2)));
     assertThat(mailsOf("good")).isEqualTo(mails("good", 1, 5));
+  }
+
+  @Test
+  void a_node_that_hands_over_a_log_reports_its_progress_after_its_running_calls() {
+    CompletableFuture<Void> sent = new CompletableFuture<>();
+    faults.put(
+        "slow",
+        () -> {
+          mails.add("slow:1");
+          return sent;
+        });
+    Node n2 = cluster.start("n2", hooked);
+    Node n3 = cluster.start("n3", hooked);
+    pay(n3, hooked, "slow", 1, 1);
+    cluster.shipAll();
+    cluster.retire(n3);
+    cluster.settle();
+    eventually(() -> assertThat(mails).containsExactly("slow:1"));
+
+    Node n1 = cluster.start("n1", hooked);
+    CompletionStage<byte[]> report = n1.ask(n2.name, "final-hooks", new byte[0], Duration.ZERO);
+    assertThat(report).isNotDone();
+    sent.complete(null);
+    join(report);
+    pay(n1, hooked, "last", 1, 1);
+    cluster.settle();
+    eventually(() -> assertThat(mails).contains("last:1"));
+    assertThat(mails).containsExactly("slow:1", "last:1");
   }
 
   @Test

@@ -52,6 +52,9 @@ final class Hooks {
   private volatile @Nullable ReplicaSet lastSet;
   private volatile boolean stopped;
 
+  /** Completes when the logs that were handed over have stored their progress. Guarded by logs. */
+  private CompletionStage<Void> handedOver = CompletableFuture.completedFuture(null);
+
   /** Used by {@link #tick} alone. */
   private long ticks;
 
@@ -183,7 +186,8 @@ final class Hooks {
     if (question.length > 0) { // 5a07fdc5 asks without a report
       merge(question);
     }
-    return CompletableFuture.completedFuture(report());
+    // A peer takes over a log right after this reply, which must therefore include all its calls.
+    return handOver().thenApply(saved -> report());
   }
 
   /** Never fails: a peer without hooks does not answer. */
@@ -230,13 +234,10 @@ final class Hooks {
         set.voters().stream()
             .filter(member -> !member.equals(hosting.self()))
             .allMatch(member -> hosting.parts().peers().peers().contains(member.name()));
+    var unused = handOver();
     for (ReplicaId origin : hosting.log().held().entries().keySet()) {
-      if (origin.equals(hosting.self())) {
-        continue;
-      }
-      if (!runnerOf(origin, set).equals(hosting.self())) {
-        handOver(origin);
-      } else if (!logs.containsKey(origin)
+      if (runnerOf(origin, set).equals(hosting.self())
+          && !logs.containsKey(origin)
           && (set.contains(origin) || hasAskedAll || ledger.knows(origin))) {
         LOG.info(
             "this node takes over {} of the former replica {}",
@@ -256,10 +257,21 @@ final class Hooks {
         .orElse(set.voters().first());
   }
 
-  private void handOver(ReplicaId origin) {
-    OriginHooks log = logs.remove(origin);
-    if (log != null) {
-      var unused = log.stop().thenCompose(drained -> log.save());
+  /** Stops the logs that have another runner now; completes when their progress is stored. */
+  private CompletionStage<Void> handOver() {
+    ReplicaSet set = hosting.parts().replicas().set();
+    synchronized (logs) {
+      for (ReplicaId origin : logs.keySet()) {
+        if (set != null
+            && !origin.equals(hosting.self())
+            && !runnerOf(origin, set).equals(hosting.self())) {
+          OriginHooks log = logs.remove(origin);
+          CompletionStage<Void> saved =
+              log.stop().thenCompose(drained -> log.save()).exceptionally(error -> null);
+          handedOver = handedOver.thenCompose(earlier -> saved);
+        }
+      }
+      return handedOver;
     }
   }
 }
