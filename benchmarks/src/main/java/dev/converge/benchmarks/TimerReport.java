@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,10 @@ import java.util.stream.Stream;
 public final class TimerReport {
   private static final int NODES = 3;
   private static final int IN_FLIGHT = 200;
+
+  /** Enough timers for each node to have some in each partition. */
+  private static final int PROBES = 200;
+
   private static final long ON_TIME_MILLIS = 2_000;
   private static final long LEAD_MILLIS = 10_000;
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -153,8 +158,28 @@ public final class TimerReport {
     for (ConvergeNode node : nodes) {
       node.entities().awaitSession(seen, "", LIMIT).toCompletableFuture().join();
     }
+    System.out.printf("Right after the load, overdue timers fired within %,d ms%n", drain());
     skipped.set(firstDue - LEAD_MILLIS - System.currentTimeMillis());
     System.out.printf("%,d timers, %d due a second, %d partitions%n", timers, rate, partitions);
+  }
+
+  /**
+   * Returns how long overdue timers take to fire right after the load. The indexes follow the
+   * journal in order, so they have then caught up with it.
+   */
+  private long drain() {
+    List<EntityRef<Change, Change, State>> probes =
+        IntStream.range(timers, timers + PROBES).mapToObj(i -> alarm(i % NODES, i)).toList();
+    probes.forEach(probe -> probe.run(new Arm(now())).toCompletableFuture().join());
+    long millis = 0;
+    for (EntityRef<Change, Change, State> probe : probes) {
+      millis +=
+          Waiting.until(
+              "an overdue timer",
+              LIMIT.toMillis(),
+              () -> probe.get().toCompletableFuture().join().state().rings() > 0);
+    }
+    return millis;
   }
 
   private void disturb() throws StartupException {
