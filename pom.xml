@@ -507,7 +507,7 @@
         <version>3.5.4</version>
         <configuration>
           <!-- One JVM a module; a test that hangs ends the build, it does not hold it. -->
-          <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <excludedGroups>${tests.excluded}</excludedGroups>

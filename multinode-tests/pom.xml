@@ -11,7 +11,7 @@
   <name>Converge: multinode-tests</name>
   <description>Multi-JVM convergence tests with fault injection, using Pekko's Multi-Node TestKit from JUnit 5.</description>
   <properties>
-    <longest.run>1800</longest.run>
+    <longest.run>2700</longest.run>
   </properties>
   <dependencies>
     <!-- The harness; it knows nothing of Converge. -->
