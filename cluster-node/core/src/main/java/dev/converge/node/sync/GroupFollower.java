@@ -13,9 +13,7 @@ import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Worker;
-import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +45,7 @@ final class GroupFollower implements StateReader.Observer {
   private static final Duration LIVE_PAUSE = Duration.ofMillis(10);
 
   private static final Duration LIMIT = Duration.ofSeconds(3);
+  private static final long REPORT_WAIT_MILLIS = 100;
   private static final Duration PRUNE_EVERY = Duration.ofMinutes(10);
   private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -74,12 +73,7 @@ final class GroupFollower implements StateReader.Observer {
   private final PendingChanges pending;
   private final NextRun next;
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
-
-  /** Guards the two vectors below: all rows that were reported, and those that may grant. */
-  private final Object reports = new Object();
-
-  private VersionVector reported = VersionVector.empty();
-  private VersionVector granting = VersionVector.empty();
+  private final GrantingRows granting;
 
   private volatile @Nullable GroupFile file;
 
@@ -119,6 +113,7 @@ final class GroupFollower implements StateReader.Observer {
     this.news = news;
     this.pending = new PendingChanges(types.keySet(), maxBytes);
     this.next = new NextRun(worker, this::run);
+    this.granting = new GrantingRows(rules.grantingTypes(), news, REPORT_WAIT_MILLIS);
   }
 
   void start() {
@@ -126,33 +121,13 @@ final class GroupFollower implements StateReader.Observer {
     journal.addRowListener(this::committed);
     VersionVector held = journal.held();
     pending.skipTo(held);
-    skipTo(held);
+    granting.skipTo(held);
     schedule(true);
-  }
-
-  private void skipTo(VersionVector held) {
-    synchronized (reports) {
-      reported = reported.merge(held);
-      granting = granting.merge(held);
-    }
   }
 
   private void committed(List<LogRow> rows) {
     pending.committed(rows);
-    synchronized (reports) {
-      for (LogRow row : rows) {
-        long last = reported.get(row.origin());
-        if (row.lsn() <= last) {
-          continue;
-        }
-        reported = reported.with(row.origin(), row.lsn());
-        if (row.lsn() > last + 1
-            || (row.entry() instanceof LogEntry.Event event
-                && rules.grantingTypes().contains(Keys.typeOf(event.key())))) {
-          granting = granting.with(row.origin(), row.lsn());
-        }
-      }
-    }
+    granting.committed(rows);
     schedule(!waiters.isEmpty() || pending.isNearlyFull());
   }
 
@@ -171,7 +146,7 @@ final class GroupFollower implements StateReader.Observer {
   public void replaced() {
     VersionVector held = journal.held();
     pending.replaced(held);
-    skipTo(held);
+    granting.skipTo(held);
     schedule(true);
   }
 
@@ -193,12 +168,7 @@ final class GroupFollower implements StateReader.Observer {
 
   /** Works like {@link #catchUp}, but waits only for changes of entities that grant groups. */
   CompletionStage<VersionVector> catchUpWithGrants() {
-    VersionVector held = journal.held();
-    VersionVector target;
-    synchronized (reports) {
-      target = reported.covers(held) ? granting : held;
-    }
-    return reach(target);
+    return granting.upTo(journal.held()).thenCompose(this::reach);
   }
 
   private CompletionStage<VersionVector> reach(VersionVector rows) {
