@@ -160,7 +160,13 @@ final class DocumentSchema {
    * @param old the fields before the write; null if it creates the document
    */
   List<Violation> violations(@Nullable JsonNode old, JsonNode doc) {
-    if (old != null && setsOnlyValidFields(old, doc)) {
+    Content before = Content.live(old == null ? Content.EMPTY : old);
+    return violations(old, doc, Content.live(doc).changedSince(before));
+  }
+
+  /** Works like {@link #violations(JsonNode, JsonNode)}, given the fields that differ. */
+  List<Violation> violations(@Nullable JsonNode old, JsonNode doc, List<String> changed) {
+    if (old != null && setsOnlyValidFields(doc, changed)) {
       return List.of();
     }
     List<Error> errors = errors(doc);
@@ -189,12 +195,12 @@ final class DocumentSchema {
   }
 
   /** Spares most writes the validation of the fields that they leave alone. */
-  private boolean setsOnlyValidFields(JsonNode old, JsonNode doc) {
+  private boolean setsOnlyValidFields(JsonNode doc, List<String> names) {
     if (partial == null) {
       return false;
     }
     ObjectNode changed = Json.object();
-    for (String name : Content.live(doc).changedSince(Content.live(old))) {
+    for (String name : names) {
       JsonNode value = doc.get(name);
       if (value == null) {
         return false;

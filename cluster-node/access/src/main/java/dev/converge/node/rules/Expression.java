@@ -1,13 +1,13 @@
 package dev.converge.node.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelVariableResolver;
 import dev.cel.runtime.Program;
 import dev.converge.node.security.access.User;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Expression {
   private static final int SHORT_TEXT = 100;
+  private static final int SHORT_LIST = 16;
 
   private final Program program;
   private final Usage usage;
@@ -51,27 +52,57 @@ final class Expression {
   }
 
   /**
-   * Returns the values that determine the result of a rule on only {@code id} and {@code doc}.
+   * Returns all values that {@link #evaluate} can read, so that equal lists give equal results.
    *
-   * @return null unless each is a short text or missing, and thus cheap to compare and to keep
+   * @return null unless they are few short texts or missing, and thus cheap to compare and to keep
    */
-  @Nullable List<JsonNode> arguments(String id, JsonNode doc) {
-    Optional<Set<String>> read = usage.fieldsOf("doc");
-    if (read.isEmpty() || !doc.isObject()) {
+  @Nullable List<Object> arguments(Input input) {
+    List<Object> arguments = new ArrayList<>();
+    if (usage.uses("id")) {
+      arguments.add(input.id());
+    }
+    if (!addFields("doc", input.doc(), arguments)
+        || !addFields("old", input.old(), arguments)
+        || (usage.uses("changed") && !addTexts(input.changed(), arguments))) {
       return null;
     }
-    List<JsonNode> arguments = new ArrayList<>();
-    if (usage.uses("id")) {
-      arguments.add(TextNode.valueOf(id));
+    User user = input.user();
+    if (user != null && usage.uses("user")) {
+      arguments.add(user.id());
+      if (user.id().length() > SHORT_TEXT || !addTexts(user.groups(), arguments)) {
+        return null;
+      }
+    }
+    return arguments;
+  }
+
+  private boolean addFields(String variable, JsonNode json, List<Object> arguments) {
+    Optional<Set<String>> read = usage.fieldsOf(variable);
+    if (read.isEmpty() || !json.isObject()) {
+      return false;
     }
     for (String name : read.get()) {
-      JsonNode value = doc.path(name);
+      JsonNode value = json.path(name);
       if (!value.isMissingNode() && !(value.isTextual() && value.asText().length() <= SHORT_TEXT)) {
-        return null;
+        return false;
       }
       arguments.add(value);
     }
-    return arguments;
+    return true;
+  }
+
+  private static boolean addTexts(Collection<String> texts, List<Object> arguments) {
+    if (texts.size() > SHORT_LIST) {
+      return false;
+    }
+    List<String> ordered = new ArrayList<>(texts); // a rule can see the order
+    for (String text : ordered) {
+      if (text.length() > SHORT_TEXT) {
+        return false;
+      }
+    }
+    arguments.add(ordered);
+    return true;
   }
 
   Object evaluate(Input input) throws RuleException {

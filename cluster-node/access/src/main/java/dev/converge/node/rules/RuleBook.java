@@ -167,13 +167,13 @@ final class RuleBook {
    * @throws InvalidDocumentException if the write violates the schema
    */
   void check(String type, String id, @Nullable User user, Content old, Content next) {
+    List<String> changed = next.changedSince(old);
     if (user == null || followsAnother(type)) {
-      validate(type, old, next);
+      validate(type, old, next, changed);
       return;
     }
-    List<String> changed = next.changedSince(old);
     requireRule(type, id, user, old, next, changed);
-    validate(type, old, next);
+    validate(type, old, next, changed);
     if (next.status() == Status.LIVE) {
       rulesOf(type).requireGroups(id, old, next, changed);
     }
@@ -187,11 +187,11 @@ final class RuleBook {
     }
   }
 
-  private void validate(String type, Content old, Content next) {
+  private void validate(String type, Content old, Content next, List<String> changed) {
     DocumentSchema schema = schemas.get(type);
     if (schema != null && next.status() == Status.LIVE) {
       List<Violation> violations =
-          schema.violations(old.status() == Status.ABSENT ? null : old.doc(), next.doc());
+          schema.violations(old.status() == Status.ABSENT ? null : old.doc(), next.doc(), changed);
       if (!violations.isEmpty()) {
         throw new InvalidDocumentException(type, violations);
       }

@@ -1,6 +1,5 @@
 package dev.converge.node.rules;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.rules.Expression.Input;
 import dev.converge.node.security.access.AccessDeniedException;
@@ -18,11 +17,17 @@ final class TypeRules {
   static final int MAX_GROUPS = 1_000;
 
   private static final int MAX_GROUP_LENGTH = 300;
+  private static final int MAX_CACHED_READERS = 8;
 
   private final String type;
   private final Map<RuleKind, Expression> rules;
   private final FailureLog failures;
-  private final RecentReaders recent = new RecentReaders();
+
+  /** A write needs the readers for its admission, its response and the index of groups. */
+  private final RecentResults<Set<String>> recentReaders = new RecentResults<>();
+
+  /** A user's updates tend to repeat the values that the rule reads. */
+  private final RecentResults<Boolean> recentUpdates = new RecentResults<>();
 
   TypeRules(String type, Map<RuleKind, Expression> rules) {
     this.type = type;
@@ -123,8 +128,16 @@ final class TypeRules {
     if (rule == null) {
       return false;
     }
+    List<Object> arguments = kind == RuleKind.UPDATE ? rule.arguments(input) : null;
+    Boolean known = arguments == null ? null : recentUpdates.get(arguments);
+    if (known != null) {
+      return known;
+    }
     try {
       if (rule.evaluate(input) instanceof Boolean result) {
+        if (arguments != null) {
+          recentUpdates.put(arguments, result);
+        }
         return result;
       }
       throw kind.wrongResult();
@@ -139,12 +152,13 @@ final class TypeRules {
     if (rule == null) {
       return Set.of();
     }
-    List<JsonNode> arguments = rule.arguments(id, content.doc());
-    Set<String> readers = arguments == null ? null : recent.get(arguments);
+    Input input = new Input(id, content.doc(), null);
+    List<Object> arguments = rule.arguments(input);
+    Set<String> readers = arguments == null ? null : recentReaders.get(arguments);
     if (readers == null) {
-      readers = groups(RuleKind.READERS, rule.evaluate(new Input(id, content.doc(), null)));
-      if (arguments != null) {
-        recent.put(arguments, readers);
+      readers = groups(RuleKind.READERS, rule.evaluate(input));
+      if (arguments != null && readers.size() <= MAX_CACHED_READERS) {
+        recentReaders.put(arguments, readers);
       }
     }
     return readers;

@@ -7,11 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.SealedFields;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.InvalidDocumentException.Violation;
+import dev.converge.node.security.access.User;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Cached readers and the validation of only the changed fields give the same results. */
+/** Cached results and the validation of only the changed fields give the same results. */
 class ShortcutsTest {
   private static JsonNode json(String text) {
     return Json.read(text.replace('\'', '"').getBytes(UTF_8));
@@ -39,6 +43,64 @@ class ShortcutsTest {
       assertThat(rules.readers("x", Content.live(json("{'b':'" + i + "'}"))))
           .containsExactlyInAnyOrder("x", "none", "b:" + i);
     }
+  }
+
+  private static TypeRules updateIf(String text) throws RuleException {
+    Expression rule = new RuleCompiler().compile(RuleKind.UPDATE, text, SealedFields.NONE);
+    return new TypeRules("job", Map.of(RuleKind.UPDATE, rule));
+  }
+
+  private static Content doc(String text) {
+    return Content.live(json(text));
+  }
+
+  // "Aa" and "BB" have the same hash code, so that both take the same slot of the cache.
+  @Test
+  void anUpdateDependsOnEveryValueThatItsRuleReads() throws RuleException {
+    TypeRules rules =
+        updateIf(
+            "id == 'Aa' && old.a == 'Aa' && doc.a == 'Aa' && !has(doc.b) && changed == ['Aa']"
+                + " && user.id == 'Aa' && 'Aa' in user.groups");
+    User user = new User("Aa", Set.of("Aa"));
+    Content good = doc("{'a':'Aa'}");
+    Content bad = doc("{'a':'BB'}");
+    List<String> changed = List.of("Aa");
+    List<BooleanSupplier> others =
+        List.of(
+            () -> rules.allows(user, "BB", good, good, changed),
+            () -> rules.allows(user, "Aa", bad, good, changed),
+            () -> rules.allows(user, "Aa", good, bad, changed),
+            () -> rules.allows(user, "Aa", good, doc("{'a':'Aa','b':null}"), changed),
+            () -> rules.allows(user, "Aa", good, good, List.of("BB")),
+            () -> rules.allows(new User("BB", Set.of("Aa")), "Aa", good, good, changed),
+            () -> rules.allows(new User("Aa", Set.of("BB")), "Aa", good, good, changed));
+
+    for (BooleanSupplier other : others) {
+      assertThat(rules.allows(user, "Aa", good, good, changed)).isTrue();
+      assertThat(rules.allows(user, "Aa", good, good, changed)).isTrue();
+      assertThat(other.getAsBoolean()).isFalse();
+      assertThat(other.getAsBoolean()).isFalse();
+    }
+  }
+
+  @Test
+  void anUpdateDependsOnValuesThatAreNotCached() throws RuleException {
+    User user = new User("ann", Set.of());
+    Content low = doc("{'a':1}");
+    Content high = doc("{'a':2}");
+    for (String text : List.of("old.a < doc.a", "old['a'] == 1 && doc['a'] == 2")) {
+      TypeRules rules = updateIf(text);
+      assertThat(rules.allows(user, "x", low, high, List.of())).isTrue();
+      assertThat(rules.allows(user, "x", low, low, List.of())).isFalse();
+      assertThat(rules.allows(user, "x", high, high, List.of())).isFalse();
+    }
+
+    TypeRules rules = updateIf("changed.all(f, f.startsWith('a'))");
+    String name = "a".repeat(200);
+    assertThat(rules.allows(user, "x", low, low, List.of(name))).isTrue();
+    assertThat(rules.allows(user, "x", low, low, List.of("b" + name))).isFalse();
+    assertThat(rules.allows(user, "x", low, low, Collections.nCopies(50, "a"))).isTrue();
+    assertThat(rules.allows(user, "x", low, low, Collections.nCopies(50, "b"))).isFalse();
   }
 
   @Test
