@@ -1,12 +1,15 @@
 // A list of jobs in Chromium: the time to its first rows, an indexed query, a keystroke while the list is watched, and
-// the heap. Converge runs with the jobs in memory and as a lazy type, beside Dexie, which does not sync. Needs `npm ci`
-// in the root and a fresh `./converge local --nodes 1`.
+// the heap. Converge runs with the jobs in memory, as a lazy type, and as a lazy type with `preload`, beside Dexie, which
+// does not sync. Needs `npm ci` in the root and a fresh `./converge local --nodes 1`.
 //
 //   node jobs.mjs [NODE [JOBS [ROUNDS]]]
 //
 // Each round opens a new page on the same IndexedDB. The time to the first rows includes loading the library's optional
 // modules. A keystroke runs from the write until the list shows it; its CPU time is that of the page's main thread,
 // including the sync.
+//
+// Each timed query reads another page of 50 rows. "early" queries follow the first rows at once, while Converge still
+// reads the database in the background. The others follow the first sync: 200 pages for the first time, and then again.
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,6 +18,7 @@ import { launch } from '../../edge/js/test/chromium.js';
 
 const [node = 'http://127.0.0.1:8551', count = 50_000, rounds = 3] = process.argv.slice(2);
 const KEYS = 40;
+const QUERIES = { early: 20, settled: 200 };
 const DEXIE = readFileSync(new URL('../../node_modules/dexie/dist/dexie.min.js', import.meta.url), 'utf8');
 const prefix = `${Date.now().toString(36)}/`;
 const jobs = Array.from({ length: count }, (_, n) => {
@@ -30,19 +34,24 @@ const jobs = Array.from({ length: count }, (_, n) => {
   };
   return { id: prefix + n, fields };
 });
-const expected = jobs
+const open = jobs
   .filter(({ fields }) => fields.state === 'open')
-  .sort((a, b) => (a.fields.due < b.fields.due ? -1 : 1))
-  .slice(0, 50)
-  .map(({ id }) => id);
+  .sort((a, b) => (a.fields.due < b.fields.due ? -1 : 1));
+const idsFrom = (at) => open.slice(at, at + 50).map(({ id }) => id);
+const expected = idsFrom(0);
+// From 33,150 jobs on, no two pages share a row.
+const pages = Array.from({ length: QUERIES.early + QUERIES.settled }, (_, n) => {
+  const at = Math.floor(((n + 1) * open.length) / (QUERIES.early + QUERIES.settled + 1));
+  return { from: open[at].fields.due, ids: idsFrom(at) };
+});
 
 /** Runs in the page. Defines the same operations for each library. */
 async function install({ name, prefix }) {
   if (name === 'Dexie') {
     let table;
     const { Dexie } = globalThis;
-    const list = () =>
-      table.where('[state+due]').between(['open', Dexie.minKey], ['open', Dexie.maxKey]).limit(50).toArray();
+    const list = (from = Dexie.minKey) =>
+      table.where('[state+due]').between(['open', from], ['open', Dexie.maxKey]).limit(50).toArray();
     globalThis.app = {
       open() {
         const database = new Dexie(name, { cache: 'disabled' });
@@ -52,43 +61,47 @@ async function install({ name, prefix }) {
       fill: (jobs) => table.bulkPut(jobs.map(({ id, fields }) => ({ id, ...fields }))),
       settle() {},
       list,
-      watch: (show) => Dexie.liveQuery(list).subscribe((rows) => show(rows[0].title)),
+      watch: (show) => Dexie.liveQuery(() => list()).subscribe((rows) => show(rows[0].title)),
       type: (id, title) => table.update(id, { title }),
     };
     return;
   }
   const { EdgeClient } = await import('/client/index.js');
-  const lazy = name.includes('lazy') ? ['profile'] : [];
+  const [lazy, preload] = ['lazy', 'preload'].map((option) => (name.includes(option) ? ['profile'] : []));
   const query = { type: 'profile', where: { 'fields.state': 'open' }, orderBy: 'fields.due', limit: 50 };
   const indexes = { profile: [['fields.state', 'fields.due']] };
   let client;
   globalThis.app = {
     async open() {
-      client = await EdgeClient.open({ name, documents: ['profile'], indexes, lazy });
+      client = await EdgeClient.open({ name, documents: ['profile'], indexes, lazy, preload });
     },
     fill: () => client.want({ type: 'profile', prefix }),
     async settle() {
       const { error } = await client.sync();
       if (error) throw new Error(error);
     },
-    list: () => (lazy.length ? client.find(query) : client.query(query)),
+    list(from) {
+      const page = from ? { ...query, where: { ...query.where, 'fields.due': { gte: from } } } : query;
+      return lazy.length ? client.find(page) : client.query(page);
+    },
     watch: (show) => client.watch(query, (rows) => show(rows[0].value.fields.title)),
     type: (id, title) => client.document('profile', id).patch({ title }),
   };
 }
 
 async function firstRows() {
-  const began = performance.now();
+  app.openedAt = performance.now();
   await app.open();
   const rows = await app.list();
-  return { millis: performance.now() - began, ids: rows.map(({ id }) => id) };
+  return { millis: performance.now() - app.openedAt, ids: rows.map(({ id }) => id) };
 }
 
 /** Returns the mean, because the page's clock is too coarse for one query. */
-async function queryTime() {
+async function queryTime(starts) {
+  const ids = [];
   const began = performance.now();
-  for (let n = 0; n < 200; n++) await app.list();
-  return (performance.now() - began) / 200;
+  for (const from of starts) ids.push((await app.list(from)).map(({ id }) => id));
+  return { millis: (performance.now() - began) / starts.length, ids };
 }
 
 function startWatching() {
@@ -141,8 +154,16 @@ async function measure(name) {
     (await session.send('Performance.getMetrics')).metrics.find((it) => it.name === wanted).value;
   const first = await page.evaluate(firstRows);
   assert.deepEqual(first.ids, expected);
+  const query = async (wanted) => {
+    const starts = wanted.map(({ from }) => from);
+    const { millis, ids } = await page.evaluate(queryTime, starts);
+    assert.deepEqual(ids, wanted.map((it) => it.ids));
+    return millis;
+  };
+  const early = await query(pages.slice(0, QUERIES.early));
   await page.evaluate(() => app.settle());
-  const query = await page.evaluate(queryTime);
+  const settled = await page.evaluate(() => performance.now() - app.openedAt);
+  const queries = [await query(pages.slice(QUERIES.early)), await query(pages.slice(QUERIES.early))];
   await page.evaluate(startWatching);
   const before = await metric('TaskDuration');
   const keys = await page.evaluate(keystrokes, { id: expected[0], keys: KEYS });
@@ -151,10 +172,11 @@ async function measure(name) {
   await session.send('HeapProfiler.collectGarbage');
   const heap = (await metric('JSHeapUsedSize')) / 1e6;
   await page.close();
-  return [first.millis, query, keys[KEYS / 2], keys.at(-1), cpu, heap].map((figure) => figure.toFixed(2));
+  const figures = [first.millis, early, settled, ...queries, keys[KEYS / 2], keys.at(-1), cpu, heap];
+  return figures.map((figure) => figure.toFixed(2));
 }
 
-const CLIENTS = ['Converge', 'Converge lazy', 'Dexie'];
+const CLIENTS = ['Converge', 'Converge lazy', 'Converge lazy preload', 'Dexie'];
 for (const name of CLIENTS) {
   const page = await openPage(name);
   await page.evaluate(() => app.open());
@@ -163,7 +185,10 @@ for (const name of CLIENTS) {
   await page.evaluate(() => app.settle());
   await page.close();
 }
-console.log('client,round,first rows ms,query ms,keystroke median ms,keystroke max ms,keystroke CPU ms,heap MB');
+console.log(
+  'client,round,first rows ms,early query ms,synced after ms,first-time query ms,repeated query ms,' +
+    'keystroke median ms,keystroke max ms,keystroke CPU ms,heap MB',
+);
 for (let round = 1; round <= rounds; round++)
   for (const name of CLIENTS) console.log([name, round, ...(await measure(name))].join());
 await kill();

@@ -46,6 +46,13 @@ export class Indexes {
     this.definitions = definitions;
   }
 
+  /** Returns the same indexes without rows. They grow with each update, and do not wait for a query. */
+  emptyCopy() {
+    const copy = new Indexes(this.definitions);
+    for (const index of this.definitions.keys()) copy.#entriesOf(index, new Map());
+    return copy;
+  }
+
   /** @param {Map<string, View>} rows @param {Changes} changes */
   update(rows, changes) {
     if (changes.size > MANY_CHANGES) this.#built.clear();

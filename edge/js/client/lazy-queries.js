@@ -18,11 +18,12 @@ export function rowOf(mirror, known) {
 /** @param {Mirror} mirror @param {Reader} reader @param {Plan} plan @param {Set<string>} skipped @param {(row: View) => void} take */
 async function readMatches(mirror, reader, plan, skipped, take) {
   const route = routeOf(plan, reader.indexes) ?? scanOf(plan);
+  // The range may start with the row before the page, the row after it ends the walk, and residents are skipped.
+  const expected = plan.end + 2 + Math.min(skipped.size, 8);
   for (const walk of route.walks) {
     const visit = visitorOf(plan, route.depth, take);
     for (const range of walk) {
-      // The row after the last one ends the walk, and a few rows are usually resident.
-      await reader.walk(route, range, plan.end + 10, (key, known) =>
+      await reader.walk(route, range, expected, (key, known) =>
         visit(key, skipped.has(known.id) ? undefined : rowOf(mirror, known)),
       );
     }

@@ -14,6 +14,12 @@ const CATALOG = 'indexes';
 /** @param {Stored} stored @returns {Confirmed} */
 const withoutKeys = ({ keys: _, ...known }) => known;
 
+/** @param {IDBObjectStore} data @param {Named} after */
+async function readPage(data, after) {
+  const range = IDBKeyRange.bound(keyOf(after), `${after.type}}`, true, true);
+  return (await result(data.getAll(range, PAGE))).map(withoutKeys);
+}
+
 /**
  * A database whose lazy types are read on demand, through one multi-entry index over all their keys.
  *
@@ -30,6 +36,8 @@ export class LazyStore extends Store {
   #keysOf = new Map();
   /** True if the keys matched this tab's definitions when its term began. */
   #areKeysCurrent = false;
+  /** @type {IDBDatabase | undefined} */
+  #database;
 
   /** @param {Definitions} definitions */
   define(definitions) {
@@ -38,6 +46,11 @@ export class LazyStore extends Store {
   }
 
   async connect() {
+    this.#database = await this.#connectWithIndex();
+    return this.#database;
+  }
+
+  async #connectWithIndex() {
     const database = await super.connect();
     if (database.transaction('local_data').objectStore('local_data').indexNames.contains(INDEX)) return database;
     database.close();
@@ -52,7 +65,7 @@ export class LazyStore extends Store {
     if (!term) return super.load(term, revision);
     // The new term is recorded first, so that queries keep their indexes during a change of leader.
     const previous = await this.transact('readwrite', async (head, metadata) => {
-      if (!isEqual(await definitionsOf(head, metadata), this.#definitions)) return undefined;
+      if (!isEqual(definitionsOf(head, await result(metadata.get(CATALOG))), this.#definitions)) return undefined;
       metadata.put({ definitions: this.#definitions, terms: [head.term, term] }, CATALOG);
       return head;
     });
@@ -106,6 +119,15 @@ export class LazyStore extends Store {
     });
   }
 
+  /** Returns the next states of a type, and the id to continue after if there may be more. @param {string} type @param {string} after */
+  page(type, after) {
+    return this.transact('readonly', async (head, _metadata, _queue, data) => {
+      demand(head, 'the user has signed out', 'closed', Error);
+      const states = await readPage(data, { type, id: after });
+      return { revision: head.revision, states, last: states[PAGE - 1]?.id };
+    });
+  }
+
   /**
    * Passes all states of lazy types to a new leader, and rewrites their keys if these are outdated.
    * @param {string} term @param {AbortSignal} signal @param {(known: Confirmed) => void} take
@@ -123,10 +145,10 @@ export class LazyStore extends Store {
       /** @type {Named | undefined} */
       let last = { type, id: '' };
       while (last) {
-        const range = IDBKeyRange.bound(keyOf(last), `${type}}`, true, true);
+        const after = last;
         /** @type {Confirmed[]} */
         const page = await asLeader(async (_, data) => {
-          const states = (await result(data.getAll(range, PAGE))).map(withoutKeys);
+          const states = await readPage(data, after);
           if (rebuilds) for (const known of states) data.put(this.#withKeys(known), keyOf(known));
           return states;
         });
@@ -137,18 +159,25 @@ export class LazyStore extends Store {
     if (rebuilds) await asLeader((it) => it.put({ definitions: this.#definitions, terms: [term] }, CATALOG));
   }
 
-  /** Runs a query in one transaction. @template T @param {string} type @param {(reader: Reader) => Promise<T>} work */
-  query(type, work) {
-    return this.transact('readonly', async (head, metadata, _, data) => {
-      demand(head, 'the user has signed out', 'closed', Error);
-      return work(new Reader(data, type, own(await definitionsOf(head, metadata), type) ?? []));
-    });
+  /**
+   * Runs a query in one transaction. To save round trips, it starts with this tab's indexes while the catalog is read,
+   * and runs again if the stored keys turn out to be others.
+   * @template T @param {string} type @param {(reader: Reader) => Promise<T>} work
+   */
+  async query(type, work) {
+    const transaction = /** @type {IDBDatabase} */ (this.#database).transaction(['sync_metadata', 'local_data']);
+    const [metadata, data] = [transaction.objectStore('sync_metadata'), transaction.objectStore('local_data')];
+    const assumed = own(this.#definitions, type);
+    const [head, catalog, found] = await Promise.all([
+      result(metadata.get('head')),
+      result(metadata.get(CATALOG)),
+      work(new Reader(data, type, assumed)),
+    ]);
+    demand(head, 'the user has signed out', 'closed', Error);
+    const usable = own(definitionsOf(head, catalog), type) ?? [];
+    return isEqual(usable, assumed) ? found : work(new Reader(data, type, usable));
   }
 }
 
-/** Returns the definitions that the stored keys match, if any. @param {Head | undefined} head @param {IDBObjectStore} metadata */
-async function definitionsOf(head, metadata) {
-  /** @type {Catalog | undefined} */
-  const catalog = await result(metadata.get(CATALOG));
-  return head && catalog?.terms.includes(head.term) ? catalog.definitions : undefined;
-}
+/** Returns the definitions that the stored keys match, if any. @param {Head | undefined} head @param {Catalog} [catalog] */
+const definitionsOf = (head, catalog) => (head && catalog?.terms.includes(head.term) ? catalog.definitions : undefined);

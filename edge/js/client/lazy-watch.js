@@ -1,6 +1,7 @@
 /** @import { Plan } from './query.js' */
 /** @import { View } from './types.js' */
 import { isEqual } from './json.js';
+import { select } from './query.js';
 import { isSameList } from './snapshots.js';
 
 /** A watched query over a lazy type. It reads the disk again only after changes that can affect its result. */
@@ -28,17 +29,33 @@ export class LazyWatch {
 
   /** Takes note of a changed entity. @param {string} id @param {View} [row] */
   notice(id, row) {
-    const { test, order } = this.#plan;
-    const enters = row && test(row) && !(this.#last && order(row, this.#last) > 0);
-    if (enters || this.#isRunning || this.#isOutdated || this.#rows.has(id)) this.run();
+    if ((row && this.#fits(row)) || this.#isRunning || this.#isOutdated || this.#rows.has(id)) this.run();
   }
 
-  async run() {
+  /** Takes the new row of a resident entity. If it stays on the page, nothing is read. @param {string} id @param {View} [row] */
+  replace(id, row) {
+    const stays = row && this.#rows.has(id) && this.#fits(row);
+    if (!stays || this.#isRunning || this.#isOutdated) this.notice(id, row);
+    else this.#update(select(new Map(this.#rows).set(id, row).values(), this.#plan));
+  }
+
+  /** @param {View} row */
+  #fits(row) {
+    const { test, order } = this.#plan;
+    return test(row) && !(this.#last && order(row, this.#last) > 0);
+  }
+
+  run() {
     this.#isOutdated = true;
-    if (this.#isRunning) return;
+    if (!this.#isRunning) this.#update();
+  }
+
+  /** @param {View[]} [known] the result, if it need not be read */
+  async #update(known) {
     this.#isRunning = true;
     // The mirror may be in the middle of a change.
     await undefined;
+    if (known && !this.#isOutdated && !this.#isStopped) this.#take(known);
     while (this.#isOutdated && !this.#isStopped) {
       this.#isOutdated = false;
       const found = await this.#find();

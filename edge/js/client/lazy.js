@@ -6,10 +6,11 @@
 /** @import { Change, Confirmed, Named, View } from './types.js' */
 /** @typedef {{ entity: Named, isLoaded: boolean }} Resident */
 import { demand, guarded, storageFailure } from './errors.js';
+import { Copy } from './lazy-copy.js';
 import { countRows, findRows, rowOf } from './lazy-queries.js';
 import { LazyStore } from './lazy-store.js';
 import { LazyWatch } from './lazy-watch.js';
-import { keyOf } from './queue.js';
+import { isOnTop, keyOf } from './queue.js';
 import { NOTHING } from './tokens.js';
 
 export { LazyStore };
@@ -19,11 +20,13 @@ const MAX_UNUSED = 500;
 /** How often and how long to wait for the broadcast of a commit that a read has already seen. */
 const CATCH_UP = { tries: 50, pause: 5 };
 
-/** Checks the option `lazy` and applies it. A store other than IndexedDB holds all states in memory. @param {Tab} tab */
+/** Checks and applies the options `lazy` and `preload`. A store other than IndexedDB holds all states in memory. @param {Tab} tab */
 export function addLazyTypes(tab) {
-  const { lazy = [], documents = [] } = tab.options;
+  const { lazy = [], preload = [], documents = [] } = tab.options;
   const areDocuments = Array.isArray(lazy) && lazy.every((type) => documents.includes(type));
   demand(areDocuments, 'lazy must be a list of types from the option documents');
+  const areLazy = Array.isArray(preload) && preload.every((type) => lazy.includes(type));
+  demand(areLazy, 'preload must be a list of types from the option lazy');
   if (tab.store instanceof LazyStore) tab.mirror.lazy = new Lazy(tab, tab.store, lazy);
 }
 
@@ -38,6 +41,8 @@ export class Lazy {
   #writtenEarly = new Set();
   /** @type {Set<LazyWatch>} */
   #watches = new Set();
+  /** @type {Map<string, Copy>} of the preloaded types that have been queried */
+  #copies = new Map();
   #resets = 0;
   #evictAt = MAX_UNUSED;
   #tab;
@@ -68,11 +73,14 @@ export class Lazy {
   skips(key, known) {
     const { mirror } = this.#tab;
     const resident = this.#residents.get(key);
+    const wasLoaded = resident?.isLoaded;
     if (resident) resident.isLoaded = true;
     const type = key.slice(0, key.indexOf('|'));
     if (!this.has(type)) return false;
-    const row = rowOf(mirror, known);
-    for (const watch of this.#watches) if (watch.type === type) watch.notice(key.slice(type.length + 1), row);
+    const [id, row] = [key.slice(type.length + 1), rowOf(mirror, known)];
+    this.#copies.get(type)?.commit(id, row);
+    // Watches get the rows of residents from the table, with their pending writes.
+    for (const watch of this.#watches) if (watch.type === type && !wasLoaded) watch.notice(id, row);
     mirror.onChange(type);
     return !resident;
   }
@@ -81,6 +89,8 @@ export class Lazy {
   reset() {
     const { mirror, held } = this.#tab;
     this.#resets++;
+    for (const copy of this.#copies.values()) copy.discard();
+    this.#copies.clear();
     // The reload lacks an entity that became resident while it was reading.
     for (const [key, resident] of this.#residents) resident.isLoaded = mirror.states.has(key);
     for (const { entity } of held.values()) this.prefetch(entity);
@@ -137,6 +147,8 @@ export class Lazy {
   #evict() {
     if (this.#residents.size < this.#evictAt) return;
     const { mirror, held } = this.#tab;
+    // Watches have to see the last change of a row before it leaves the table.
+    for (const type of this.#types) mirror.table(type).refresh();
     for (const [key, { entity, isLoaded }] of this.#residents) {
       if (!isLoaded || held.has(key) || mirror.view(entity).pending) continue;
       this.#residents.delete(key);
@@ -185,50 +197,78 @@ export class Lazy {
     const { mirror, closed } = this.#tab;
     closed.signal.throwIfAborted();
     const lacking = () =>
-      [...new Set(mirror.ids(type))]
+      [...new Set(mirror.writes().flatMap((write) => (write.type === type && isOnTop(write) ? write.id : [])))]
         .map((id) => ({ type, id }))
-        .filter((it) => this.lacks(it) && mirror.view(it).pending);
+        .filter((it) => this.lacks(it));
     for (let entities = lacking(); entities.length; entities = lacking()) await this.load(entities);
-    const ids = new Set(mirror.ids(type).filter((id) => !this.lacks({ type, id })));
+    const loaded = [...this.#residents.values()].filter(({ entity, isLoaded }) => isLoaded && entity.type === type);
+    const ids = new Set(loaded.map(({ entity }) => entity.id));
     const table = mirror.table(type);
     table.refresh();
     return { ids, rows: [...table.rows.values()].filter((row) => ids.has(row.id) && test(row)) };
   }
 
-  /** @template T @param {Plan} plan @param {(...args: Parameters<typeof findRows>) => Promise<T>} work */
-  async #read(plan, work) {
+  /**
+   * @template T @param {Plan} plan @param {(...args: Parameters<typeof findRows>) => Promise<T>} onDisk
+   * @param {(copy: Copy, residents: Residents) => T} inMemory
+   */
+  async #read(plan, onDisk, inMemory) {
     try {
       const residents = await this.#residentsOf(plan);
-      return await this.#store.query(plan.type, (reader) => work(this.#tab.mirror, reader, plan, residents));
+      const copy = this.#copies.get(plan.type);
+      if (copy?.isReady) return inMemory(copy, residents);
+      const found = await this.#store.query(plan.type, (reader) => onDisk(this.#tab.mirror, reader, plan, residents));
+      // Only now, so that the first rows do not wait for it.
+      this.#preload(plan.type);
+      return found;
     } catch (error) {
       throw storageFailure(error);
     }
   }
 
+  /** Starts to copy a type into memory, if the options say so. After a failure the next query tries again. @param {string} type */
+  #preload(type) {
+    const { mirror, options } = this.#tab;
+    if (!options.preload?.includes(type) || this.#copies.has(type)) return;
+    const copy = new Copy(mirror, type);
+    this.#copies.set(type, copy);
+    copy.load(this.#store).catch((error) => {
+      if (this.#copies.get(type) === copy) this.#copies.delete(type);
+      this.#report(error);
+    });
+  }
+
+  /** @param {Plan} plan */
+  #find(plan) {
+    return this.#read(plan, findRows, (copy, residents) => copy.find(plan, residents));
+  }
+
   /** @param {Plan} plan */
   async query(plan) {
-    return (await this.#read(plan, findRows)).slice(plan.offset);
+    return (await this.#find(plan)).slice(plan.offset);
   }
 
   /** @param {Plan} plan */
   count(plan) {
-    return this.#read(plan, countRows);
+    return this.#read(plan, countRows, (copy, residents) => copy.count(plan, residents));
   }
 
   /** @param {Plan} plan @param {(rows: View[]) => void} listener */
   watch(plan, listener) {
     const { mirror } = this.#tab;
     const table = mirror.table(plan.type);
-    const find = () => this.#read(plan, findRows).catch((error) => void this.#report(error));
+    const find = () => this.#find(plan).catch((error) => void this.#report(error));
     const watch = new LazyWatch(plan, find, listener);
     /** @param {Changes} changes */
     const follow = (changes) => {
       for (const id of changes.keys()) {
         // Without its state, the row of a written entity does not show whether it matches.
         if (this.lacks({ type: plan.type, id }) && table.rows.has(id)) watch.run();
-        else watch.notice(id, table.rows.get(id));
+        else watch.replace(id, table.rows.get(id));
       }
     };
+    // Earlier changes would only repeat the first read.
+    table.refresh();
     table.followers.add(follow);
     this.#watches.add(watch);
     const stop = this.#tab.on('change', () => table.refresh());

@@ -182,10 +182,14 @@ export class Mirror {
     };
   }
 
+  /** Returns the stored writes, and those on their way to the database. */
+  writes() {
+    return [...this.queue.all(), ...this.#unsaved.values()];
+  }
+
   /** Returns the ids of a type that have a state or a write, some of them repeatedly. @param {string} type */
   ids(type) {
-    const entities = [...this.states.values(), ...this.queue.all(), ...this.#unsaved.values()];
-    return entities.filter((it) => it.type === type).map((it) => it.id);
+    return [...this.states.values(), ...this.writes()].filter((it) => it.type === type).map((it) => it.id);
   }
 
   /** @param {string} type */

@@ -42,6 +42,10 @@ export class Tab extends Emitter {
   #retry = () => {};
   /** @type {Channel | undefined} */
   #channel;
+  /** True until another tab is heard. Each sends a message when it opens, and answers `elected`. */
+  #isAlone = true;
+  /** @type {TabMessage | undefined} the last commit that was not broadcast */
+  #withheld;
   #election;
 
   /** @param {Storage} store @param {Options} options */
@@ -74,7 +78,14 @@ export class Tab extends Emitter {
     await this.store.open(device, this.options.user, () => this.close('the database was deleted or upgraded'));
     if (this.#election.name) {
       this.#channel = new (this.options.BroadcastChannel ?? BroadcastChannel)(this.#election.name);
-      this.#channel.onmessage = ({ data }) => this.#hear(data);
+      this.#channel.onmessage = ({ data }) => {
+        // If the other tab has missed more than this commit, it notices the gap and loads the database again.
+        if (this.#withheld) this.#channel?.postMessage(this.#withheld);
+        this.#withheld = undefined;
+        this.#isAlone = false;
+        this.#hear(data);
+      };
+      this.#post({ kind: 'opened' });
     }
     this.self.device = (await this.load()).device;
     const listeners = {
@@ -199,7 +210,9 @@ export class Tab extends Emitter {
   /** @param {TabMessage} message */
   #post(message) {
     if (this.closed.signal.aborted) return;
-    this.#channel?.postMessage(message);
+    // A broadcast copies whole states even if nobody listens.
+    if (!this.#isAlone || !this.leader || message.kind === 'elected') this.#channel?.postMessage(message);
+    else if (message.kind === 'commit') this.#withheld = message;
     this.#hear(message);
   }
 

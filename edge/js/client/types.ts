@@ -154,6 +154,8 @@ export interface Options {
   indexes?: Record<string, readonly (readonly string[])[]>;
   /** The document types that stay on disk, with their indexes, and are queried with `find`. */
   lazy?: readonly string[];
+  /** The lazy types that a tab copies into memory in the background after their first query, to speed up later ones. */
+  preload?: readonly string[];
   /** The models of custom entity types, by type name. */
   types?: Record<string, Model>;
   /** With `strict`, writes survive a power failure. With the default, `relaxed`, they survive a browser crash. */
@@ -529,7 +531,7 @@ export interface TabEvents extends Events {
 
 export type TabMessage =
   | { kind: 'commit'; revision: number; change: Change }
-  | { kind: 'elected' }
+  | { kind: 'elected' | 'opened' }
   | { kind: 'failed'; code?: Code; error: string }
   | { kind: 'unwatch'; watcher: string }
   | { kind: 'call'; id: string; method: string; args: Json[] }

@@ -1,49 +1,18 @@
 // Lazy types, on an implementation of IndexedDB for Node.js.
 /** @import { TestContext } from 'node:test' */
-/** @import { Json, JsonObject, Options, Query, View } from '../client/types.js' */
-import 'fake-indexeddb/auto';
+/** @import { EdgeClient } from '../client/index.js' */
+/** @import { Json, Query, View } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
-import { setImmediate } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
-import { EdgeClient } from '../client/index.js';
 import { Reader } from '../client/lazy-reader.js';
 import { MemoryDevice } from '../client/memory.js';
-import { LIMIT } from './node.js';
-import { contentsOf, missCommit, NO_LEADER, PAUSED, statesOf, step, tabOf } from './query-history.js';
+import { eventually, idsOf, jobs, LIST, newDevice, preloaded } from './lazy-device.js';
+import { contentsOf, missCommit, NO_LEADER, statesOf, step, tabOf } from './query-history.js';
 import { Dice, Expected, INDEXES, scan } from './query-model.js';
 import { addTag, World } from './world.js';
 
-const BY_DUE = { job: [['fields.state', 'fields.due']] };
-/** @type {Query} */
-const LIST = { type: 'job', where: { 'fields.state': 'open' }, orderBy: 'fields.due', limit: 3 };
 const SEEN = 'AQEBYQAB';
-
-/** Returns a function that opens tabs of one new device. @param {TestContext} t */
-function newDevice(t) {
-  const { locks, BroadcastChannel } = new MemoryDevice().options();
-  const name = randomUUID();
-  return async (/** @type {Options} */ options = {}) => {
-    const shared = { ...PAUSED, name, locks, BroadcastChannel, lazy: ['job'], indexes: BY_DUE };
-    const client = await EdgeClient.open({ ...shared, ...options });
-    t.after(() => client.close());
-    // Only the leader answers, once it has brought the indexes up to date.
-    if (!options.locks) await client.pause();
-    return client;
-  };
-}
-
-/** @param {() => unknown} look @param {unknown} expected */
-async function eventually(look, expected) {
-  for (const end = Date.now() + LIMIT; !isDeepStrictEqual(look(), expected) && Date.now() < end; ) await setImmediate();
-  assert.deepEqual(look(), expected);
-}
-
-/** @param {number} length @returns {[string, JsonObject][]} */
-const jobs = (length) => Array.from({ length }, (_, n) => [`${n}`, { state: n % 2 ? 'open' : 'done', due: n }]);
-/** @param {View[]} rows */
-const idsOf = (rows) => rows.map(({ id }) => id).join(' ');
 
 /** Runs a query, and returns its ids and whether it used an index. @param {TestContext} t @param {EdgeClient} client */
 async function explain(t, client, query = LIST) {
@@ -54,10 +23,11 @@ async function explain(t, client, query = LIST) {
   return [ids, isIndexed];
 }
 
-test('find, findCount and watches equal a plain scan on random histories', async (t) => {
+/** @param {TestContext} t @param {string[]} preload */
+async function compareWithScan(t, preload) {
   for (let seed = 1; seed <= Number(process.env.QUERY_SEEDS ?? 2); seed++) {
     const [dice, expected, open] = [new Dice(seed), new Expected(), newDevice(t)];
-    const options = { indexes: { job: INDEXES } };
+    const options = { indexes: { job: INDEXES }, preload };
     await (await open(options)).close();
     const writer = await open({ ...options, locks: NO_LEADER });
     const other = await open({ ...options, locks: NO_LEADER });
@@ -72,6 +42,7 @@ test('find, findCount and watches equal a plain scan on random histories', async
       await step(writer, dice, expected);
       if (round === 15) await missCommit(writer, dice, expected);
       await tabOf(other).load();
+      if (preload.length && round % 2) await preloaded(t, client);
       const all = expected.rows();
       for (const it of Array.from({ length: 8 }, () => dice.query())) {
         const { page, count } = scan(all, it);
@@ -84,6 +55,29 @@ test('find, findCount and watches equal a plain scan on random histories', async
       }
     }
   }
+}
+
+test('find, findCount and watches equal a plain scan on random histories', (t) => compareWithScan(t, []));
+test('a preloaded type equals a plain scan on random histories', (t) => compareWithScan(t, ['job']));
+
+test('a watch reads the disk only if a change can move a row onto its page', async (t) => {
+  const client = await newDevice(t)({ locks: NO_LEADER });
+  await tabOf(client).commit(statesOf(jobs(10)));
+  const job = client.document('job', '1');
+  await job.patch({ title: 'a' });
+  let shown = '';
+  client.watch(LIST, (/** @type {View[]} */ rows) => {
+    shown = rows.map(({ id, value }) => id + (value.fields.title ?? '') + (value.fields.mark ?? '')).join(' ');
+  });
+  await eventually(() => shown, '1a 3 5');
+  const { mock } = t.mock.method(Reader.prototype, 'walk');
+  await job.patch({ title: 'b', due: 4 });
+  await eventually(() => shown, '3 1b 5');
+  await tabOf(client).commit(statesOf([['1', { state: 'open', due: 1, mark: '!' }]]));
+  await eventually(() => shown, '3 1b! 5');
+  assert.equal(mock.callCount(), 0);
+  await job.patch({ due: 8 });
+  await eventually(() => shown, '3 5 7');
 });
 
 test('an existing database gains the index, keeps its data, and still opens without lazy types', async (t) => {

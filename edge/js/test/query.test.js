@@ -140,6 +140,7 @@ test('invalid indexes, sort keys and pages are refused', async () => {
   for (const job of indexes) await assert.rejects(open({ indexes: { job } }), { message: /indexes\.job must be/ });
   await assert.rejects(open({ indexes: { jobs: [['fields.a']] } }), { code: 'unknown-type' });
   await assert.rejects(open({ lazy: ['text'] }), { message: /lazy must be/ });
+  await assert.rejects(open({ lazy: ['job'], preload: ['text'] }), { message: /preload must be/ });
   const client = await open();
   /** @type {Json[]} */
   const queries = [{ orderBy: [1] }, { orderBy: [null] }, { orderBy: { path: 'a', desc: true } }, { after: 'a' }];

@@ -146,3 +146,26 @@ test('unsent patches of a listed field are joined, and no others', async () => {
     [...kept, { title: null }],
   );
 });
+
+for (const missed of [1, 3]) {
+  test(`a lone leader broadcasts nothing, and a tab that it hears ${missed} commits late catches up`, async (t) => {
+    const device = new MemoryDevice();
+    const { mock } = t.mock.method(device.options().BroadcastChannel.prototype, 'postMessage');
+    const leader = await open(device.options());
+    await leader.pause();
+    mock.resetCalls();
+    await leader.document('job', 'a').patch({ n: 0 });
+    assert.equal(mock.callCount(), 0);
+
+    mock.mockImplementation(() => {});
+    const late = await open(device.options());
+    t.after(() => Promise.all([late.close(), leader.close()]));
+    for (let n = 1; n <= missed; n++) await leader.document('job', 'a').patch({ n });
+    mock.restore();
+    await late.pause();
+    const shown = () => late.document('job', 'a').view().value.fields.n;
+    await until(() => shown() === missed);
+    await leader.document('job', 'a').patch({ n: 'last' });
+    await until(() => shown() === 'last');
+  });
+}
