@@ -261,7 +261,7 @@ final class Hooks {
   private CompletionStage<Void> handOver() {
     ReplicaSet set = hosting.parts().replicas().set();
     synchronized (logs) {
-      for (ReplicaId origin : logs.keySet()) {
+      for (ReplicaId origin : List.copyOf(logs.keySet())) {
         if (set != null
             && !origin.equals(hosting.self())
             && !runnerOf(origin, set).equals(hosting.self())) {
