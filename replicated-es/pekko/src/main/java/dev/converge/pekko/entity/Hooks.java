@@ -261,11 +261,13 @@ final class Hooks {
   private CompletionStage<Void> handOver() {
     ReplicaSet set = hosting.parts().replicas().set();
     synchronized (logs) {
-      for (ReplicaId origin : List.copyOf(logs.keySet())) {
+      for (Map.Entry<ReplicaId, OriginHooks> running : List.copyOf(logs.entrySet())) {
+        ReplicaId origin = running.getKey();
         if (set != null
             && !origin.equals(hosting.self())
             && !runnerOf(origin, set).equals(hosting.self())) {
-          OriginHooks log = logs.remove(origin);
+          OriginHooks log = running.getValue();
+          logs.remove(origin);
           CompletionStage<Void> saved =
               log.stop().thenCompose(drained -> log.save()).exceptionally(error -> null);
           handedOver = handedOver.thenCompose(earlier -> saved);
