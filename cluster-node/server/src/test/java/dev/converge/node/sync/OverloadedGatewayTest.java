@@ -14,6 +14,7 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 /** A gateway whose entities answer when the test says so, with 1 MB for sessions. */
 class OverloadedGatewayTest {
   private static final Duration SHORT = Duration.ofMillis(50);
+  private static final Principal ANYBODY = Principal.anybody(Role.WRITE);
 
   private long now = 1_000_000;
   private final SimulatedGateway simulated =
@@ -41,13 +43,12 @@ class OverloadedGatewayTest {
           new MemoryBudget(8_000_000),
           new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, SHORT, SHORT));
 
+  private Principal caller = ANYBODY;
+
   private CompletableFuture<Frame> ask(@Nullable String session, Frame frame) {
     return simulated
         .gateway
-        .answer(
-            Optional.ofNullable(session),
-            Principal.anybody(Role.WRITE),
-            FrameCodec.write(List.of(frame)))
+        .answer(Optional.ofNullable(session), caller, FrameCodec.write(List.of(frame)))
         .thenApply(answer -> FrameCodec.read(answer, Limits.DEFAULT).get(0))
         .toCompletableFuture()
         .orTimeout(30, TimeUnit.SECONDS);
@@ -93,8 +94,11 @@ class OverloadedGatewayTest {
       IntStream.range(0, 8).forEach(i -> simulated.write(prefix + i));
     }
     for (int device = 0; device < 125; device++) {
+      // On a slow machine, one caller's pages would be deferred before they fill the gateway.
+      caller = new Principal("user-" + device, Role.WRITE, Scopes.ALL, Optional.empty());
       answers.add(got(session("d" + device, Filter.all("tags", "flood-" + device + "-")), null));
     }
+    caller = ANYBODY;
     return answers;
   }
 
