@@ -145,6 +145,9 @@ public final class LocalBroker implements AutoCloseable {
   /** Kills the broker, and waits for its end. */
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    // The shutdown hook closes it again, when its process id may belong to another process.
+    if (process.isAlive()) {
+      process.destroyForcibly().onExit().join();
+    }
   }
 }
