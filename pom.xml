@@ -31,6 +31,7 @@
     <module>cluster-node/embedding-tests</module>
     <module>cluster-node/mqtt</module>
     <module>cluster-node/projection</module>
+    <module>cluster-node/sharding</module>
     <module>cluster-node/server</module>
     <module>cluster-node/spring-boot-starter</module>
     <module>examples</module>

@@ -32,6 +32,12 @@
       <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
     </dependency>
     <dependency>
+      <!-- For local regions, and for the packages. -->
+      <groupId>dev.converge</groupId>
+      <artifactId>converge-sharding</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- The journal of the legacy application in the take-over example. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary}</artifactId>

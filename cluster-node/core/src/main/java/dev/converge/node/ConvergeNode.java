@@ -236,7 +236,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
 
   /** Returns the key-value store of CRDTs. */
   public DistributedData store() {
-    return wiring.store;
+    return wiring.store.data();
   }
 
   /** Returns this node's current view of the cluster. */

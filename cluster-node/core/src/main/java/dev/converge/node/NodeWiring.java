@@ -3,18 +3,14 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.backup.NodeBackup;
-import dev.converge.node.cluster.Channels;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.config.AccessSettings;
-import dev.converge.node.config.FileSettings;
-import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RetirementSettings;
-import dev.converge.node.config.TimerSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
@@ -31,9 +27,6 @@ import dev.converge.node.http.admin.AdminApi;
 import dev.converge.node.http.edge.EdgeApi;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.http.files.FileApi;
-import dev.converge.node.http.store.StoreApi;
-import dev.converge.node.http.stream.StreamApi;
-import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.index.IndexService;
 import dev.converge.node.index.Indexes;
 import dev.converge.node.lifecycle.DataFolderLock;
@@ -43,7 +36,6 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
 import dev.converge.node.metrics.NodeStates;
-import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
@@ -51,22 +43,17 @@ import dev.converge.node.storage.Incarnations;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.storage.RestoreMark;
 import dev.converge.node.storage.StoredLayout;
-import dev.converge.node.store.ReplicatedStore;
-import dev.converge.node.store.StoreLimits;
 import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.node.sync.Edge;
 import dev.converge.node.sync.MqttProvider;
 import dev.converge.node.sync.UserGroups;
 import dev.converge.node.telemetry.TelemetryService;
-import dev.converge.node.timer.TimerIndexes;
-import dev.converge.node.timer.Timers;
 import dev.converge.node.tracing.Telemetry;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.Partition;
-import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.SharedResources;
 import dev.converge.pekko.connection.AddressExchange;
@@ -118,7 +105,8 @@ final class NodeWiring {
   final Entities entities;
   final Indexes indexes;
   private final IndexService indexService;
-  final ReplicatedStore store;
+  final StoreWiring store;
+  private final NodeBase base;
   final ClusterRuntime cluster;
   final LocalPartitions partitions;
   final PeerConnections connections;
@@ -191,10 +179,6 @@ final class NodeWiring {
     List<EntityType<?, ?, ?>> types = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> types.add(type.type()));
     types.add(DeviceRegistry.TYPE);
-    List<IndexDefinition> definitions =
-        new ArrayList<>(IndexDefinition.declared(IndexSettings.from(raw, config), types, hosted));
-    TimerIndexes timers = new TimerIndexes(types);
-    definitions.addAll(timers.definitions());
     NodeClock clock = new NodeClock(wallMillis);
     ConnectionSettings link = LinkAddresses.settings(config, network, raw);
     connections = PeerConnections.create(system.classicSystem(), config.name(), link, layout);
@@ -204,12 +188,22 @@ final class NodeWiring {
     }
     config.peers().forEach(peer -> connections.expect(peer.name(), peer.remote().toString()));
 
-    Optional<Entities> routed =
-        layout.isPartitioned() ? Optional.of(Entities.across(partitions, types)) : Optional.empty();
-    routed.ifPresent(all -> shared.entities().routeBy(all::get));
-    routed.ifPresent(all -> parts.add("entity routing", () -> StartedParts.await(all.stop())));
-    readings = TelemetryService.start(config, hosted, partitions, wallMillis, ended);
-    readings.ifPresent(service -> parts.add("telemetry", service::close));
+    base =
+        new NodeBase(
+            setup,
+            system,
+            partitions,
+            connections,
+            shared,
+            types,
+            hosted,
+            clock,
+            incarnations,
+            metrics,
+            parts,
+            ended);
+    EntityWiring entityWiring = new EntityWiring(base);
+    readings = FileWiring.startReadings(base);
     // The wall clock may have been set back since the last run.
     partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
     parts.add("partitions", partitions::stop);
@@ -224,55 +218,17 @@ final class NodeWiring {
             clock,
             telemetry.api(),
             (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
-    entities = routed.isPresent() ? routed.get() : partitions.get(0).entities();
-    indexService =
-        new IndexService(
-            definitions,
-            partitions,
-            id -> NodeStorage.localDir(config, id),
-            shared.budget(),
-            ended);
-    parts.add("indexes", indexService::close);
+    entities = entityWiring.entities();
+    indexService = entityWiring.startIndexes();
     indexes = indexService;
-    metrics.addIndexes(indexes);
-    if (!timers.isEmpty()) {
-      TimerSettings settings = TimerSettings.from(raw);
-      Timers firing =
-          new Timers(timers, indexService, settings, metrics.registerTimers(), wallMillis, ended);
-      parts.add("timers", firing::close);
-      firing.start(partitions);
-    }
     NodeQuestions questions = new NodeQuestions(partitions);
     AddressExchange addresses =
         AddressExchange.start(questions, questions::known, connections, ended);
     parts.add("addresses", addresses::close);
 
     StoreMembers members = new StoreMembers(partitions);
-    files =
-        FileService.start(
-            FileSettings.from(raw),
-            config.dataDir(),
-            config.name(),
-            hosted,
-            partitions,
-            questions,
-            members::names,
-            wallMillis);
-    files.ifPresent(service -> parts.add("files", service::close));
-    files.ifPresent(metrics::addFiles);
-    store =
-        new ReplicatedStore(
-            config.name(),
-            incarnations,
-            clock,
-            Math.max(config.peers().size() + 1, storedMembers(partitions, members)),
-            StoreLimits.DEFAULT.withValues(config.maxValueBytes()),
-            system.executionContext()::execute,
-            NodeStorage.openStore(config),
-            NodeStorage.expiry(config));
-    parts.add("store", store::close);
-    store.retiredWhere(members::isRetired);
-    store.connect(connections.channel(Channels.STORE), members::names);
+    files = FileWiring.startAttachments(base, members);
+    store = new StoreWiring(base, members);
     cluster = new ClusterRuntime(config, hasHttp, link.secret(), partitions, connections, ended);
     parts.add("discovery", cluster::close);
     cluster.start();
@@ -288,7 +244,6 @@ final class NodeWiring {
             NodeStorage.folder(config), partitions, partitions::detail, store.condition(), ended);
     parts.add("health", monitor::close);
     states = new NodeStates(config, partitions, cluster, this::health, store::size);
-    store.ended().thenAccept(ended::complete);
     system
         .getWhenTerminated()
         .thenRun(
@@ -392,19 +347,16 @@ final class NodeWiring {
       requireSameLayout();
       return new Departure(config.drainTime(), Optional.empty(), lastRows);
     }
-    UserGroups groups =
-        new UserGroups(
-            config, partitions, hosted, rules, system.executionContext()::execute, ended);
-    parts.add("groups", groups::close);
-    Optional<Edge> edge =
-        config.edge().enabled() ? Optional.of(startEdge(metrics.sync(), groups)) : Optional.empty();
+    EdgeWiring devices = new EdgeWiring(base, rules, entities, files.isPresent());
+    UserGroups groups = devices.groups;
+    Optional<Edge> edge = devices.edge;
     NodeBackup backup = new NodeBackup(config.name(), partitions, store::export, files, wallMillis);
     List<RouteGroup> routes =
         List.of(
             new EntityApi(entities, partitions, indexService),
             new FileApi(files),
-            new StoreApi(store),
-            new StreamApi(entities, store),
+            store.routes(),
+            store.streams(entities),
             new AdminApi(
                 cluster, partitions, entities.names(), backup, metrics, this::health, leave),
             new EdgeApi(edge, readings, metrics.sync()));
@@ -436,24 +388,6 @@ final class NodeWiring {
         transition
             .get()
             .or(() -> readiness.isReached() ? Optional.empty() : Optional.of(Cause.STARTING)));
-  }
-
-  private Edge startEdge(SyncMetrics metrics, UserGroups groups) {
-    Edge edge =
-        new Edge(
-            config,
-            partitions,
-            new NodeQuestions(partitions),
-            hosted,
-            EntityApi.conflicts(entities),
-            metrics,
-            MemoryBudget.of(system.settings().config()),
-            system.executionContext()::execute,
-            ended,
-            groups,
-            files.isPresent());
-    parts.add("edge", edge::close);
-    return edge;
   }
 
   /**
@@ -518,20 +452,5 @@ final class NodeWiring {
 
   private CompletionStage<NodeState> state() {
     return states.collect();
-  }
-
-  /**
-   * Returns the number of nodes in the stored replica sets. It can exceed the configured nodes, and
-   * a store that believes itself alone does not wait for what peers hold of its earlier runs.
-   */
-  private static int storedMembers(Partitions partitions, StoreMembers members) {
-    // Each request is queued behind the task that loads the set.
-    return CompletableFuture.allOf(
-            partitions.open().stream()
-                .map(partition -> partition.replicas().status().toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new))
-        .orTimeout(StartedParts.STEP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((loaded, error) -> members.names().size())
-        .join();
   }
 }

@@ -97,7 +97,7 @@ final class PartitionHost implements Partition {
             replication,
             entities,
             config.entities().retention(),
-            config.entities().archive().map(archive -> NodeStorage.below(archive, id)),
+            FileWiring.archive(node.setup(), id),
             node.release(),
             node.shared());
     parts.add("housekeeping", housekeeping::close);

@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.region.Region;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -12,6 +13,14 @@ import java.util.stream.IntStream;
  */
 public interface Partitions {
   PartitionLayout layout();
+
+  /**
+   * Returns the region if this node is one of its workers. The other methods then cover only the
+   * partitions that this worker hosts under a valid lease, and even a single partition can close.
+   */
+  default Optional<Region> region() {
+    return Optional.empty();
+  }
 
   /** Returns a partition if it is open. */
   Optional<Partition> find(int number);

@@ -276,7 +276,9 @@ public final class ConfigLoader {
     IndexSettings.read(converge.section("indexes"), documents);
     boolean hasRules = AccessSettings.check(converge.section("access"), documents);
     EntitiesConfig entities = StorageKeys.entities(converge.section("entities"));
-    DatabaseConfig database = StorageKeys.database(converge.section("database"));
+    DatabaseConfig database =
+        StorageKeys.database(converge.section("database"), RegionSettings.firstDatabase(raw));
+    Optional<RegionSettings> region = RegionSettings.read(converge, name, database);
     Section partitions = converge.section("partitions");
     PartitionLayout layout = PartitionSettings.read(partitions);
     TimerSettings.read(converge.section("timers"));
@@ -327,7 +329,7 @@ public final class ConfigLoader {
             .drainTime(drainTime)
             .tracing(tracing);
     tls.ifPresent(config::tls);
-    NodeConfig built = config.build();
+    NodeConfig built = region.isPresent() ? region.get().applyTo(config.build()) : config.build();
     PartitionSettings.conflict(layout, built).ifPresent(what -> partitions.problem("count", what));
     return new LoadedConfig(built, stopTimeout.plus(drainTime), raw);
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Builds a {@link NodeConfig}, with the same defaults as a configuration file. Not thread-safe. */
 public final class NodeConfigBuilder {
-  private final String name;
+  private String name;
   private Path dataDir;
   private Endpoint http = new Endpoint("127.0.0.1", 8551);
   private Endpoint remote = new Endpoint("127.0.0.1", 25551);
@@ -65,6 +65,11 @@ public final class NodeConfigBuilder {
     this.access = from.access();
     this.tracing = from.tracing();
     this.drainTime = from.drainTime();
+  }
+
+  NodeConfigBuilder name(String other) {
+    this.name = other;
+    return this;
   }
 
   /** Sets the data directory. The default is {@code data/NAME}. */

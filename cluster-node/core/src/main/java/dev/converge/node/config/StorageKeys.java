@@ -143,7 +143,12 @@ final class StorageKeys {
     return rules;
   }
 
-  static DatabaseConfig database(Section section) {
+  static boolean isPostgresqlUrl(String text) {
+    return text.startsWith(POSTGRESQL_URL) && text.length() > POSTGRESQL_URL.length();
+  }
+
+  /** Reads the database; {@code regionUrl} stands in for a missing URL. */
+  static DatabaseConfig database(Section section, Optional<String> regionUrl) {
     Kind kind = section.choice("kind", Kind.values());
     Durability durability = section.choice("durability", Durability.values());
     if (kind != Kind.POSTGRESQL) {
@@ -159,12 +164,14 @@ final class StorageKeys {
       return new DatabaseConfig(kind, "", "", "", durability);
     }
     String url =
-        section.text(
-            "url",
-            text -> text.startsWith(POSTGRESQL_URL) && text.length() > POSTGRESQL_URL.length(),
-            "must be a JDBC URL such as jdbc:postgresql://host:5432/name, of a database"
-                + " that only this node uses",
-            "");
+        regionUrl.isPresent() && !section.has("url")
+            ? regionUrl.get()
+            : section.text(
+                "url",
+                StorageKeys::isPostgresqlUrl,
+                "must be a JDBC URL such as jdbc:postgresql://host:5432/name, of a database"
+                    + " that only this node uses",
+                "");
     String user =
         section.text("user", text -> !text.isBlank(), "must be the name of a database user", "");
     String password =

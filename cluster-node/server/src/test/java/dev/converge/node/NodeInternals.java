@@ -1,0 +1,12 @@
+package dev.converge.node;
+
+import dev.converge.pekko.Partitions;
+
+/** The parts of a node that tests in other packages inspect. */
+public final class NodeInternals {
+  private NodeInternals() {}
+
+  public static Partitions partitions(ConvergeNode node) {
+    return node.partitions();
+  }
+}

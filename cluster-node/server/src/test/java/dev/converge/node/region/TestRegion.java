@@ -1,0 +1,213 @@
+package dev.converge.node.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigUtil;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.NodeBuilder;
+import dev.converge.node.NodeInternals;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A region of up to four workers in this JVM, numbered from 1. */
+public final class TestRegion implements AutoCloseable {
+  private static final int MOST = 4;
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final Path directory;
+  private final String name;
+  private final PartitionLayout layout;
+  private final int firstPort = FreePorts.row(3 * MOST, new Random());
+  private final List<String> databases = new ArrayList<>(List.of(TestPostgres.newDatabase()));
+  private final Map<Integer, ConvergeNode> running = new ConcurrentSkipListMap<>();
+  private String settings = "";
+  private UnaryOperator<NodeBuilder> building = UnaryOperator.identity();
+
+  public TestRegion(Path directory, String name, int partitions) {
+    this.directory = directory.resolve(name);
+    this.name = name;
+    this.layout = new PartitionLayout(partitions, partitions == 1 ? 0 : 1);
+  }
+
+  /** Adds settings in HOCON, for the workers that start later. */
+  public TestRegion settings(String hocon) {
+    settings += "\n" + hocon;
+    return this;
+  }
+
+  /** Customizes the workers that start later, for example with entity types or a clock. */
+  public TestRegion building(UnaryOperator<NodeBuilder> how) {
+    building = how;
+    return this;
+  }
+
+  /** Returns the JDBC URLs, which can be changed before the first start. */
+  public List<String> databases() {
+    return databases;
+  }
+
+  /** Gives each region the first two workers of the others as contacts. */
+  public static void connect(TestRegion... regions) {
+    for (TestRegion region : regions) {
+      for (TestRegion other : regions) {
+        region.settings(
+            "converge.regions.%s.contact = [\"127.0.0.1:%d\", \"127.0.0.1:%d\"]"
+                .formatted(other.name, other.remotePort(1), other.remotePort(2)));
+      }
+    }
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public PartitionLayout layout() {
+    return layout;
+  }
+
+  public Path sharedDir() {
+    return directory.resolve("shared");
+  }
+
+  public int remotePort(int worker) {
+    return firstPort + MOST + worker - 1;
+  }
+
+  public URI http(int worker) {
+    return URI.create("http://127.0.0.1:" + (firstPort + worker - 1));
+  }
+
+  /** Writes a worker's configuration file and returns its path. */
+  public Path configFile(int worker) {
+    String text =
+        """
+        converge {
+          node { name = %s-%d, data-dir = %s, drain-time = 0s }
+          http.port = %d
+          remote.port = %d
+          actors.port = %d
+          database { kind = postgresql, user = postgres }
+          partitions.count = %d
+          region { name = %s, databases = [%s], shared-dir = %s }
+        }
+        """
+            .formatted(
+                name,
+                worker,
+                ConfigUtil.quoteString(directory.resolve("worker-" + worker).toString()),
+                http(worker).getPort(),
+                remotePort(worker),
+                remotePort(worker) + MOST,
+                layout.count(),
+                name,
+                databases.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", ")),
+                ConfigUtil.quoteString(sharedDir().toString()));
+    try {
+      Files.createDirectories(sharedDir());
+      return Files.writeString(directory.resolve("worker-" + worker + ".conf"), text + settings);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Starts workers one after the other, and waits until all running ones share the partitions. */
+  public TestRegion start(int... workers) throws StartupException, InvalidConfigException {
+    for (int worker : workers) {
+      launch(worker);
+    }
+    awaitBalanced();
+    return this;
+  }
+
+  /** Starts a worker without waiting for partitions to move to it. */
+  public ConvergeNode launch(int worker) throws StartupException, InvalidConfigException {
+    ConvergeNode node =
+        building.apply(ConvergeNode.builder(ConfigLoader.load(configFile(worker)))).start();
+    running.put(worker, node);
+    return node;
+  }
+
+  /** Stops a worker gracefully, which hands its partitions over. */
+  public void stop(int worker) {
+    Objects.requireNonNull(running.remove(worker)).stop();
+  }
+
+  public ConvergeNode node(int worker) {
+    return Objects.requireNonNull(running.get(worker));
+  }
+
+  /** Returns the partitions as a worker sees them, with its {@link Partitions#region}. */
+  public Partitions partitions(int worker) {
+    return NodeInternals.partitions(node(worker));
+  }
+
+  /** Waits until each partition is open, and the workers' shares differ by at most one. */
+  public void awaitBalanced() {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              IntSummaryStatistics shares =
+                  running.keySet().stream()
+                      .mapToInt(it -> partitions(it).open().size())
+                      .summaryStatistics();
+              assertThat(shares.getSum()).as("open partitions").isEqualTo(layout.count());
+              assertThat(shares.getMax() - shares.getMin()).as("imbalance").isLessThanOrEqualTo(1);
+              running.values().forEach(node -> assertThat(node.notReadyCause()).isEmpty());
+              running.values().forEach(node -> assertThat(node.unavailablePartitions()).isEmpty());
+            });
+  }
+
+  /** Returns the worker that hosts a partition now. */
+  public int hostOf(int partition) {
+    return running.keySet().stream()
+        .filter(worker -> partitions(worker).find(partition).isPresent())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns an id, beginning with {@code prefix}, whose partition a worker hosts now. */
+  public String idAt(int worker, String prefix) {
+    return idIn(partitions(worker).open().get(0).id().number(), prefix);
+  }
+
+  public String idIn(int partition, String prefix) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> prefix + i)
+        .filter(id -> layout.partitionOf(id) == partition)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Override
+  public void close() {
+    List<CompletableFuture<Void>> stops = new ArrayList<>();
+    for (ConvergeNode node : running.values()) {
+      stops.add(CompletableFuture.runAsync(node::stop, task -> new Thread(task).start()));
+    }
+    running.clear();
+    stops.forEach(CompletableFuture::join);
+  }
+}
