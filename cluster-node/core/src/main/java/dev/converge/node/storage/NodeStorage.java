@@ -71,7 +71,11 @@ public final class NodeStorage {
     }
     String name = partition.replicaName(config.name());
     return isAtServer(config)
-        ? ReplicaHome.at(server(config).ofPartition(partition), name, incarnations, group)
+        ? ReplicaHome.at(
+            RegionDatabases.serverOf(config, partition, group).ofPartition(partition),
+            name,
+            incarnations,
+            group)
         : ReplicaHome.open(
             localDir(config, partition),
             dialect(config),
@@ -152,7 +156,7 @@ public final class NodeStorage {
    */
   static boolean isEmpty(NodeConfig config) {
     if (isAtServer(config)) {
-      return UnfinishedRestore.isPossibleAt(server(config));
+      return UnfinishedRestore.isPossibleAt(RegionDatabases.serverOf(config, PartitionId.WHOLE));
     }
     for (Dialect dialect : List.of(Dialect.SQLITE, Dialect.H2)) {
       DatabaseFile journal = new DatabaseFile(dialect, config.dataDir(), "journal");
@@ -182,7 +186,7 @@ public final class NodeStorage {
     }
     return UnfinishedRestore.isPossibleAt(
         isAtServer(config)
-            ? server(config).ofPartition(partition)
+            ? RegionDatabases.serverOf(config, partition).ofPartition(partition)
             : new DatabaseFile(Dialect.SQLITE, localDir(config, partition), "journal")
                 .address(isFlushed(config)));
   }

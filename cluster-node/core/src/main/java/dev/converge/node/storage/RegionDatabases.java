@@ -5,11 +5,15 @@ import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import java.util.List;
 
 /**
- * The database servers of a region, and which of them stores each partition.
+ * The database servers of a region, and which of them stores each partition. Except for {@link
+ * #first}, the methods block on the first server, and throw a {@link JournalException} if it does
+ * not respond.
  *
  * <p>For Converge's own modules; not part of the API.
  */
@@ -17,14 +21,19 @@ public final class RegionDatabases {
   private RegionDatabases() {}
 
   /**
-   * Checks or records the layout and the placement when a worker starts. Several workers may do
-   * that at the same time.
+   * Checks or records the layout and the placement when a worker starts, and creates the lease
+   * tables. Several workers may do that at the same time. After the first start, it needs only the
+   * first server.
    *
-   * @throws StartupException if the data has another layout
+   * @throws StartupException if the data has another layout, or a restore is unfinished
    */
   public static void require(NodeConfig config, RegionSettings region, PartitionLayout layout)
       throws StartupException {
-    StoredLayout.require(config, layout);
+    try (RegionLock lock = RegionLock.setup(first(config))) {
+      RegionSetup.place(config, region, layout, lock);
+      StoredLayout.requireOfRegion(config, layout);
+      RestoreMark.requireAbsent(config, layout);
+    }
   }
 
   /** Returns the server that has the region's own tables. */
@@ -34,11 +43,27 @@ public final class RegionDatabases {
 
   /**
    * Returns the server that stores a partition now. The partition's lease is at this address, and
-   * its tables are at {@link DatabaseAddress#ofPartition}. Blocks on the first server.
-   *
-   * @throws JournalException if that server does not respond
+   * its tables are at {@link DatabaseAddress#ofPartition}.
    */
   public static DatabaseAddress serverOf(NodeConfig config, PartitionId partition) {
-    return first(config);
+    return Placement.read(first(config)).serverOf(partition);
+  }
+
+  /** Works like {@link #serverOf(NodeConfig, PartitionId)} on a group's connections. */
+  public static DatabaseAddress serverOf(
+      NodeConfig config, PartitionId partition, JournalGroup group) {
+    return Placement.read(first(config), group).serverOf(partition);
+  }
+
+  /** Returns where a partition has its share of the store, which is beside its journal. */
+  public static DatabaseAddress storeOf(
+      NodeConfig config, PartitionId partition, JournalGroup group) {
+    return serverOf(config, partition, group).ofPartition(partition);
+  }
+
+  /** Returns the server of each partition; empty before the region's first start. */
+  public static List<DatabaseAddress> placement(NodeConfig config) {
+    Placement placement = Placement.read(first(config));
+    return placement.urls().stream().map(placement::at).toList();
   }
 }

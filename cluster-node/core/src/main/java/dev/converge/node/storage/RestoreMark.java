@@ -37,13 +37,24 @@ public final class RestoreMark {
     }
     try (JournalDatabase root = NodeStorage.openRoot(node, group)) {
       if (UnfinishedRestore.isIn(root) || StoredLayout.isRestoring(node)) {
-        throw new StartupException(
-            node.name()
-                + " cannot start: a restore into "
-                + NodeStorage.shown(node)
-                + " was interrupted; run converge restore-from again");
+        throw interrupted(node);
       }
     }
+  }
+
+  /** Works likewise for a worker, which must not take the root journal from the others. */
+  static void requireAbsent(NodeConfig node, PartitionLayout layout) throws StartupException {
+    if (layout.isPartitioned() && (isSet(node) || StoredLayout.isRestoring(node))) {
+      throw interrupted(node);
+    }
+  }
+
+  private static StartupException interrupted(NodeConfig node) {
+    return new StartupException(
+        node.name()
+            + " cannot start: a restore into "
+            + NodeStorage.shown(node)
+            + " was interrupted; run converge restore-from again");
   }
 
   /** Looks for the mark without opening the journal, which would take it from a running node. */

@@ -30,6 +30,17 @@ public final class StoredLayout {
    * @throws JournalException if the layout cannot be read or written
    */
   public static void require(NodeConfig config, PartitionLayout layout) throws StartupException {
+    if (NodeStorage.isAtServer(config) && !Placement.read(NodeStorage.server(config)).isPlain()) {
+      throw new StartupException(
+          ("%s cannot start: the data in %s belongs to a region; set converge.region.name, or"
+                  + " restore a backup of the region into an empty database")
+              .formatted(config.name(), NodeStorage.shown(config)));
+    }
+    check(config, layout, /* isRestoring= */ false);
+  }
+
+  /** Works like {@link #require} for a region, under its {@link RegionLock}. */
+  static void requireOfRegion(NodeConfig config, PartitionLayout layout) throws StartupException {
     check(config, layout, /* isRestoring= */ false);
   }
 
@@ -92,7 +103,7 @@ public final class StoredLayout {
     return location.read().map(bytes -> decode(bytes, location));
   }
 
-  private static StartupException differs(
+  static StartupException differs(
       NodeConfig config, PartitionLayout configured, PartitionLayout stored) {
     boolean isCount = configured.count() != stored.count();
     String key = isCount ? "count" : "key-segments";

@@ -1,0 +1,53 @@
+package dev.converge.pekko.journal;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Access to the schema that a PostgreSQL URL selects, beside which partitions have their schemas.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class BaseSchema {
+  private BaseSchema() {}
+
+  /** A query that qualifies its tables with {@code schema}. */
+  public interface Query<T> {
+    T run(Connection connection, String schema) throws SQLException;
+  }
+
+  /** Returns the first schema that the URL names; null if the server selects it. */
+  public static @Nullable String named(DatabaseAddress server) {
+    return SchemaUrl.named(server.url());
+  }
+
+  /**
+   * Returns the schema in which a connection creates tables.
+   *
+   * @throws SQLException if there is none
+   */
+  public static String of(Connection connection) throws SQLException {
+    String schema = connection.getSchema();
+    if (schema == null) {
+      throw new SQLException("the connection's search_path contains no existing schema");
+    }
+    return schema;
+  }
+
+  /**
+   * Runs a query on a group's pools, so that partitions that open together add no connections.
+   *
+   * @throws JournalException if the server does not respond
+   */
+  public static <T> T read(DatabaseAddress server, JournalGroup group, Query<T> query) {
+    DatabaseAddress address = group.resolve(server);
+    address.prepare(connection -> {});
+    try (Connection connection = group.server(address).readers().getConnection()) {
+      String named = address.schema();
+      return query.run(connection, named == null ? of(connection) : named);
+    } catch (SQLException | RuntimeException e) {
+      throw JournalGroup.cannotOpen(server, e, "");
+    }
+  }
+}
