@@ -233,6 +233,15 @@ public final class Entities {
         .orElseThrow();
   }
 
+  /**
+   * Returns the partitions that these entities span; empty if they are those of one partition.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public Optional<Partitions> partitions() {
+    return placement.partitions();
+  }
+
   /** Returns the display names of replicas. */
   public ReplicaNames names() {
     return placement.names();

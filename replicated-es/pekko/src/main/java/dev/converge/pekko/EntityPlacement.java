@@ -33,6 +33,10 @@ interface EntityPlacement {
 
   <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
 
+  default Optional<Partitions> partitions() {
+    return Optional.empty();
+  }
+
   ReplicaId self();
 
   NodeClock clock();

@@ -130,6 +130,11 @@ final class RoutedEntities implements EntityPlacement {
   }
 
   @Override
+  public Optional<Partitions> partitions() {
+    return Optional.of(partitions);
+  }
+
+  @Override
   public ReplicaId self() {
     return common().self();
   }

@@ -81,6 +81,16 @@ final class AdmissionControl {
    * @throws Problem 429 if the node is overloaded
    */
   Ticket admit(HttpRequest request, Router.Route route, Map<String, String> query, String caller) {
+    Ticket ticket = admitForwarded(request, route, query, caller);
+    if (ticket.kind != Kind.CONTROL && ticket.kind != Kind.DEVICE) {
+      metrics.admitted();
+    }
+    return ticket;
+  }
+
+  /** Works like {@link #admit} for a request that another worker has already counted. */
+  Ticket admitForwarded(
+      HttpRequest request, Router.Route route, Map<String, String> query, String caller) {
     Workload workload = route.workload();
     if (!workload.isForData() || isStream(request, route)) {
       return new Ticket(workload == Workload.SYNC ? Kind.DEVICE : Kind.CONTROL, caller);
@@ -88,7 +98,6 @@ final class AdmissionControl {
     checkBacklog(isLight(request, caller));
     inFlight.incrementAndGet();
     inFlightByCaller.add(caller, 1);
-    metrics.admitted();
     if (workload.isForEntities()) {
       return new Ticket(Kind.ENTITY, caller);
     }

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -39,6 +41,9 @@ public record Call(
     Principal who,
     Allowance allowance,
     Set<String> known) {
+  private static final AttributeKey<Integer> PARTITION =
+      AttributeKey.create("converge-partition", Integer.class);
+
   Call(
       HttpRequest request,
       Map<String, String> path,
@@ -51,6 +56,20 @@ public record Call(
   /** Returns a copy that accepts a query parameter which is read elsewhere. */
   Call knowing(String parameter) {
     return new Call(request, path, query, body, who, allowance, Set.of(parameter));
+  }
+
+  /** Returns a copy that runs at the host of a partition. */
+  Call at(int partition) {
+    return with(PARTITION, partition);
+  }
+
+  <T> Call with(AttributeKey<T> key, T value) {
+    return new Call(request.addAttribute(key, value), path, query, body, who, allowance, known);
+  }
+
+  /** Returns the partition for which {@link Forwarding} runs this request here, if it does. */
+  public OptionalInt partition() {
+    return request.getAttribute(PARTITION).map(OptionalInt::of).orElseGet(OptionalInt::empty);
   }
 
   /** Returns a key or id in the path: 1 to 512 bytes of UTF-8. */

@@ -9,6 +9,7 @@ import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.threads.Daemon;
 import io.opentelemetry.api.OpenTelemetry;
 import java.time.Duration;
@@ -86,10 +87,34 @@ public final class HttpApi {
                 ? Optional.of(
                     new Readers(userGroups, watch(userGroups, system), entities, hosted, blocking))
                 : Optional.empty());
+    RequestSpans spans = new RequestSpans(telemetry, config.tracing().showsIds());
+    Forwarding forwarding =
+        entities
+            .partitions()
+            .flatMap(Partitions::region)
+            .map(
+                region ->
+                    new Forwarding.Worker(
+                        region,
+                        entities.partitions().orElseThrow().layout(),
+                        new StreamedBodies(region, system),
+                        spans,
+                        config.entities().askTimeout()))
+            .map(Forwarding::new)
+            .orElse(Forwarding.NONE);
+    Router router = new Router(forwarding);
     RouteContext context =
         new RouteContext(
-            system, config, hosted, access, check, connections, watch, admission.bytes(), blocking);
-    Router router = new Router();
+            system,
+            config,
+            hosted,
+            access,
+            check,
+            connections,
+            watch,
+            admission.bytes(),
+            blocking,
+            forwarding);
     groups.forEach(group -> group.addTo(router, context));
     new SessionRoutes(access, check).addTo(router);
     NotesRoutes.addTo(router);
@@ -104,8 +129,9 @@ public final class HttpApi {
             access,
             new Audit(config.access().audit()),
             connections,
-            new RequestSpans(telemetry, config.tracing().showsIds()),
+            spans,
             admission,
+            forwarding,
             limits.underWay());
     return new HttpApi(server, access, connections, List.copyOf(groups), blocking);
   }

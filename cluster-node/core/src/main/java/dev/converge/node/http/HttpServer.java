@@ -72,6 +72,7 @@ public final class HttpServer {
       Connections connections,
       RequestSpans spans,
       AdmissionControl admission,
+      Forwarding forwarding,
       int maxUnderWay) {
     this.system = system;
     this.router = router;
@@ -84,6 +85,7 @@ public final class HttpServer {
     this.admission = admission;
     this.callers =
         CallerLimits.of(MemoryBudget.of(system.settings().config()), system.executionContext());
+    forwarding.serveOthers(admission, callers);
     this.maxUnderWay = maxUnderWay;
     this.bodies =
         new RequestBody(

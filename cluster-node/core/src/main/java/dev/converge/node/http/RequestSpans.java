@@ -8,6 +8,8 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -36,6 +38,14 @@ final class RequestSpans {
         }
       };
 
+  private static final TextMapGetter<Map<String, String>> FIELDS =
+      new TextMapGetter<>() {
+        @Override
+        public @Nullable String get(@Nullable Map<String, String> fields, String name) {
+          return fields == null ? null : fields.get(name);
+        }
+      };
+
   private final OpenTelemetry telemetry;
   private final Tracer tracer;
   private final boolean showsIds;
@@ -45,6 +55,26 @@ final class RequestSpans {
     this.telemetry = telemetry;
     this.tracer = telemetry.getTracer("dev.converge.http");
     this.showsIds = showsIds;
+  }
+
+  /** Returns the current trace context, for {@link #within} on another worker. */
+  Map<String, String> current() {
+    Map<String, String> fields = new HashMap<>();
+    telemetry
+        .getPropagators()
+        .getTextMapPropagator()
+        .inject(Context.current(), fields, (same, name, value) -> fields.put(name, value));
+    return fields;
+  }
+
+  /** Runs a task in the trace context of another worker. */
+  <T> T within(Map<String, String> trace, Supplier<T> task) {
+    return telemetry
+        .getPropagators()
+        .getTextMapPropagator()
+        .extract(Context.root(), trace, FIELDS)
+        .wrapSupplier(task)
+        .get();
   }
 
   /** Runs {@code answer} within a span. */

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param watch ends a stream when its caller loses access
  * @param bytes the memory for request bodies
  * @param blocking for work that blocks on the database
+ * @param forwarding sends the parts of a request to the hosts of their partitions
  */
 public record RouteContext(
     ActorSystem<?> system,
@@ -23,4 +24,5 @@ public record RouteContext(
     Connections connections,
     StreamWatch watch,
     ByteLimit bytes,
-    Executor blocking) {}
+    Executor blocking,
+    Forwarding forwarding) {}

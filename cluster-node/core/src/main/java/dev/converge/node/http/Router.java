@@ -104,6 +104,16 @@ public final class Router {
   }
 
   private final List<Parted> routes = new ArrayList<>();
+  private final Forwarding forwarding;
+
+  /** Creates a table whose routes all run on this node. */
+  public Router() {
+    this(Forwarding.NONE);
+  }
+
+  Router(Forwarding forwarding) {
+    this.forwarding = forwarding;
+  }
 
   /**
    * Adds a route. What its pattern calls {@code {key}} is a key of the store, and {@code {type}}
@@ -111,11 +121,21 @@ public final class Router {
    * One that has them from elsewhere, or lists some, asks {@link ScopeCheck} itself.
    */
   public Router add(String method, String pattern, Access access, Handler handler) {
+    return add(method, pattern, access, call -> HostedAt.HERE, handler);
+  }
+
+  /**
+   * Adds a route whose handler runs at the host of a partition; see {@link Forwarding}. Its
+   * responses must end, because they do not follow a partition that moves.
+   */
+  public Router add(String method, String pattern, Access access, HostedAt at, Handler handler) {
     boolean showsValues =
         ApiSpec.operation(method, pattern)
             .filter(operation -> operation.query().contains(NumbersAsText.PARAMETER))
             .isPresent();
-    routes.add(new Parted(new Route(method, pattern, access, handler, showsValues)));
+    Handler placed =
+        forwarding.placed(new Route(method, pattern, access, handler, showsValues), at);
+    routes.add(new Parted(new Route(method, pattern, access, placed, showsValues)));
     return this;
   }
 

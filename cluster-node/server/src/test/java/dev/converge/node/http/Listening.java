@@ -85,6 +85,7 @@ public final class Listening implements AutoCloseable {
             connections,
             new RequestSpans(OpenTelemetry.noop(), false),
             new AdmissionControl(system.settings().config(), backlog, metrics, millis::get),
+            Forwarding.NONE,
             limits.underWay());
   }
 

@@ -8,6 +8,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.LateWrite;
@@ -25,6 +26,7 @@ import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,14 +57,29 @@ public final class ConflictRoutes {
     this.types = types;
     this.rules = rules;
     this.json = new EntityJson(entities.names());
-    this.writes = new EntityWrites(entities, types, rules, json);
+    this.writes = new EntityWrites(entities.hostedHere(), types, rules, json);
   }
 
+  /** Adds the routes of a node that is not a worker. */
   public void addTo(Router router) {
+    addTo(router, PartitionLayout.SINGLE);
+  }
+
+  void addTo(Router router, PartitionLayout layout) {
+    HostedAt conflict = call -> layout.partitionOf(id(call).entity());
     router
         .add("GET", "/v1/conflicts", Access.READ, this::list)
-        .add("GET", "/v1/entities/{type}/{id}/conflicts", Access.READ, this::ofEntity)
-        .add("POST", "/v1/conflicts/{id}", Access.WRITE, this::decide);
+        .add(
+            "GET",
+            "/v1/entities/{type}/{id}/conflicts",
+            Access.READ,
+            HostedAt.entity(layout),
+            this::ofEntity)
+        .add("POST", "/v1/conflicts/{id}", Access.WRITE, conflict, this::decide);
+  }
+
+  private static ConflictId id(Call call) {
+    return ConflictId.parse(call.path().getOrDefault("id", ""));
   }
 
   /**
@@ -173,7 +190,7 @@ public final class ConflictRoutes {
   private CompletionStage<HttpResponse> decide(Call call) {
     call.onlyQuery("write", "timeout", LateWrite.PARAMETER);
     boolean unused = LateWrite.isAccepted(call);
-    ConflictId id = ConflictId.parse(call.path().getOrDefault("id", ""));
+    ConflictId id = id(call);
     ScopeCheck.entity(call.who(), id.type(), id.entity());
     HostedType<?, ?, ?> type =
         types

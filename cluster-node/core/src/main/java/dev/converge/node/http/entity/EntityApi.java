@@ -36,10 +36,10 @@ public final class EntityApi implements RouteGroup {
     RuleCheck rules = context.rules();
     HistoryExport export =
         new HistoryExport(id -> partitions.of(id).database()::entityRows, context.blocking());
-    new EntityRoutes(host, types, rules, Optional.of(export)).addTo(router);
+    new EntityRoutes(host, types, rules, Optional.of(export)).addTo(router, context.forwarding());
     new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())
         .addTo(router);
-    new ConflictRoutes(host, types, rules).addTo(router);
+    new ConflictRoutes(host, types, rules).addTo(router, partitions.layout());
     new HookRoutes(entities.hooks(), entities.names()).addTo(router);
     new FeedRoutes(FeedHost.of(entities), types, entities.names()).addTo(router);
     new TypeRoutes(types, rules.rules()).addTo(router);

@@ -45,6 +45,14 @@ public interface EntityHost extends EntitySource {
   /** Returns the node's unfinished work. */
   Backlog backlog();
 
+  /**
+   * Returns the entities for a handler that runs at their host. Unlike those of a whole region,
+   * they do not wait for a handover, which is itself waiting for that handler.
+   */
+  default EntityHost hostedHere() {
+    return this;
+  }
+
   static EntityHost of(Entities entities) {
     return new EntityHost() {
       @Override

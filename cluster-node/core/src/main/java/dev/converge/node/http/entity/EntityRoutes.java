@@ -7,6 +7,8 @@ import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.EventStream;
+import dev.converge.node.http.Forwarding;
+import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
@@ -24,6 +26,7 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +41,7 @@ public final class EntityRoutes {
   private static final long PAGE_BYTES = PageBudget.MAX_CHARS / 2;
 
   private final EntityHost entities;
+  private final EntityHost hosted;
   private final HostedTypes types;
   private final RuleCheck rules;
   private final Optional<HistoryExport> export;
@@ -52,25 +56,42 @@ public final class EntityRoutes {
   public EntityRoutes(
       EntityHost entities, HostedTypes types, RuleCheck rules, Optional<HistoryExport> export) {
     this.entities = entities;
+    this.hosted = entities.hostedHere();
     this.types = types;
     this.rules = rules;
     this.export = export;
     this.json = new EntityJson(entities.names());
-    this.writes = new EntityWrites(entities, types, rules, json);
+    this.writes = new EntityWrites(hosted, types, rules, json);
   }
 
+  /** Adds the routes of a node that is not a worker. */
   public void addTo(Router router) {
+    addTo(router, Forwarding.NONE);
+  }
+
+  void addTo(Router router, Forwarding forwarding) {
+    HostedAt host = HostedAt.entity(forwarding.layout());
+    // A merge of tokens must not depend on the partition of its target.
+    HostedAt reader = call -> isMerge(call) ? HostedAt.HERE : host.partition(call);
+    SplitBatch batches = new SplitBatch(forwarding);
     router
         .add(
             "POST",
             "/v1/entities/{type}/{id}",
             Access.WRITE,
+            host,
             call -> writes.run(call, types.of(call)))
-        .add("GET", "/v1/entities/{type}/{id}", Access.READ, call -> get(call, types.of(call)))
+        .add(
+            "GET",
+            "/v1/entities/{type}/{id}",
+            Access.READ,
+            reader,
+            call -> get(call, types.of(call)))
         .add(
             "GET",
             "/v1/entities/{type}/{id}/history",
             Access.READ,
+            host,
             call -> history(call, types.of(call)))
         .add(
             "GET",
@@ -81,23 +102,26 @@ public final class EntityRoutes {
             "POST",
             "/v1/entities/{type}/{id}/repair",
             Access.OPERATE,
+            host,
             call -> repair(call, types.of(call)))
         .add(
             "POST",
             "/v1/entities/{type}/{id}/erase",
             Access.OPERATE,
+            host,
             call -> erase(call, types.of(call)))
         .add(
             "POST",
             "/v1/entities/{type}",
             Access.WRITE,
-            call -> writes.batch(call, types.of(call)));
+            call -> writes.batch(call, types.of(call), batches));
     export.ifPresent(
         to ->
             router.add(
                 "GET",
                 "/v1/entities/{type}/{id}/export",
                 Access.OPERATE,
+                host,
                 call -> export(call, types.of(call), to)));
   }
 
@@ -105,10 +129,7 @@ public final class EntityRoutes {
     call.onlyQuery("read", "consistency", "timeout");
     EntityRef<C, E, S> ref = ref(type, call.key("id"));
     ReadLevel level = EntityLevels.read(call, types.levels(type));
-    boolean isMerge =
-        ClientContext.isMergeTarget(type.type().name(), call.key("id"))
-            && level instanceof ReadLevel.Local
-            && ClientContext.isFull(call);
+    boolean isMerge = isMerge(call) && level instanceof ReadLevel.Local;
     if (RuleCheck.applies(call)) {
       if (isMerge) {
         return merged(call);
@@ -122,6 +143,12 @@ public final class EntityRoutes {
                 answer ->
                     Answers.seen(call, Answers.json(json.answer(type, answer)), answer.token()));
     return isMerge ? response.exceptionallyCompose(error -> mergeOnly(call, error)) : response;
+  }
+
+  private static boolean isMerge(Call call) {
+    Map<String, String> path = call.path();
+    return ClientContext.isMergeTarget(path.getOrDefault("type", ""), path.getOrDefault("id", ""))
+        && ClientContext.isFull(call);
   }
 
   /** Merges the tokens without the entity, so that one closed partition does not stop a session. */
@@ -223,7 +250,7 @@ public final class EntityRoutes {
       from = fields.has("from") ? Optional.of(fields.nonEmptyText("from")) : from;
       fields.end();
     }
-    return entities.repair(type.type(), call.key("id"), from).thenApply(EntityRoutes::repaired);
+    return hosted.repair(type.type(), call.key("id"), from).thenApply(EntityRoutes::repaired);
   }
 
   private static HttpResponse repaired(RepairReport report) {
@@ -250,7 +277,7 @@ public final class EntityRoutes {
     } catch (IllegalArgumentException e) {
       throw new BadInputException("field 'reason': " + e.getMessage(), "reason");
     }
-    return entities
+    return hosted
         .erase(type.type(), id, reason, options)
         .thenApply(
             erasure -> {
@@ -262,7 +289,7 @@ public final class EntityRoutes {
         .exceptionally(
             error -> {
               Problem problem = Problem.of(error);
-              throw problem.is(ProblemType.UNAVAILABLE) && entities.isErased(type.type(), id)
+              throw problem.is(ProblemType.UNAVAILABLE) && hosted.isErased(type.type(), id)
                   ? Problem.levelNotReached(String.valueOf(problem.getMessage()))
                   : problem;
             });
@@ -272,7 +299,7 @@ public final class EntityRoutes {
       Call call, HostedType<?, ?, ?> type, HistoryExport export) {
     call.onlyQuery();
     String id = call.key("id");
-    if (entities.isErased(type.type(), id)) {
+    if (hosted.isErased(type.type(), id)) {
       // Says when, where and why.
       return ref(type, id).get().thenApply(none -> Answers.json(Json.object()));
     }

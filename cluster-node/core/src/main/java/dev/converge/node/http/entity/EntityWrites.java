@@ -70,7 +70,7 @@ final class EntityWrites {
    * @param token of the entity; null for a problem by which nothing was done
    * @param late whether the command stands and is at too few replicas so far
    */
-  private record Done(Supplier<ObjectNode> shown, @Nullable SessionToken token, boolean late) {}
+  record Done(Supplier<? extends JsonNode> shown, @Nullable SessionToken token, boolean late) {}
 
   /** The options for running a request's commands. */
   private record How(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
@@ -176,22 +176,53 @@ final class EntityWrites {
    * Runs a batch of commands, each with its own idempotency key: in order for one entity, in
    * parallel across entities. A failure does not stop later commands.
    */
-  <C, E, S> CompletionStage<HttpResponse> batch(Call call, HostedType<C, E, S> type) {
+  <C, E, S> CompletionStage<HttpResponse> batch(
+      Call call, HostedType<C, E, S> type, SplitBatch split) {
     How how = how(call, type);
     if (IdempotencyKey.of(call).isPresent()) {
       throw Problem.badRequest(
           "the header 'Idempotency-Key' is not supported for a batch; set the field"
               + " 'key' of each command instead");
     }
+    List<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);
+    if (call.partition().isPresent()) {
+      return runAll(call, type, how, commands).thenApply(SplitBatch::response);
+    }
+    CompletionStage<List<Done>> results =
+        split.isNeeded()
+            ? all(
+                split.run(
+                    call,
+                    commands,
+                    i -> one(call, type, how, new PageBudget(), "command " + i, commands.get(i))))
+            : runAll(call, type, how, commands);
+    return results.thenApply(done -> together(call, done));
+  }
+
+  private static CompletionStage<List<Done>> all(List<CompletableFuture<Done>> results) {
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** Runs a batch here. In a part of a {@link SplitBatch}, null stands for another's command. */
+  private <C, E, S> CompletionStage<List<Done>> runAll(
+      Call call, HostedType<C, E, S> type, How how, List<JsonNode> commands) {
+    boolean isPart = call.partition().isPresent();
     boolean isLocal = how.options().level() instanceof WriteLevel.Local && how.session().isEmpty();
-    Iterable<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);
     // Others wait for rows or replicas before they reach the entity, and could change places.
     boolean isPipelined = isLocal && !guarded.mayWait(call, type) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
     List<CompletableFuture<Done>> results = new ArrayList<>();
-    PageBudget budget = new PageBudget();
-    for (JsonNode each : commands) {
-      String where = "command " + results.size();
+    PageBudget budget =
+        isPart
+            ? new PageBudget(commands.stream().filter(JsonNode::isObject).count(), commands.size())
+            : new PageBudget();
+    for (int i = 0; i < commands.size(); i++) {
+      JsonNode each = commands.get(i);
+      if (isPart && each.isNull()) {
+        continue;
+      }
+      String where = "command " + i;
       Pipeline pipeline =
           byId.computeIfAbsent(
               each.path("id").asText(), id -> new Pipeline(isPipelined ? PIPELINE_DEPTH : 1));
@@ -211,9 +242,7 @@ final class EntityWrites {
                         return one(call, type, how, budget, where, each);
                       })));
     }
-    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0))
-        .thenApply(done -> together(call, results.stream().map(CompletableFuture::join).toList()));
+    return all(results).whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0));
   }
 
   private <C, E, S> CompletionStage<Done> one(

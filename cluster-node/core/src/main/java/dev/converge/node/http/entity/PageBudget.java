@@ -10,7 +10,16 @@ final class PageBudget {
   static final long MAX_CHARS =
       Math.min(16 << 20, Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 64));
 
-  private final AtomicLong left = new AtomicLong(MAX_CHARS);
+  private final AtomicLong left;
+
+  PageBudget() {
+    this(1, 1);
+  }
+
+  /** Creates the budget of {@code part} of a response's {@code all} items. */
+  PageBudget(long part, long all) {
+    left = new AtomicLong(MAX_CHARS * part / all);
+  }
 
   /** Counts an item, which may exceed the room so that every response makes progress. */
   <T extends JsonNode> T spend(T item) {

@@ -1,0 +1,90 @@
+package dev.converge.node.http;
+
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Failures;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * Serves the requests that other workers forward to this host. The receiving worker has applied the
+ * caller's limits, but only this one knows its own backlog, so admission control runs again.
+ * Thread-safe.
+ */
+final class ForwardedRequests implements Region.Service {
+  private final Forwarding.Worker worker;
+  private final Map<String, Router.Route> routes;
+  private final AdmissionControl admission;
+  private final CallerLimits callers;
+
+  ForwardedRequests(
+      Forwarding.Worker worker,
+      Map<String, Router.Route> routes,
+      AdmissionControl admission,
+      CallerLimits callers) {
+    this.worker = worker;
+    this.routes = routes;
+    this.admission = admission;
+    this.callers = callers;
+  }
+
+  @Override
+  public CompletionStage<byte[]> handle(Region.Request request) {
+    RequestEnvelope envelope = RequestEnvelope.decode(request.bytes());
+    int partition = request.partition();
+    return CompletableFuture.completedFuture(envelope)
+        .thenCompose(it -> admitted(it, partition))
+        .thenCompose(worker.bodies()::begin)
+        .exceptionallyCompose(error -> worker.bodies().begin(problem(error, partition)))
+        .thenApply(ResponseEnvelope::encode);
+  }
+
+  private static HttpResponse problem(Throwable error, int partition) {
+    if (Failures.cause(error) instanceof PartitionUnavailableException closed
+        && closed.partition() == partition) {
+      throw closed; // nothing was executed, so the request follows the partition
+    }
+    return Problem.of(error).response();
+  }
+
+  private CompletionStage<HttpResponse> admitted(RequestEnvelope envelope, int partition) {
+    String name = envelope.method() + " " + envelope.pattern();
+    Router.Route route = routes.get(name);
+    if (route == null) {
+      throw Problem.unavailable(
+          "the host of partition %d does not serve %s; upgrade all workers"
+              .formatted(partition, name));
+    }
+    HttpRequest request = envelope.request();
+    Call call =
+        new Call(
+                request,
+                envelope.path(),
+                envelope.query(),
+                envelope.body(),
+                envelope.who(),
+                callers.allowance(envelope.caller()),
+                route.showsValues() ? Set.of(NumbersAsText.PARAMETER) : Set.of())
+            .at(partition);
+    AdmissionControl.Ticket ticket =
+        admission.admitForwarded(request, route, envelope.query(), envelope.caller());
+    try {
+      if (!ticket.reserve(DecodedSize.ofJson(envelope.body()))) {
+        throw RequestBody.noMemory();
+      }
+      ticket.queued(envelope.body().length);
+      CompletionStage<HttpResponse> response =
+          worker.spans().within(envelope.trace(), () -> route.handler().handle(call));
+      ticket.handled();
+      return response.whenComplete((done, error) -> ticket.close());
+    } catch (RuntimeException e) {
+      ticket.close();
+      throw e;
+    }
+  }
+}

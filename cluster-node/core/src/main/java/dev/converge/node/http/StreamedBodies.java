@@ -1,0 +1,158 @@
+package dev.converge.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.node.http.listener.HttpListener;
+import dev.converge.pekko.region.Region;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streamed bodies of forwarded responses. The receiving worker pulls one piece at a time, as
+ * fast as its client reads, so that neither worker holds a whole body. Thread-safe.
+ */
+final class StreamedBodies {
+  private static final String NEXT = "http-body/1";
+  private static final String CANCEL = "http-body-cancel/1";
+  private static final int PIECE = 128 << 10;
+
+  /** Bounds the memory of bodies whose clients have stopped reading; the idlest is dropped. */
+  private static final int MAX_OPEN = 256;
+
+  /** The HTTP server closes an idle connection after the same time. */
+  private static final Duration IDLE = Duration.ofSeconds(150);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final Region region;
+  private final Materializer materializer;
+
+  /** Least recently read first. Guarded by this. */
+  private final Map<String, Open> open = new LinkedHashMap<>();
+
+  private record Open(SinkQueueWithCancel<ByteString> pieces, long readAt) {}
+
+  StreamedBodies(Region region, ActorSystem<?> system) {
+    this.region = region;
+    this.materializer = HttpListener.materializer(system.classicSystem());
+    region.serve(NEXT, request -> next(new String(request.bytes(), UTF_8)));
+    region.serve(CANCEL, request -> cancel(new String(request.bytes(), UTF_8)));
+    system.scheduler().scheduleAtFixedRate(IDLE, IDLE, this::evict, system.executionContext());
+  }
+
+  /** Returns a response with its whole body if that is in memory, or with the first piece. */
+  CompletionStage<ResponseEnvelope> begin(HttpResponse response) {
+    if (response.entity() instanceof HttpEntity.Strict whole) {
+      return CompletableFuture.completedFuture(
+          ResponseEnvelope.of(response, whole.getData().toArrayUnsafe(), "", ""));
+    }
+    String id = UUID.randomUUID().toString();
+    SinkQueueWithCancel<ByteString> pieces =
+        response
+            .entity()
+            .getDataBytes()
+            .groupedWeighted(PIECE, bytes -> (long) bytes.size())
+            .map(all -> all.stream().reduce(ByteString.emptyByteString(), ByteString::concat))
+            .runWith(
+                Sink.<ByteString>queue().withAttributes(Attributes.inputBuffer(1, 1)),
+                materializer);
+    return pull(id, pieces)
+        .thenApply(
+            first ->
+                ResponseEnvelope.of(response, first, region.worker(), isLast(first) ? "" : id));
+  }
+
+  private static boolean isLast(byte[] piece) {
+    return piece.length < PIECE;
+  }
+
+  private CompletionStage<byte[]> pull(String id, SinkQueueWithCancel<ByteString> pieces) {
+    return pieces
+        .pull()
+        .thenApply(
+            next -> {
+              byte[] piece = next.orElse(ByteString.emptyByteString()).toArrayUnsafe();
+              if (isLast(piece)) {
+                pieces.cancel();
+              } else {
+                keep(id, pieces);
+              }
+              return piece;
+            });
+  }
+
+  private synchronized void keep(String id, SinkQueueWithCancel<ByteString> pieces) {
+    open.put(id, new Open(pieces, System.nanoTime()));
+    evict();
+  }
+
+  private synchronized @Nullable Open take(String id) {
+    return open.remove(id);
+  }
+
+  private synchronized void evict() {
+    for (Iterator<Open> all = open.values().iterator(); all.hasNext(); ) {
+      Open idlest = all.next();
+      if (open.size() <= MAX_OPEN && System.nanoTime() - idlest.readAt() < IDLE.toNanos()) {
+        return;
+      }
+      all.remove();
+      idlest.pieces().cancel();
+    }
+  }
+
+  private CompletionStage<byte[]> next(String id) {
+    Open body = take(id);
+    return body == null
+        ? CompletableFuture.failedFuture(
+            new IllegalStateException("the response was dropped because it was not being read"))
+        : pull(id, body.pieces());
+  }
+
+  private CompletionStage<byte[]> cancel(String id) {
+    Open body = take(id);
+    if (body != null) {
+      body.pieces().cancel();
+    }
+    return CompletableFuture.completedFuture(new byte[0]);
+  }
+
+  /** Returns the pieces that follow the first one of a response from another worker. */
+  Source<ByteString, NotUsed> rest(ResponseEnvelope response) {
+    String worker = response.worker();
+    byte[] id = response.rest().getBytes(UTF_8);
+    return Source.<Boolean, ByteString>unfoldAsync(
+            false,
+            isOver ->
+                isOver
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : region.callWorker(worker, NEXT, id, TIMEOUT).thenApply(StreamedBodies::step))
+        .watchTermination(
+            (none, ended) -> {
+              StreamEnd.then(ended, () -> region.callWorker(worker, CANCEL, id, TIMEOUT));
+              return none;
+            });
+  }
+
+  private static Optional<Pair<Boolean, ByteString>> step(byte[] piece) {
+    return Optional.of(Pair.create(isLast(piece), ByteString.fromArrayUnsafe(piece)));
+  }
+}
