@@ -1,4 +1,4 @@
-/** Tests of the form of storages, and of what is kept of one. */
+/** Tests of where a node and a region keep their data. */
 @NullMarked
 package dev.converge.node.storage;
 

@@ -47,14 +47,30 @@ public record PartitionId(int number, int count) {
     return replica.name().endsWith(suffix());
   }
 
-  /** Returns the positions in this partition's logs, out of positions in any partition. */
+  /**
+   * Removes the positions in logs that are named for the layout's other partitions. Those that are
+   * named for none stay: they are from before a split, and every partition has a share of them.
+   */
   public VersionVector own(VersionVector positions) {
+    return own(positions, VersionVector.empty());
+  }
+
+  /**
+   * Works like {@link #own(VersionVector)}, and also keeps the logs that this partition holds.
+   * After a split of several partitions, it holds old logs with the names of others.
+   */
+  public VersionVector own(VersionVector positions, VersionVector held) {
     if (isWhole()) {
       return positions;
     }
     Map<ReplicaId, Long> entries = new TreeMap<>(positions.entries());
-    entries.keySet().removeIf(replica -> !owns(replica));
+    entries.keySet().removeIf(replica -> isOfAnother(replica) && held.get(replica) == 0);
     return VersionVector.of(entries);
+  }
+
+  private boolean isOfAnother(ReplicaId replica) {
+    int named = PartitionReplicas.numberOf(replica.name(), count);
+    return named != PartitionReplicas.NONE && named != number;
   }
 
   private String suffix() {

@@ -1,13 +1,10 @@
 package dev.converge.pekko.partition;
 
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Relates replica names to the partitions of a layout; see {@link PartitionId#replicaName}. */
 public final class PartitionReplicas {
-  private static final int NONE = -1;
+  static final int NONE = -1;
 
   private PartitionReplicas() {}
 
@@ -18,27 +15,12 @@ public final class PartitionReplicas {
         : replicaName.substring(0, replicaName.lastIndexOf('.'));
   }
 
-  /**
-   * Removes the positions in the logs of the layout's other partitions. Unlike {@link
-   * PartitionId#own}, this keeps the entries that belong to no partition: they come from another
-   * cluster, and a session that has seen them must not be served as if it had seen nothing.
-   */
+  /** See {@link PartitionId#own(VersionVector)}. */
   public static VersionVector withoutOthers(PartitionId partition, VersionVector positions) {
-    if (partition.isWhole()) {
-      return positions;
-    }
-    Map<ReplicaId, Long> entries = new TreeMap<>(positions.entries());
-    entries
-        .keySet()
-        .removeIf(
-            replica -> {
-              int number = numberOf(replica.name(), partition.count());
-              return number != NONE && number != partition.number();
-            });
-    return VersionVector.of(entries);
+    return partition.own(positions);
   }
 
-  private static int numberOf(String replicaName, int count) {
+  static int numberOf(String replicaName, int count) {
     int dot = replicaName.lastIndexOf('.');
     int digits = replicaName.length() - dot - 1;
     if (count == 1 || dot < 1 || digits < 1 || digits > 2) {

@@ -45,9 +45,11 @@ class PartitionIdTest {
   }
 
   @Test
-  void a_partition_owns_only_the_entries_with_its_whole_suffix() {
+  void a_partition_keeps_its_own_entries_and_those_from_before_a_split() {
     VersionVector all = positions("a.3", "b.3", "a.13", "a.3.1", "a", "a.16");
-    assertThat(new PartitionId(3, 16).own(all)).isEqualTo(positions("a.3", "b.3"));
+    assertThat(new PartitionId(3, 16).own(all)).isEqualTo(positions("a.3", "b.3", "a", "a.16"));
+    assertThat(new PartitionId(3, 16).own(all, positions("a.13")))
+        .isEqualTo(positions("a.3", "b.3", "a.13", "a", "a.16"));
     assertThat(PartitionId.WHOLE.own(all)).isEqualTo(all);
   }
 
