@@ -9,13 +9,18 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Requests between nodes, addressed by node name. Each travels over the link of any partition that
- * reaches the peer, so that none depends on a particular partition being open. Thread-safe.
+ * reaches the peer, so that none depends on a particular partition being open. On a worker these
+ * are the partitions that it hosts, and a region responds at its host of that partition.
+ * Thread-safe.
  */
 public final class NodeQuestions implements PeerQuestions {
-  private final Partitions partitions;
+  private final Supplier<List<Partition>> partitions;
+  private final Consumer<Consumer<Partition>> onOpen;
 
   /**
    * Selects the partition that is tried first. It advances after a failure, because a link still
@@ -25,13 +30,24 @@ public final class NodeQuestions implements PeerQuestions {
 
   /** Creates requests over the links of {@code partitions}. */
   public NodeQuestions(Partitions partitions) {
+    this(partitions::open, partitions::onOpen);
+  }
+
+  private NodeQuestions(
+      Supplier<List<Partition>> partitions, Consumer<Consumer<Partition>> onOpen) {
     this.partitions = partitions;
+    this.onOpen = onOpen;
+  }
+
+  /** Returns requests to the other replicas of one opening of a partition, by node name. */
+  public static NodeQuestions of(Partition partition) {
+    return new NodeQuestions(() -> List.of(partition), listener -> listener.accept(partition));
   }
 
   @Override
   public Set<String> peers() {
     Set<String> up = new TreeSet<>();
-    for (Partition partition : partitions.open()) {
+    for (Partition partition : partitions.get()) {
       for (PeerStatus peer : partition.link().status().values()) {
         if (peer.isUp()) {
           up.add(partition.id().nodeName(peer.name()));
@@ -44,7 +60,7 @@ public final class NodeQuestions implements PeerQuestions {
   /** Returns the names of the peers of all open partitions, whether they are reachable or not. */
   public Set<String> known() {
     Set<String> names = new TreeSet<>();
-    for (Partition partition : partitions.open()) {
+    for (Partition partition : partitions.get()) {
       partition.link().peers().forEach(peer -> names.add(partition.id().nodeName(peer)));
     }
     return names;
@@ -52,7 +68,7 @@ public final class NodeQuestions implements PeerQuestions {
 
   @Override
   public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
-    List<Partition> open = partitions.open();
+    List<Partition> open = partitions.get();
     if (open.isEmpty()) {
       return CompletableFuture.failedFuture(
           new PeerException(peer + " is unreachable: no partition is open on this node"));
@@ -85,7 +101,7 @@ public final class NodeQuestions implements PeerQuestions {
 
   @Override
   public void answer(String topic, Answerer answerer) {
-    partitions.onOpen(
+    onOpen.accept(
         partition -> partition.link().onAsk(topic, (from, question) -> answerer.answer(question)));
   }
 }

@@ -50,7 +50,7 @@ public final class PartitionTransport implements PeerTransport, AutoCloseable {
   public synchronized void onNewWay(Consumer<String> listener) {
     if (!isClosed) {
       Consumer<String> byNode = node -> listener.accept(partition.replicaName(node));
-      connections.onNewWay(byNode);
+      connections.onNewWay(partition.number(), byNode);
       releases.add(() -> connections.removeListener(byNode));
     }
   }

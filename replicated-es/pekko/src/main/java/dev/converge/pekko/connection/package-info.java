@@ -14,6 +14,11 @@
  *     SendQueue what is to be written next
  *     FrameReader
  * </pre>
+ *
+ * <p>A node has one {@code Dialer} for each peer. A worker of a region has a {@code RemoteRegion}
+ * instead, with a dialer for each of the peer's workers. {@code Routes} selects one for each
+ * partition, and a worker that does not host the partition passes the message on through {@code
+ * Forwarder}.
  */
 @NullMarked
 package dev.converge.pekko.connection;

@@ -1,0 +1,96 @@
+package dev.converge.pekko.connection;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.pekko.connection.Connection.Message;
+import dev.converge.pekko.region.Region;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes a peer's messages to the worker that hosts their partition. It drops those that exceed its
+ * memory or wait too long, because peers repeat what is lost. Thread-safe.
+ */
+final class Forwarder {
+  static final String SERVICE = "link-forward/1";
+
+  /** Messages carry the sender's time, so an older one would look like a wrong clock. */
+  static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+  /** A partition without a host must leave room for the others. */
+  static final long PARTITION_BYTES = 4 << 20;
+
+  static final long TOTAL_BYTES = 16 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
+
+  /** An estimate of the memory of a pending call, which also bounds their number. */
+  private static final int CALL_BYTES = 1 << 10;
+
+  /** Takes forwarded messages at the host. */
+  interface Receiver {
+    /** Handles a message from the worker of {@code peer} that listens at {@code address}. */
+    void received(String peer, String address, Message message);
+  }
+
+  private final Region region;
+
+  /** The bytes in flight for each partition. Guarded by this, like the total. */
+  private final long[] pending;
+
+  private long total;
+
+  Forwarder(Region region, int partitions) {
+    this.region = region;
+    this.pending = new long[partitions];
+  }
+
+  void serve(Receiver receiver) {
+    region.serve(
+        SERVICE,
+        request -> {
+          BinaryReader in = new BinaryReader(request.bytes(), DecodingLimits.INPUT_SIZE);
+          String peer = in.readString();
+          String address = in.readString();
+          receiver.received(peer, address, new Message(in.readInt(255), in.readBytes()));
+          return CompletableFuture.completedFuture(new byte[0]);
+        });
+  }
+
+  void forward(int partition, String peer, String address, Message message) {
+    long size = CALL_BYTES + (long) message.bytes().length;
+    if (!reserve(partition, size)) {
+      LOG.debug("dropping a message from {} to partition {}: too many wait", peer, partition);
+      return;
+    }
+    BinaryWriter out = new BinaryWriter().writeString(peer).writeString(address);
+    byte[] request = out.writeVarint(message.channel()).writeBytes(message.bytes()).toByteArray();
+    region
+        .call(partition, SERVICE, request, Region.Delivery.REPEATABLE, MAX_AGE)
+        .whenComplete(
+            (response, error) -> {
+              release(partition, size);
+              if (error != null) {
+                LOG.debug("dropping a message from {}: {}", peer, error.toString());
+              }
+            });
+  }
+
+  /** Lets one message exceed the limits, or the largest could never pass. */
+  private synchronized boolean reserve(int partition, long size) {
+    if (pending[partition] >= PARTITION_BYTES || total >= TOTAL_BYTES) {
+      return false;
+    }
+    pending[partition] += size;
+    total += size;
+    return true;
+  }
+
+  private synchronized void release(int partition, long size) {
+    pending[partition] -= size;
+    total -= size;
+  }
+}

@@ -1,0 +1,155 @@
+package dev.converge.pekko.connection;
+
+import dev.converge.pekko.partition.PartitionLayout;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's end of all its connections: its ports, and what it says in handshakes. Thread-safe.
+ */
+final class LocalEnd {
+  static final byte[] ANY_PROCESS = new byte[0];
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+  private static final Duration UNBIND_LIMIT = Duration.ofSeconds(2);
+  private static final int NUMBER_BYTES = 32;
+
+  private final Sockets sockets;
+  private final String name;
+  private final ConnectionSettings settings;
+  private final PartitionLayout layout;
+  private final RecentMismatches mismatches = new RecentMismatches();
+  private final SecureRandom random = new SecureRandom();
+
+  /** The id of this process in handshakes; empty on a configured port, which no other takes. */
+  private final byte[] process;
+
+  private final List<Tcp.ServerBinding> bindings = new CopyOnWriteArrayList<>();
+  private volatile Predicate<String> cut = peer -> false;
+  private boolean isClosed;
+
+  LocalEnd(ActorSystem system, String name, ConnectionSettings settings, PartitionLayout layout) {
+    this.sockets = new Sockets(system, settings.clientHost(), settings.tls());
+    this.name = name;
+    this.settings = settings;
+    this.layout = layout;
+    this.process = settings.bindPorts().contains(0) ? Arrays.copyOf(number(), 16) : ANY_PROCESS;
+  }
+
+  String name() {
+    return name;
+  }
+
+  PartitionLayout layout() {
+    return layout;
+  }
+
+  RandomGenerator random() {
+    return random;
+  }
+
+  List<Secret> secrets() {
+    return settings.secret().accepted();
+  }
+
+  RecentMismatches mismatches() {
+    return mismatches;
+  }
+
+  void cutWhere(Predicate<String> isCut) {
+    cut = isCut;
+  }
+
+  boolean isCut(String peer) {
+    return cut.test(peer);
+  }
+
+  /** Returns the {@code host:port} at which peers reach this node. */
+  String address() {
+    int port = settings.port();
+    if (port == 0) {
+      port = bindings.stream().findFirst().map(it -> it.localAddress().getPort()).orElse(0);
+    }
+    return settings.host() + ":" + port;
+  }
+
+  boolean isListening() {
+    return !bindings.isEmpty();
+  }
+
+  /**
+   * Opens the ports that are not open yet. Blocks until they are.
+   *
+   * @param owners returns the owner of each new connection; null to refuse it
+   */
+  synchronized void listen(Supplier<SocketStage.@Nullable Owner> owners) {
+    while (!isClosed && bindings.size() < settings.bindPorts().size()) {
+      int port = settings.bindPorts().get(bindings.size());
+      bindings.add(sockets.listen(settings.bindHost(), port, () -> accept(owners.get())));
+    }
+  }
+
+  private @Nullable SocketStage accept(SocketStage.@Nullable Owner owner) {
+    if (owner == null) {
+      return null;
+    }
+    Handshake handshake =
+        Handshake.listener(name, settings.secret(), number())
+            .withLayout(layout)
+            .withProcess(process);
+    return new SocketStage(lineOf(Connection.listener(handshake, Line.now())), owner);
+  }
+
+  /** Returns the handshake for a new outgoing connection. */
+  Handshake greet(String peer, Secret secret) {
+    return Handshake.caller(name, address(), peer, secret, number()).withLayout(layout);
+  }
+
+  void open(String address, Handshake handshake, SocketStage.Owner owner) {
+    sockets.open(address, new SocketStage(lineOf(Connection.caller(handshake, Line.now())), owner));
+  }
+
+  private Line lineOf(Connection connection) {
+    return new Line(connection.endingAfter(settings.silence().toMillis()), this::isCut);
+  }
+
+  private byte[] number() {
+    byte[] number = new byte[NUMBER_BYTES];
+    random.nextBytes(number);
+    return number;
+  }
+
+  void recordMismatch(Line ended) {
+    LayoutMismatch mismatch = ended.mismatch();
+    if (mismatch != null && mismatches.add(mismatch, Line.now())) {
+      LOG.error("{} cannot replicate with {}: {}", name, mismatch.peer(), mismatch.message());
+    }
+  }
+
+  /** Closes the ports. */
+  synchronized void close() {
+    isClosed = true;
+    for (Tcp.ServerBinding binding : bindings) {
+      // A restart in this process binds the same port at once.
+      binding
+          .unbind()
+          .handle((unbound, error) -> true)
+          .toCompletableFuture()
+          .completeOnTimeout(false, UNBIND_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+    bindings.clear();
+  }
+}

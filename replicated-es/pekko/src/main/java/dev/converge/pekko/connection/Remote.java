@@ -1,0 +1,43 @@
+package dev.converge.pekko.connection;
+
+import java.util.Optional;
+
+/** The outgoing connections to one peer. Addresses are {@code host:port}. Thread-safe. */
+interface Remote {
+  /** Makes the connection attempts that are due. */
+  void tick();
+
+  /** Sets the address from the configuration or the replica set. */
+  void expectAt(String address);
+
+  /** Returns the address that was given to {@link #expectAt}. */
+  Optional<String> standardAddress();
+
+  /** Records an address that the peer has announced through another node, or over HTTP. */
+  void moved(String address);
+
+  /** Records that the peer has connected to this node, and listens at {@code address}. */
+  void callBack(String address);
+
+  boolean isUp();
+
+  /** Returns an address at which the peer is connected. */
+  Optional<String> connectedAddress();
+
+  /** See {@link PeerConnections#refusesSecret}. */
+  boolean refusesSecret();
+
+  /** See {@link PeerConnections#trouble}. */
+  String trouble();
+
+  /** Sends a message, or drops it if the peer is not connected. */
+  void send(int channel, byte[] message);
+
+  /** Closes the connections, which are then opened again. */
+  void disconnect(String why);
+
+  /** Closes the connections permanently. */
+  void close(String why);
+
+  long waitingBytes();
+}
