@@ -15,10 +15,17 @@ public final class Channels {
   /** Announcements of joining nodes. Release 2 ignores them. */
   static final int INTRODUCTIONS = 2;
 
+  // Channel 3 is used by the connections themselves.
+
   private Channels() {}
 
   /** Returns the transport for one opening of a partition. Close it when the partition closes. */
   public static PartitionTransport entities(PeerConnections connections, PartitionId partition) {
     return connections.channel(partition, ENTITIES);
+  }
+
+  /** Works like {@link #entities} for a partition's share of the store. */
+  public static PartitionTransport store(PeerConnections connections, PartitionId partition) {
+    return connections.channel(partition, STORE);
   }
 }

@@ -9,6 +9,7 @@ import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRuntime implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRuntime.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration FAULTS_PAUSE = Duration.ofMillis(100);
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(800);
 
   private final NodeConfig config;
@@ -61,7 +63,7 @@ public final class ClusterRuntime implements AutoCloseable {
     this.partitions = partitions;
     this.questions = new NodeQuestions(partitions);
     this.connections = connections;
-    this.faults = new Faults(config, questions::known);
+    this.faults = new Faults(config, this::peers);
     Supplier<PeerHttp> http = PeerHttp.lazy(config, CONNECT_LIMIT);
     this.search = new PeerSearch(config, connections, http, faults);
     this.directory = new PeerDirectory(config, hasHttp, questions);
@@ -74,12 +76,30 @@ public final class ClusterRuntime implements AutoCloseable {
     connections.cutWhere(faults::isCut);
     connections.onNewWay(directory::renew);
     introduction.start();
+    partitions.region().ifPresent(this::shareWith);
     // Peers that are running have usually connected by then, so no HTTP client is needed.
     timer.repeat(PAUSE.dividedBy(2), PAUSE, this::look);
   }
 
+  private void shareWith(Region region) {
+    NodeMembership.publish(region, partitions);
+    if (config.faultsEnabled()) {
+      timer.repeat(Duration.ZERO, FAULTS_PAUSE, faults.shareWith(region)::catchUp);
+    }
+  }
+
+  /** Returns the peers of any open partition, and on a worker also the configured ones. */
+  private Set<String> peers() {
+    if (partitions.region().isEmpty()) {
+      return questions.known();
+    }
+    Set<String> names = new TreeSet<>(membership().known());
+    config.peers().forEach(peer -> names.add(peer.name()));
+    return names;
+  }
+
   private void look() {
-    Set<String> peers = questions.known();
+    Set<String> peers = peers();
     if (!peers.isEmpty()) {
       listen();
     }
@@ -103,7 +123,7 @@ public final class ClusterRuntime implements AutoCloseable {
   /** Returns the cluster as this node sees it. */
   public ClusterView view() {
     NodeMembership membership = membership();
-    Set<String> reachable = new TreeSet<>(questions.peers());
+    Set<String> reachable = new TreeSet<>(membership.reachable());
     reachable.add(config.name());
     Set<String> names = new TreeSet<>(reachable);
     names.addAll(membership.members());
@@ -127,12 +147,12 @@ public final class ClusterRuntime implements AutoCloseable {
   }
 
   private NodeMembership membership() {
-    return new NodeMembership(config.name(), partitions.open());
+    return NodeMembership.of(config.name(), partitions);
   }
 
   /** Returns the names of this node and of its peers in any open partition. */
   public Set<String> nodes() {
-    Set<String> names = new TreeSet<>(questions.known());
+    Set<String> names = new TreeSet<>(peers());
     names.add(config.name());
     return names;
   }
@@ -144,7 +164,7 @@ public final class ClusterRuntime implements AutoCloseable {
 
   /** Returns the replica sets of several partitions as one set of nodes. */
   public ReplicasStatus summarize(List<PartitionStatus> statuses) {
-    return ReplicaSummary.of(config.name(), questions.known(), statuses);
+    return ReplicaSummary.of(config.name(), peers(), statuses);
   }
 
   /**

@@ -1,27 +1,41 @@
 package dev.converge.node.cluster;
 
 import dev.converge.node.config.NodeConfig;
+import dev.converge.pekko.region.Region;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Simulates network partitions between this node and its peers, for tests and demonstrations. A
  * partition drops all replication traffic to and from the peer, and rejects the peer's probes. It
  * does not affect the Pekko cluster of application actors, and ends when the node stops. Creating
- * it on one side is enough to block both directions. Thread-safe.
+ * it on one side is enough to block both directions. On a worker, a change applies to the whole
+ * region and lasts until all its workers have stopped; it blocks until the other workers have
+ * applied it, for two seconds at most. Thread-safe.
  */
 public final class Faults {
   private final boolean enabled;
   private final String self;
   private final Supplier<Set<String>> peers;
-  private final Set<String> cut = new TreeSet<>();
   private volatile Set<String> published = Set.of();
+
+  /** Makes a new set of names take effect. Guarded by this. */
+  private Consumer<Set<String>> publisher = names -> published = Set.copyOf(names);
 
   Faults(NodeConfig config, Supplier<Set<String>> peers) {
     this.enabled = config.faultsEnabled();
     this.self = config.name();
     this.peers = peers;
+  }
+
+  /** Shares all later changes with the other workers of a region. */
+  synchronized RegionFaults shareWith(Region region) {
+    RegionFaults shared = new RegionFaults(region, names -> published = names);
+    shared.start();
+    publisher = shared::change;
+    return shared;
   }
 
   /**
@@ -46,8 +60,9 @@ public final class Faults {
                 + String.join(", ", known));
       }
     }
+    Set<String> cut = new TreeSet<>(published);
     cut.addAll(names);
-    published = Set.copyOf(cut);
+    publisher.accept(cut);
   }
 
   /**
@@ -58,8 +73,9 @@ public final class Faults {
    */
   public synchronized void heal(String name) {
     requireEnabled();
+    Set<String> cut = new TreeSet<>(published);
     if (cut.remove(name)) {
-      published = Set.copyOf(cut);
+      publisher.accept(cut);
     }
   }
 
@@ -70,8 +86,7 @@ public final class Faults {
    */
   public synchronized void heal() {
     requireEnabled();
-    cut.clear();
-    published = Set.of();
+    publisher.accept(Set.of());
   }
 
   /**

@@ -11,12 +11,17 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.region.Region;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +37,8 @@ final class Introduction {
   private static final Pattern ANNOUNCEMENT =
       Pattern.compile("([A-Za-z0-9._-]{1,64}) ([^\\s/]{1,255}:[0-9]{1,5})");
 
+  private static final String SERVICE = "introduce/1";
+
   private final NodeConfig config;
   private final Partitions partitions;
   private final Secret secret;
@@ -41,6 +48,9 @@ final class Introduction {
 
   /** The addresses, by node, that each partition has not been given yet because it is closed. */
   private final Map<Integer, Map<String, String>> undelivered = new HashMap<>();
+
+  /** The partitions whose host is being given addresses. */
+  private final Set<Integer> delivering = new HashSet<>();
 
   private int rounds;
 
@@ -60,6 +70,7 @@ final class Introduction {
 
   /** Begins to accept announcements, and to announce this node on each new connection. */
   void start() {
+    partitions.region().ifPresent(region -> region.serve(SERVICE, this::introduceHere));
     channel.onReceive(this::received);
     channel.onNewWay(this::overLink);
   }
@@ -90,11 +101,52 @@ final class Introduction {
     for (Partition partition : partitions.open()) {
       Map<String, String> addresses = undelivered.remove(partition.id().number());
       if (addresses != null) {
-        addresses.forEach(
-            (node, address) ->
-                partition.replicas().introduce(partition.id().replicaName(node), address));
+        addresses.forEach((node, address) -> introduce(partition, node, address));
       }
     }
+    partitions
+        .region()
+        .ifPresent(region -> Map.copyOf(undelivered).forEach((n, all) -> toHost(region, n, all)));
+  }
+
+  private static void introduce(Partition partition, String node, String address) {
+    partition.replicas().introduce(partition.id().replicaName(node), address);
+  }
+
+  /** Sends addresses to a partition's host. After a failure they remain for the next round. */
+  private synchronized void toHost(Region region, int partition, Map<String, String> addresses) {
+    if (!delivering.add(partition)) {
+      return;
+    }
+    Map<String, String> sent = Map.copyOf(addresses);
+    ObjectNode request = Json.object();
+    sent.forEach(request::put);
+    region
+        .call(
+            partition,
+            SERVICE,
+            Json.write(request),
+            Region.Delivery.REPEATABLE,
+            Region.DEFAULT_TIMEOUT)
+        .whenComplete((response, error) -> delivered(partition, error == null ? sent : Map.of()));
+  }
+
+  private synchronized void delivered(int partition, Map<String, String> addresses) {
+    delivering.remove(partition);
+    undelivered.computeIfPresent(
+        partition,
+        (number, waiting) -> {
+          addresses.forEach(waiting::remove);
+          return waiting.isEmpty() ? null : waiting;
+        });
+  }
+
+  private CompletionStage<byte[]> introduceHere(Region.Request request) {
+    Partition partition = partitions.get(request.partition());
+    Json.read(request.bytes())
+        .properties()
+        .forEach(entry -> introduce(partition, entry.getKey(), entry.getValue().asText()));
+    return CompletableFuture.completedFuture(new byte[0]);
   }
 
   private boolean needsIntroduction() {

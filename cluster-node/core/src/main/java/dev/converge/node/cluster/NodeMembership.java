@@ -1,20 +1,35 @@
 package dev.converge.node.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.node.json.Json;
+import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.region.Region;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The members of the open partitions' replica sets at one moment, by node name. */
-final class NodeMembership {
+/**
+ * The members and peers of the open partitions at one moment, by node name. On a worker it includes
+ * the partitions of the other workers, as they last published them.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class NodeMembership {
+  private static final String FACT = "membership";
+
   private final String self;
   private final List<Partition> open;
   private final Map<String, Long> incarnations = new TreeMap<>();
@@ -22,16 +37,24 @@ final class NodeMembership {
   /** The number of replica sets that each node is a member of. */
   private final Map<String, Integer> memberships = new TreeMap<>();
 
-  private final int sets;
+  private final Set<String> known = new TreeSet<>();
+  private final Set<String> reachable = new TreeSet<>();
+  private final Set<String> retiredElsewhere = new TreeSet<>();
+  private @Nullable UUID clusterIdElsewhere;
+  private int partitions;
+  private int sets;
 
-  NodeMembership(String self, List<Partition> open) {
+  private NodeMembership(String self, Partitions local) {
     this.self = self;
-    this.open = open;
-    int formed = 0;
+    this.open = local.open();
+    this.partitions = open.size();
+    NodeQuestions questions = new NodeQuestions(local);
+    known.addAll(questions.known());
+    reachable.addAll(questions.peers());
     for (Partition partition : open) {
       ReplicaSet set = partition.replicas().set();
       if (set != null) {
-        formed++;
+        sets++;
         for (ReplicaId member : set.voters()) {
           String node = partition.id().nodeName(member.name());
           incarnations.merge(node, member.incarnation(), Math::max);
@@ -39,11 +62,88 @@ final class NodeMembership {
         }
       }
     }
-    this.sets = formed;
+  }
+
+  /** Returns the present membership of a node, or of a worker's region. */
+  public static NodeMembership of(String self, Partitions partitions) {
+    NodeMembership membership = new NodeMembership(self, partitions);
+    partitions.region().ifPresent(membership::addOtherWorkers);
+    return membership;
+  }
+
+  /** Lets the other workers include this worker's partitions. */
+  static void publish(Region region, Partitions partitions) {
+    region.publish(FACT, () -> new NodeMembership(region.name(), partitions).toJson().toString());
+  }
+
+  private void addOtherWorkers(Region region) {
+    for (Region.WorkerState worker : region.workers()) {
+      String fact = worker.facts().get(FACT);
+      if (fact != null && worker.isReachable() && !worker.name().equals(region.worker())) {
+        add(Json.read(fact.getBytes(StandardCharsets.UTF_8)));
+      }
+    }
+  }
+
+  private ObjectNode toJson() {
+    ObjectNode json = Json.object().put("partitions", partitions).put("sets", sets);
+    UUID id = clusterId();
+    if (id != null) {
+      json.put("clusterId", id.toString());
+    }
+    Set<String> names = new TreeSet<>(known);
+    names.addAll(members());
+    names.add(self);
+    ArrayNode nodes = json.putArray("nodes");
+    for (String name : names) {
+      nodes
+          .addObject()
+          .put("name", name)
+          .put("sets", memberships.getOrDefault(name, 0))
+          .put("incarnation", incarnation(name))
+          .put("peer", known.contains(name))
+          .put("reachable", reachable.contains(name))
+          .put("retired", isRetired(name));
+    }
+    return json;
+  }
+
+  private void add(JsonNode json) {
+    partitions += json.path("partitions").asInt();
+    sets += json.path("sets").asInt();
+    if (json.has("clusterId")) {
+      clusterIdElsewhere = UUID.fromString(json.path("clusterId").asText());
+    }
+    for (JsonNode node : json.path("nodes")) {
+      String name = node.path("name").asText();
+      if (node.path("sets").asInt() > 0) {
+        memberships.merge(name, node.path("sets").asInt(), Integer::sum);
+        incarnations.merge(name, node.path("incarnation").asLong(), Math::max);
+      }
+      if (node.path("peer").asBoolean()) {
+        known.add(name);
+      }
+      if (node.path("reachable").asBoolean()) {
+        reachable.add(name);
+      }
+      if (node.path("retired").asBoolean()) {
+        retiredElsewhere.add(name);
+      }
+    }
+  }
+
+  /** Returns the peers of any partition, whether they are reachable or not. */
+  Set<String> known() {
+    return known;
+  }
+
+  /** Returns the peers that any partition reaches. */
+  Set<String> reachable() {
+    return reachable;
   }
 
   /** Returns the nodes that are a member in any partition. */
-  Set<String> members() {
+  public Set<String> members() {
     return incarnations.keySet();
   }
 
@@ -64,15 +164,16 @@ final class NodeMembership {
     if (count == 0) {
       return isSelf ? ClusterView.OUT : "Joining";
     }
-    if (count >= (isSelf ? open.size() : sets)) {
+    if (count >= (isSelf ? partitions : sets)) {
       return "Up";
     }
     return isRetired(node) ? "Leaving" : "Joining";
   }
 
   /** Returns whether any partition has retired a node that has not joined it again. */
-  boolean isRetired(String node) {
-    return open.stream().anyMatch(it -> it.replicas().isRetired(it.id().replicaName(node)));
+  public boolean isRetired(String node) {
+    return retiredElsewhere.contains(node)
+        || open.stream().anyMatch(it -> it.replicas().isRetired(it.id().replicaName(node)));
   }
 
   /** Returns the id that follows from the initial replica set; null if there is none yet. */
@@ -84,7 +185,7 @@ final class NodeMembership {
             founders(partition.id(), first).getBytes(StandardCharsets.UTF_8));
       }
     }
-    return null;
+    return clusterIdElsewhere;
   }
 
   /** Omits incarnations with several partitions, or the id would depend on which ones are open. */

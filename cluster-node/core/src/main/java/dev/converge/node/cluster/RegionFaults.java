@@ -1,0 +1,89 @@
+package dev.converge.node.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.WorkerState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shares the simulated network partitions among a region's workers, since any of them can carry a
+ * partition's traffic. The last change wins. Thread-safe.
+ */
+final class RegionFaults {
+  private static final Logger LOG = LoggerFactory.getLogger(RegionFaults.class);
+  private static final String SERVICE = "faults/1";
+  private static final String FACT = "faults";
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private final Region region;
+  private final Consumer<Set<String>> apply;
+  private long version;
+
+  /** The version and the names of the peers that are cut off, separated by spaces. */
+  private volatile String state = "0";
+
+  RegionFaults(Region region, Consumer<Set<String>> apply) {
+    this.region = region;
+    this.apply = apply;
+  }
+
+  void start() {
+    region.publish(FACT, () -> state);
+    region.serve(
+        SERVICE,
+        request -> {
+          adopt(new String(request.bytes(), UTF_8));
+          return CompletableFuture.completedFuture(new byte[0]);
+        });
+  }
+
+  /** Adopts a change that this worker has missed, because it joined later or was unreachable. */
+  void catchUp() {
+    region.workers().forEach(worker -> adopt(worker.facts().getOrDefault(FACT, "0")));
+  }
+
+  /** Applies a change, and blocks until the reachable workers have done so too. */
+  void change(Set<String> cut) {
+    String changed;
+    synchronized (this) {
+      changed = (version + 1 + " " + String.join(" ", new TreeSet<>(cut))).strip();
+      adopt(changed);
+    }
+    List<CompletableFuture<?>> calls =
+        region.workers().stream()
+            .filter(worker -> worker.isReachable() && !worker.name().equals(region.worker()))
+            .<CompletableFuture<?>>map(worker -> tell(worker, changed))
+            .toList();
+    calls.forEach(CompletableFuture::join);
+  }
+
+  private CompletableFuture<?> tell(WorkerState worker, String changed) {
+    return region
+        .callWorker(worker.name(), SERVICE, changed.getBytes(UTF_8), TIMEOUT)
+        .exceptionally(
+            error -> {
+              LOG.warn(
+                  "{} will apply the simulated fault late: {}", worker.name(), error.toString());
+              return new byte[0];
+            })
+        .toCompletableFuture();
+  }
+
+  private synchronized void adopt(String other) {
+    List<String> words = List.of(other.split(" ", -1));
+    long otherVersion = Long.parseLong(words.get(0));
+    if (otherVersion > version || (otherVersion == version && other.compareTo(state) > 0)) {
+      version = otherVersion;
+      state = other;
+      apply.accept(Set.copyOf(words.subList(1, words.size())));
+    }
+  }
+}
