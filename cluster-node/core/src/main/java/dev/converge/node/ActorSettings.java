@@ -8,8 +8,6 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.HttpApi;
 import dev.converge.node.security.RemotingTls;
-import dev.converge.pekko.Entities;
-import dev.converge.pekko.journal.JournalDatabase;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +28,7 @@ final class ActorSettings {
 
   private ActorSettings() {}
 
-  static Config ofNode(NodeConfig config, Config raw, JournalDatabase database) {
+  static Config ofNode(NodeConfig config, Config raw, Config journal) {
     return raw.withoutPath("pekko.remote")
         .withoutPath("pekko.cluster")
         .withFallback(
@@ -42,7 +40,7 @@ final class ActorSettings {
                     + " }"))
         .withFallback(ConfigFactory.parseResources("converge-node.conf"))
         .withFallback(ConfigFactory.parseResources("converge-http.conf"))
-        .withFallback(Entities.config(database))
+        .withFallback(journal)
         .withFallback(ConfigFactory.load());
   }
 
@@ -63,21 +61,34 @@ final class ActorSettings {
       }
       host = isProtected ? remote.host() : "127.0.0.1";
     }
+    return Optional.of(ofCluster(config, network, raw, host));
+  }
+
+  /** Returns the settings of a worker's Pekko cluster, which listens on loopback without TLS. */
+  static Config ofWorker(NodeConfig config, NetworkConfig network, Config raw) {
+    boolean isProtected = config.tls().isPresent() || config.remote().isLoopback();
+    String implied = isProtected ? config.remote().host() : "127.0.0.1";
+    String host = network.actorsHost();
+    return ofCluster(config, network, raw, host.isEmpty() ? implied : host);
+  }
+
+  private static Config ofCluster(
+      NodeConfig config, NetworkConfig network, Config raw, String host) {
+    Endpoint remote = config.remote();
     String bindHost = host.equals(remote.host()) ? LinkAddresses.bindHost(config, raw) : host;
     List<Integer> taken = List.of(config.http().port(), remote.port(), network.linkBindPort());
     int port = taken.contains(network.actorsPort()) ? 0 : network.actorsPort();
     // The node's pekko.remote settings describe the link's port.
     Config shared = raw.withOnlyPath("pekko").withoutPath("pekko.remote");
-    return Optional.of(
-        ConfigFactory.parseMap(
-                Map.of(
-                    "pekko.remote.artery.canonical.hostname", host,
-                    "pekko.remote.artery.canonical.port", port,
-                    "pekko.remote.artery.bind.hostname", bindHost,
-                    "pekko.remote.artery.bind.port", ""))
-            .withFallback(remotingTls(config))
-            .withFallback(shared)
-            .withFallback(ConfigFactory.parseString(PLUGIN_DEFAULTS)));
+    return ConfigFactory.parseMap(
+            Map.of(
+                "pekko.remote.artery.canonical.hostname", host,
+                "pekko.remote.artery.canonical.port", port,
+                "pekko.remote.artery.bind.hostname", bindHost,
+                "pekko.remote.artery.bind.port", ""))
+        .withFallback(remotingTls(config))
+        .withFallback(shared)
+        .withFallback(ConfigFactory.parseString(PLUGIN_DEFAULTS));
   }
 
   static Config ofProgram(NodeConfig config, Config settings) {

@@ -52,6 +52,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   /** Long enough to give up on an unreachable member and to have a successor admitted. */
   private static final Duration SUCCESSION_LIMIT = Duration.ofSeconds(12);
 
+  private final String name;
   private final NodeConfig config;
   private final StartedParts parts;
   private final NodeWiring wiring;
@@ -65,8 +66,9 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   private volatile boolean isLeaving;
   private volatile boolean isAskedToLeave;
 
-  private ConvergeNode(NodeConfig config, StartedParts parts, NodeWiring wiring) {
-    this.config = config;
+  private ConvergeNode(NodeSetup setup, StartedParts parts, NodeWiring wiring) {
+    this.name = setup.name();
+    this.config = setup.config();
     this.parts = parts;
     this.wiring = wiring;
   }
@@ -129,7 +131,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    */
   static ConvergeNode start(NodeSetup setup) throws StartupException {
     ConvergeNode node = startIncarnation(setup);
-    if (node.partitions().layout().isPartitioned()) {
+    if (node.partitions().layout().isPartitioned() || node.wiring.worker.isPresent()) {
       node.wiring.awaitSuccessors(SUCCESSION_LIMIT);
       return node;
     }
@@ -164,14 +166,17 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
         .join();
   }
 
-  static ConvergeNode startIncarnation(NodeSetup setup) throws StartupException {
-    NodeConfig config = setup.config();
+  static ConvergeNode startIncarnation(NodeSetup given) throws StartupException {
+    NodeConfig config = given.config();
     StartedParts parts = new StartedParts(config.name());
     try {
+      NodeSetup setup = given.withRegion();
       NodeWiring wiring = new NodeWiring(setup, parts);
-      ConvergeNode node = new ConvergeNode(config, parts, wiring);
+      ConvergeNode node = new ConvergeNode(setup, parts, wiring);
       node.departure = wiring.serve(node::transition, node::isLeaving, node::leave);
-      if (setup.runsActorPlugins() && wiring.network.startsActors()) {
+      if (wiring.worker.isPresent()) {
+        wiring.joinRegion(node);
+      } else if (setup.runsActorPlugins() && wiring.network.startsActors()) {
         PluginActors actors = new PluginActors(node, setup, wiring);
         parts.add("plugin actors", actors::stop);
         actors.start();
@@ -182,7 +187,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       }
       wiring.ended.thenAccept(node::fail);
       String http = setup.hasHttp() ? "HTTP on " + config.http() : "no HTTP";
-      LOG.info("{} is ready: {}, data in {}", config.name(), http, config.dataDir());
+      LOG.info("{} is ready: {}, data in {}", node.name, http, config.dataDir());
       return node;
     } catch (StartupException e) {
       parts.stop();
@@ -198,9 +203,9 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     }
   }
 
-  /** Returns the node's configured name. */
+  /** Returns the node's configured name. A worker's replicas have its region's name instead. */
   public String name() {
-    return config.name();
+    return name;
   }
 
   LocalPartitions partitions() {
@@ -276,17 +281,22 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    *     with each replacement that is started after a network partition has caused this node to be
    *     removed from the Pekko cluster
    * @return the cluster member, which stops with the node unless it is closed earlier
-   * @throws IllegalStateException if the node is stopping, or {@code pekko-cluster-typed} is not on
-   *     the class path
+   * @throws IllegalStateException if the node is stopping or is a worker, or {@code
+   *     pekko-cluster-typed} is not on the class path
    */
   public ActorCluster startActors(Config settings, Consumer<ActorSystem<Void>> program) {
+    if (wiring.worker.isPresent()) {
+      throw new IllegalStateException(
+          name
+              + " is a worker, whose region already is a Pekko cluster; start actors in it with an ActorPlugin and NodeBuilder.withActorPlugins");
+    }
     Optional<String> missing = OptionalLibrary.PEKKO_CLUSTER.missing("startActors");
     if (missing.isPresent()) {
       throw new IllegalStateException(missing.get());
     }
     synchronized (parts) {
       if (!ready) {
-        throw new IllegalStateException(config.name() + " is stopping");
+        throw new IllegalStateException(name + " is stopping");
       }
       ActorCluster actors =
           ActorCluster.start(
@@ -339,7 +349,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       isLeaving |= first && leaves;
     }
     if (first) {
-      LOG.info("{} is stopping", config.name());
+      LOG.info("{} is stopping", name);
       Departure before = departure;
       if (leaves && before != null) {
         try {
@@ -349,7 +359,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
         }
       }
       parts.stop();
-      LOG.info("{} has stopped", config.name());
+      LOG.info("{} has stopped", name);
       terminated.complete(null);
     } else {
       terminated.handle((stopped, error) -> true).join();
@@ -419,7 +429,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       ready = false;
     }
     IllegalStateException failure =
-        new IllegalStateException(config.name() + " cannot continue: " + why, why);
+        new IllegalStateException(name + " cannot continue: " + why, why);
     try {
       CompletableFuture.delayedExecutor(FAILURE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
           .execute(() -> terminated.completeExceptionally(failure));

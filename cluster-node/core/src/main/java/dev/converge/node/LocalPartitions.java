@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import dev.converge.node.OpenPartitions.State;
+import dev.converge.node.region.PartitionLeases;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaHome;
@@ -8,6 +9,7 @@ import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -31,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions of a node, all hosted in its process. One of several that fails is closed and
- * opened again, with backoff, while the others serve. The end of a single partition is the node's.
+ * The partitions that a node hosts: all of them, or on a worker those that are assigned to it. One
+ * that fails is closed and opened again, with backoff, while the others serve. Except on a worker,
+ * the end of a single partition is the node's.
  *
  * <p>Call {@link #openJournals}, {@link #start}, {@link #stop} and {@link #close} in this order.
  * The journals have steps of their own because the actor system runs in between. Thread-safe; locks
@@ -44,12 +48,28 @@ final class LocalPartitions implements Partitions {
   /** Opening and closing mostly wait for the disk or the database server. */
   private static final int THREADS = 8;
 
+  private static final Duration LEASE_RETRY = Duration.ofMillis(250);
+  private static final State ELSEWHERE = State.closed("this worker does not host it");
+  private static final String EXPIRED =
+      "its lease has expired, because its database does not respond";
+
   private final String node;
   private final PartitionLayout layout;
   private final List<PartitionSlot> slots;
   private final CompletableFuture<Void> over;
   private final CompletableFuture<Throwable> ended;
   private final Worker worker;
+
+  /** Null except on a worker. */
+  private final @Nullable PartitionLeases leases;
+
+  /** Whether a partition can close while the node runs. */
+  private final boolean reopens;
+
+  /** The partitions that belong here. Changed while holding this. */
+  private final Set<Integer> assigned = ConcurrentHashMap.newKeySet();
+
+  private volatile Optional<Region> region = Optional.empty();
 
   /** Guarded by itself, also while they run. */
   private final List<Consumer<Partition>> listeners = new ArrayList<>();
@@ -72,20 +92,69 @@ final class LocalPartitions implements Partitions {
       String node,
       PartitionLayout layout,
       Function<PartitionId, ReplicaHome> journals,
+      @Nullable PartitionLeases leases,
       CompletableFuture<Void> over,
       CompletableFuture<Throwable> ended) {
+    this.leases = leases;
+    this.reopens = layout.isPartitioned() || leases != null;
+    if (leases == null) {
+      IntStream.range(0, layout.count()).forEach(assigned::add);
+    }
     this.node = node;
     this.layout = layout;
     this.over = over;
     this.ended = ended;
     slots =
         IntStream.range(0, layout.count())
-            .mapToObj(number -> new PartitionSlot(layout.id(number), journals))
+            .mapToObj(
+                number -> new PartitionSlot(layout.id(number), journals, () -> release(number)))
             .toList();
-    states = OpenPartitions.none(layout.count(), "the node is starting");
+    states =
+        OpenPartitions.none(
+            layout.count(), leases == null ? "the node is starting" : ELSEWHERE.reason());
     worker = new Worker("converge-partitions", THREADS, ended);
     worker.setKeepAliveTime(1, TimeUnit.SECONDS);
     worker.allowCoreThreadTimeOut(true);
+  }
+
+  private void release(int number) {
+    if (leases != null) {
+      leases.release(number);
+    }
+  }
+
+  void belongTo(Region owner) {
+    region = Optional.of(owner);
+  }
+
+  /** See {@link Hosting#assign}. */
+  synchronized void assign(int number) {
+    if (assigned.add(number)) {
+      PartitionSlot slot = slots.get(number);
+      set(slot.id, State.closed("it is opening"));
+      later(Duration.ZERO, () -> reopen(slot));
+    }
+  }
+
+  /** See {@link Hosting#revoke}. */
+  synchronized CompletionStage<Void> revoke(int number) {
+    PartitionSlot slot = slots.get(number);
+    Partition host = states.get(number).partition().orElse(null);
+    set(slot.id, ELSEWHERE);
+    assigned.remove(number);
+    Runnable close =
+        () -> {
+          synchronized (slot) {
+            // It may have been assigned again, and then keeps a host that has opened since.
+            if (!assigned.contains(number)) {
+              slot.close();
+            } else if (host != null) {
+              slot.close(host);
+            }
+          }
+          later(Duration.ZERO, () -> reopen(slot));
+        };
+    return isStopping ? done() : CompletableFuture.runAsync(close, worker);
   }
 
   /** Opens and returns the journals that can be opened; throws the first failure if none can. */
@@ -106,7 +175,7 @@ final class LocalPartitions implements Partitions {
     synchronized (this) {
       isStopping = true;
       // A single partition stays visible, so that a stopped node still reports its last state.
-      if (layout.isPartitioned()) {
+      if (reopens) {
         states = OpenPartitions.none(layout.count(), "the node is stopping");
       }
     }
@@ -150,7 +219,7 @@ final class LocalPartitions implements Partitions {
 
   private void openOrRetry(PartitionSlot slot) {
     synchronized (slot) {
-      if (isStopping) {
+      if (isStopping || !assigned.contains(slot.id.number()) || slot.hasHost()) {
         return;
       }
       try {
@@ -158,9 +227,18 @@ final class LocalPartitions implements Partitions {
         publish(host);
         host.over().thenRun(() -> hostOver(host));
         host.ended().thenAccept(cause -> hostEnded(host, cause));
+        if (leases != null) {
+          LOG.info("{}: {} is open", node, slot.id);
+          State lost = State.closed("another worker or a move has taken its lease");
+          leases.lost(slot.id.number()).thenRun(() -> withdraw(host, lost, it -> LEASE_RETRY));
+        }
+      } catch (PartitionLeases.TakenException e) {
+        set(slot.id, State.closed(String.valueOf(e.getMessage())));
+        later(LEASE_RETRY, () -> reopen(slot));
+        throw e;
       } catch (RuntimeException e) {
         slot.close();
-        if (layout.isPartitioned()) {
+        if (reopens) {
           retry(slot, e);
         }
         throw e;
@@ -179,7 +257,7 @@ final class LocalPartitions implements Partitions {
   }
 
   private synchronized void set(PartitionId id, State state) {
-    if (!isStopping) {
+    if (!isStopping && assigned.contains(id.number())) {
       states = states.with(id.number(), state);
     }
   }
@@ -202,7 +280,7 @@ final class LocalPartitions implements Partitions {
     CompletableFuture<Void> restart = restarts.getOrDefault(slot.id.number(), done());
     try {
       openOrRetry(slot);
-      if (!isStopping) {
+      if (!isStopping && leases == null) {
         LOG.info("{}: {} is open again", node, slot.id);
       }
       restart.complete(null);
@@ -222,7 +300,7 @@ final class LocalPartitions implements Partitions {
   }
 
   private void hostOver(Partition host) {
-    if (layout.isPartitioned()) {
+    if (reopens) {
       String reason = "it is restarting, because its incarnation has ended or has lost data";
       withdraw(host, State.closed(reason), PartitionSlot::nextDelay);
     } else {
@@ -231,7 +309,7 @@ final class LocalPartitions implements Partitions {
   }
 
   private void hostEnded(Partition host, Throwable cause) {
-    if (layout.isPartitioned() && !endsNode(cause)) {
+    if (reopens && !endsNode(cause)) {
       withdraw(host, State.failed("it has failed", cause), PartitionSlot::nextDelay);
     } else {
       ended.complete(cause);
@@ -240,12 +318,13 @@ final class LocalPartitions implements Partitions {
 
   /**
    * Returns whether a failure concerns the whole node. After an error the state of the JVM is
-   * unknown, and a process that has taken over one journal is about to take all of them.
+   * unknown, and a process that has taken over one journal is about to take all of them, unless it
+   * is another worker.
    */
-  private static boolean endsNode(Throwable failure) {
+  private boolean endsNode(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof Error
-        || failure instanceof FencedException
+        || (failure instanceof FencedException && leases == null)
         || (cause != null && endsNode(cause));
   }
 
@@ -253,7 +332,7 @@ final class LocalPartitions implements Partitions {
   private synchronized CompletionStage<Void> withdraw(
       Partition host, State closed, Function<PartitionSlot, Duration> delay) {
     int number = host.id().number();
-    if (find(number).orElse(null) == host) {
+    if (states.get(number).partition().orElse(null) == host) {
       LOG.warn("{}: closing {}: {}", node, host.id(), closed.detail());
       restarts.put(number, new CompletableFuture<>());
       set(host.id(), closed);
@@ -261,7 +340,7 @@ final class LocalPartitions implements Partitions {
       later(
           Duration.ZERO,
           () -> {
-            slot.close();
+            slot.close(host);
             later(delay.apply(slot), () -> reopen(slot));
           });
     }
@@ -284,34 +363,50 @@ final class LocalPartitions implements Partitions {
   }
 
   @Override
+  public Optional<Region> region() {
+    return region;
+  }
+
+  @Override
   public Optional<Partition> find(int number) {
-    return states.get(number).partition();
+    Optional<Partition> partition = states.get(number).partition();
+    return isLeased(number) ? partition : Optional.empty();
+  }
+
+  private boolean isLeased(int number) {
+    return leases == null || leases.isValid(number);
+  }
+
+  private State state(int number) {
+    State state = states.get(number);
+    return state.partition().isEmpty() || isLeased(number) ? state : State.closed(EXPIRED);
   }
 
   @Override
   public List<Partition> open() {
-    return states.open();
+    List<Partition> open = states.open();
+    return leases == null ? open : open.stream().filter(it -> isLeased(it.id().number())).toList();
   }
 
   @Override
   public String closedBecause(int number) {
-    return states.get(number).reason();
+    return state(number).reason();
   }
 
   /** Works like {@link #closedBecause}, for operators: it may name paths and hosts. */
   String detail(int number) {
-    return states.get(number).detail();
+    return state(number).detail();
   }
 
   @Override
   public void onOpen(Consumer<Partition> listener) {
     synchronized (listeners) {
       listeners.add(listener);
-      for (Partition host : open()) {
+      for (Partition host : states.open()) {
         try {
           listener.accept(host);
         } catch (RuntimeException e) {
-          if (!layout.isPartitioned()) {
+          if (!reopens) {
             throw e;
           }
           hostEnded(host, e);

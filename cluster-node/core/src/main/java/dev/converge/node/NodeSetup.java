@@ -49,6 +49,11 @@ record NodeSetup(
         Optional.empty());
   }
 
+  /** Returns the name of this process: the node's, or the worker's. */
+  String name() {
+    return region.map(RegionSettings::worker).orElse(config.name());
+  }
+
   /**
    * Returns the setup of a worker if the settings name a region, and otherwise this one.
    *

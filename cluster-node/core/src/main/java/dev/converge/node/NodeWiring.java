@@ -36,6 +36,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
 import dev.converge.node.metrics.NodeStates;
+import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
@@ -61,7 +62,6 @@ import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.journal.JournalBinding;
-import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
@@ -92,6 +92,7 @@ final class NodeWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
 
   private static final Duration WRITE_GRACE = Duration.ofSeconds(4);
+  private static final Duration JOIN_GRACE = Duration.ofSeconds(15);
   private static final Duration POLL = Duration.ofMillis(20);
 
   /** Completes when a part that the node cannot do without has ended. */
@@ -109,6 +110,7 @@ final class NodeWiring {
   private final NodeBase base;
   final ClusterRuntime cluster;
   final LocalPartitions partitions;
+  final Optional<WorkerWiring> worker;
   final PeerConnections connections;
   final NetworkConfig network;
   final ClassLoader plugins;
@@ -151,23 +153,40 @@ final class NodeWiring {
     config.tls().ifPresent(tls -> NodeTls.of(tls).configure(!config.peers().isEmpty(), raw));
     telemetry = Telemetry.of(config.name());
     parts.add("traces", telemetry::close);
-    StoredLayout.require(config, layout);
+    if (setup.region().isPresent()) {
+      worker = Optional.of(new WorkerWiring(setup, layout, parts, ended));
+    } else {
+      worker = Optional.empty();
+      StoredLayout.require(config, layout);
+    }
+    Optional<PartitionLeases> leases = worker.map(it -> it.leases);
     SharedResources shared =
-        new SharedResources(layout, MemoryBudget.of(raw.withFallback(ConfigFactory.load())), ended);
+        new SharedResources(
+            layout, MemoryBudget.of(raw.withFallback(ConfigFactory.load())), leases, ended);
     parts.add("shared resources", shared::close);
-    RestoreMark.requireAbsent(config, layout, shared.journals());
+    if (worker.isEmpty()) {
+      RestoreMark.requireAbsent(config, layout, shared.journals());
+    }
     Incarnations incarnations = new Incarnations(wallMillis);
     DocumentSettings documents = new DocumentSettings(config.documents());
     partitions =
         new LocalPartitions(
-            config.name(),
+            setup.name(),
             layout,
-            id -> openJournal(setup, id, incarnations, shared, documents),
+            id -> {
+              worker.ifPresent(it -> it.acquire(id, shared.journals()));
+              return openJournal(setup, id, incarnations, shared, documents);
+            },
+            leases.orElse(null),
             over,
             ended);
     parts.add("database", partitions::close);
-    JournalDatabase anyJournal = partitions.openJournals().get(0);
-    system = startSystem(setup, shared, anyJournal, parts, over, ended);
+    Config journal =
+        worker.isPresent()
+            ? worker.get().actorJournal
+            : Entities.config(partitions.openJournals().get(0));
+    system = startSystem(setup, shared, journal, parts, over, ended);
+    worker.ifPresent(it -> it.attach(partitions, system.executionContext()::execute, parts));
 
     plugins = Plugins.in(config.entities().plugins());
     List<HostedType<?, ?, ?>> served =
@@ -228,7 +247,7 @@ final class NodeWiring {
 
     StoreMembers members = new StoreMembers(partitions);
     files = FileWiring.startAttachments(base, members);
-    store = new StoreWiring(base, members);
+    store = new StoreWiring(worker.isEmpty() ? base : volatileStore(base), members);
     cluster = new ClusterRuntime(config, hasHttp, link.secret(), partitions, connections, ended);
     parts.add("discovery", cluster::close);
     cluster.start();
@@ -241,13 +260,44 @@ final class NodeWiring {
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     monitor =
         new HealthMonitor(
-            NodeStorage.folder(config), partitions, partitions::detail, store.condition(), ended);
+            NodeStorage.folder(config),
+            partitions,
+            partitions::detail,
+            number -> worker.isPresent() && worker.get().member().isServedElsewhere(number),
+            store.condition(),
+            ended);
     parts.add("health", monitor::close);
     states = new NodeStates(config, partitions, cluster, this::health, store::size);
     system
         .getWhenTerminated()
         .thenRun(
             () -> ended.complete(new IllegalStateException("its actor system has terminated")));
+  }
+
+  // Until the store is divided, workers must not open the same tables.
+  private static NodeBase volatileStore(NodeBase b) {
+    NodeSetup s = b.setup();
+    return new NodeBase(
+        new NodeSetup(
+            s.config().toBuilder().storeDurable(false).build(),
+            s.raw(),
+            s.ownTypes(),
+            s.servedTypes(),
+            s.wallMillis(),
+            s.hasHttp(),
+            s.runsActorPlugins(),
+            s.region()),
+        b.system(),
+        b.partitions(),
+        b.connections(),
+        b.shared(),
+        b.types(),
+        b.hosted(),
+        b.clock(),
+        b.incarnations(),
+        b.metrics(),
+        b.parts(),
+        b.ended());
   }
 
   /** Compiles the rules and schemas, which only HTTP callers and devices are subject to. */
@@ -292,11 +342,11 @@ final class NodeWiring {
     return home;
   }
 
-  /** Starts the actor system; {@code journal} only supplies the settings of its plugins. */
+  /** Starts the actor system; {@code journal} has the settings of its persistence plugins. */
   private static ActorSystem<Void> startSystem(
       NodeSetup setup,
       SharedResources shared,
-      JournalDatabase journal,
+      Config journal,
       StartedParts parts,
       CompletableFuture<Void> over,
       CompletableFuture<Throwable> ended) {
@@ -306,7 +356,7 @@ final class NodeWiring {
             "node",
             BootstrapSetup.create(ActorSettings.ofNode(setup.config(), setup.raw(), journal))
                 .withClassloader(PekkoManifests.only()));
-    if (shared.layout().isPartitioned()) {
+    if (shared.layout().isPartitioned() && !shared.isWorker()) {
       RootJournal root = new RootJournal(setup, shared.journals(), over, ended);
       parts.add("root journal", root::close);
       root.serve(JournalBinding.of(started.classicSystem()));
@@ -387,6 +437,7 @@ final class NodeWiring {
     return monitor.health(
         transition
             .get()
+            .or(() -> worker.flatMap(WorkerWiring::absence))
             .or(() -> readiness.isReached() ? Optional.empty() : Optional.of(Cause.STARTING)));
   }
 
@@ -402,6 +453,19 @@ final class NodeWiring {
         && System.nanoTime() < end) {
       LockSupport.parkNanos(POLL.toNanos());
     }
+  }
+
+  /** Joins the region, and waits for a while until its partitions accept writes. */
+  void joinRegion(ConvergeNode node) throws StartupException {
+    worker.orElseThrow().join(node, network, plugins, parts);
+    long end = System.nanoTime() + JOIN_GRACE.toNanos();
+    while (!monitor.health(worker.flatMap(WorkerWiring::absence)).isReady()
+        && cluster.mismatchThatPreventsStartup().isEmpty()
+        && end - System.nanoTime() > 0) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    awaitWrites();
+    requireSameLayout();
   }
 
   private void requireSameLayout() throws StartupException {

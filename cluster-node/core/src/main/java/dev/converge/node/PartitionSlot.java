@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.pekko.Partition;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.partition.PartitionId;
 import java.time.Duration;
@@ -22,13 +23,16 @@ final class PartitionSlot {
 
   final PartitionId id;
   private final Function<PartitionId, ReplicaHome> journals;
+  private final Runnable released;
   private @Nullable ReplicaHome home;
   private @Nullable PartitionHost host;
   private long startedAt;
   private Duration delay = Duration.ZERO;
 
-  PartitionSlot(PartitionId id, Function<PartitionId, ReplicaHome> journals) {
+  /** {@code released} runs after each closing, also if the journal did not open. */
+  PartitionSlot(PartitionId id, Function<PartitionId, ReplicaHome> journals, Runnable released) {
     this.id = id;
+    this.released = released;
     this.journals = journals;
   }
 
@@ -71,6 +75,18 @@ final class PartitionSlot {
       }
     } catch (RuntimeException e) {
       LOG.warn("the database of {} did not close cleanly: {}", id, e.toString());
+    }
+    released.run();
+  }
+
+  synchronized boolean hasHost() {
+    return host != null;
+  }
+
+  /** Closes the partition if it still has this host. */
+  synchronized void close(Partition expected) {
+    if (host == expected) {
+      close();
     }
   }
 

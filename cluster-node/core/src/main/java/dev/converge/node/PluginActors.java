@@ -101,14 +101,14 @@ final class PluginActors {
             new NodeQuestions(wiring.partitions),
             wiring.store::nodes,
             settings,
-            system -> plugins.forEach(plugin -> run(plugin, system)),
+            system -> plugins.forEach(plugin -> run(plugin, system, node)),
             wiring.plugins,
             ended);
     cluster = started;
     wiring.cluster.showActors(started::members);
   }
 
-  private void run(ActorPlugin plugin, ActorSystem<Void> system) {
+  static void run(ActorPlugin plugin, ActorSystem<Void> system, ConvergeNode node) {
     try {
       plugin.start(system, node);
     } catch (Exception | LinkageError e) { // Scala and Kotlin do not declare exceptions

@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.JournalLease;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.LinkGroup;
@@ -14,6 +15,7 @@ import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,7 @@ public final class SharedResources implements AutoCloseable {
   private static final long POLL_MILLIS = 250;
 
   private final PartitionLayout layout;
+  private final boolean isWorker;
   private final MemoryBudget budget;
   private final JournalGroup journals;
   private final EntityResources entities;
@@ -54,9 +57,20 @@ public final class SharedResources implements AutoCloseable {
    */
   public SharedResources(
       PartitionLayout layout, MemoryBudget budget, CompletableFuture<Throwable> ended) {
+    this(layout, budget, Optional.empty(), ended);
+  }
+
+  /** Creates the resources of a node, which is a worker if its journals need a lease. */
+  public SharedResources(
+      PartitionLayout layout,
+      MemoryBudget budget,
+      Optional<? extends JournalLease> lease,
+      CompletableFuture<Throwable> ended) {
+    this.isWorker = lease.isPresent();
     this.layout = layout;
     this.budget = budget;
-    this.journals = new JournalGroup(layout);
+    this.journals =
+        isWorker ? JournalGroup.leased(layout, lease.orElseThrow()) : new JournalGroup(layout);
     this.entities = new EntityResources(budget, layout.count());
     this.links = new LinkGroup(layout.count());
     int cores = Runtime.getRuntime().availableProcessors();
@@ -70,6 +84,11 @@ public final class SharedResources implements AutoCloseable {
     this.io = new BlockingPool("converge-replication-io", IO_THREADS, SLOW_IO, timers);
     this.housekeeping =
         new BlockingPool("converge-housekeeping", HOUSEKEEPING_THREADS, SLOW_HOUSEKEEPING, timers);
+  }
+
+  /** Returns whether the node is a worker, on which even a single partition comes and goes. */
+  public boolean isWorker() {
+    return isWorker;
   }
 
   private static Runnable startPolling(Worker timer, Runnable task) {

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,7 @@ public final class HealthMonitor implements AutoCloseable {
   private final Optional<Path> folder;
   private final Partitions partitions;
   private final IntFunction<String> closedBecause;
+  private final IntPredicate isElsewhere;
   private final StoreCondition store;
   private final CompletableFuture<Throwable> ended;
   private final Worker worker;
@@ -56,14 +59,17 @@ public final class HealthMonitor implements AutoCloseable {
    *
    * @param folder where the database files are; empty if the databases are on a server
    * @param closedBecause says why a partition is closed, with the details for an operator
+   * @param isElsewhere says whether another worker serves a partition
    * @param ended completes when the node cannot continue, as when another process has its database
    */
   public HealthMonitor(
       Optional<Path> folder,
       Partitions partitions,
       IntFunction<String> closedBecause,
+      IntPredicate isElsewhere,
       StoreCondition store,
       CompletableFuture<Throwable> ended) {
+    this.isElsewhere = isElsewhere;
     this.folder = folder;
     this.partitions = partitions;
     this.closedBecause = closedBecause;
@@ -132,7 +138,8 @@ public final class HealthMonitor implements AutoCloseable {
     if (isHeapFull) {
       causes.put(Cause.MEMORY_EXHAUSTED, Cause.MEMORY_EXHAUSTED.summary());
     }
-    return new Health(causes, space, partitions.layout().isPartitioned() ? unavailable : Map.of());
+    boolean isListed = partitions.layout().isPartitioned() || partitions.region().isPresent();
+    return new Health(causes, space, isListed ? unavailable : Map.of());
   }
 
   /** Adds the causes that make the whole node unready, and returns the unavailable partitions. */
@@ -145,6 +152,9 @@ public final class HealthMonitor implements AutoCloseable {
     Map<Integer, String> unavailable = new TreeMap<>();
     for (int number = 0; number < count; number++) {
       Optional<Partition> partition = partitions.find(number);
+      if (partition.isEmpty() && isElsewhere.test(number)) {
+        continue;
+      }
       Map<Cause, String> own =
           partition.isPresent()
               ? causesOf(partition.get())
@@ -163,7 +173,13 @@ public final class HealthMonitor implements AutoCloseable {
 
   private boolean allOpenAcceptWrites() {
     List<Partition> open = partitions.open();
-    return !open.isEmpty() && open.stream().allMatch(partition -> causesOf(partition).isEmpty());
+    boolean isPlaced =
+        partitions.region().isEmpty()
+            ? !open.isEmpty()
+            : IntStream.range(0, partitions.layout().count())
+                .allMatch(
+                    number -> isElsewhere.test(number) || partitions.find(number).isPresent());
+    return isPlaced && open.stream().allMatch(partition -> causesOf(partition).isEmpty());
   }
 
   private Map<Cause, String> causesOf(Partition partition) {

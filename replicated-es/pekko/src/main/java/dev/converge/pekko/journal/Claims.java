@@ -1,7 +1,5 @@
 package dev.converge.pekko.journal;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,24 +11,17 @@ final class Claims {
   /** The owner number of a journal that was never claimed. */
   private static final long NONE = 0;
 
-  /** An additional condition for owning a journal. */
-  interface Lease {
-    /**
-     * Checks the lease in the transaction of a claim, while the journal's head row is locked.
-     *
-     * @throws FencedException if this process does not hold it; the owner then stays unchanged
-     */
-    void require(DatabaseAddress journal, Connection connection) throws SQLException;
-  }
-
-  private final Lease lease;
+  private final JournalLease lease;
+  private final boolean isExclusive;
   private final Map<String, Long> ownerByUrl = new ConcurrentHashMap<>();
 
-  Claims(Lease lease) {
+  /** {@code isExclusive} is false where the lease decides, and journals move between processes. */
+  Claims(JournalLease lease, boolean isExclusive) {
+    this.isExclusive = isExclusive;
     this.lease = lease;
   }
 
-  Lease lease() {
+  JournalLease lease() {
     return lease;
   }
 
@@ -40,7 +31,7 @@ final class Claims {
    */
   boolean isSuperseded(DatabaseAddress journal, long found) {
     Long last = ownerByUrl.get(journal.url());
-    return last != null && found > last;
+    return isExclusive && last != null && found > last;
   }
 
   /** Returns whether {@code found} is this group's last claim. */

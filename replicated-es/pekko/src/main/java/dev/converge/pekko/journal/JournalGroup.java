@@ -42,10 +42,19 @@ public final class JournalGroup implements AutoCloseable {
    *
    * @param nanos the monotonic clock by which pauses of the process are detected
    */
-  JournalGroup(PartitionLayout layout, Claims.Lease lease, LongSupplier nanos) {
+  JournalGroup(PartitionLayout layout, JournalLease lease, LongSupplier nanos) {
+    this(layout, new Claims(lease, /* isExclusive= */ true), nanos);
+  }
+
+  private JournalGroup(PartitionLayout layout, Claims claims, LongSupplier nanos) {
     this.partitions = layout.count();
-    this.claims = new Claims(lease);
+    this.claims = claims;
     this.nanos = nanos;
+  }
+
+  /** Returns the group of a worker, which takes back any journal whose lease it holds. */
+  public static JournalGroup leased(PartitionLayout layout, JournalLease lease) {
+    return new JournalGroup(layout, new Claims(lease, /* isExclusive= */ false), System::nanoTime);
   }
 
   int partitions() {

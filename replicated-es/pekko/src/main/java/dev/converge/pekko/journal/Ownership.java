@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ final class Ownership {
   private final DatabaseAddress address;
   private final Claims claims;
   private final @Nullable PauseWatch pauses;
+  private final BooleanSupplier isLeased;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
 
   /** The expected owner; before the claim, the one that was found when the opening began. */
@@ -38,6 +40,7 @@ final class Ownership {
     this.address = address;
     this.claims = claims;
     this.pauses = pauses;
+    this.isLeased = claims.lease().validity(address);
   }
 
   /**
@@ -130,7 +133,9 @@ final class Ownership {
 
   /** See {@link ReplicaLog#isConfirmed}. */
   boolean isConfirmed() {
-    return !isLost && (pauses == null || pauses.hasRunSince(confirmedAt));
+    return !isLost
+        && isLeased.getAsBoolean()
+        && (pauses == null || pauses.hasRunSince(confirmedAt));
   }
 
   /** See {@link JournalDatabase#ended}. */

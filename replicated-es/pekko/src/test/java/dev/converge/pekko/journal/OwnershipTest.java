@@ -84,7 +84,7 @@ class OwnershipTest {
   @Test
   void a_claim_without_the_lease_leaves_the_owner_in_place() {
     TestDatabase place = TestDatabase.create(POSTGRESQL, folder);
-    Claims.Lease expired =
+    JournalLease expired =
         (journal, connection) -> {
           throw new FencedException("the lease has expired");
         };

@@ -1,0 +1,160 @@
+package dev.converge.node;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.NetworkConfig;
+import dev.converge.node.config.RegionSettings;
+import dev.converge.node.health.Cause;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.region.Hosting;
+import dev.converge.node.region.PartitionLeases;
+import dev.converge.node.region.RegionMember;
+import dev.converge.node.region.RegionProvider;
+import dev.converge.node.storage.RegionDatabases;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a node has in addition as the worker of a region: leases, and a member of its cluster. */
+final class WorkerWiring implements Hosting {
+  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+
+  /** How long calls wait for a newly opened replica to accept writes. */
+  private static final long SETTLING_NANOS = Duration.ofMillis(1_500).toNanos();
+
+  final PartitionLeases leases;
+  final Config actorJournal;
+  private final NodeSetup setup;
+  private final RegionSettings settings;
+  private final PartitionLayout layout;
+  private final RegionProvider provider;
+  private final CompletableFuture<Throwable> ended;
+
+  /** The partitions that have just opened, with the time at which they did. */
+  private final Map<Integer, Long> settling = new ConcurrentHashMap<>();
+
+  private volatile @Nullable LocalPartitions partitions;
+  private volatile @Nullable RegionMember member;
+
+  /** Prepares the region's databases and its shared directory. */
+  WorkerWiring(
+      NodeSetup setup,
+      PartitionLayout layout,
+      StartedParts parts,
+      CompletableFuture<Throwable> ended)
+      throws StartupException {
+    this.setup = setup;
+    this.settings = setup.region().orElseThrow();
+    this.layout = layout;
+    this.ended = ended;
+    provider = RegionProvider.load();
+    if (!Files.isDirectory(settings.sharedDir()) || !Files.isWritable(settings.sharedDir())) {
+      // Creating it would hide a volume that is not mounted.
+      throw new StartupException(
+          "%s cannot start: converge.region.shared-dir, %s, is not a writable directory; create or mount it"
+              .formatted(settings.worker(), settings.sharedDir()));
+    }
+    RegionDatabases.require(setup.config(), settings, layout);
+    actorJournal = provider.actorJournal(RegionDatabases.first(setup.config()));
+    leases = new PartitionLeases(settings.worker(), layout, ended);
+    parts.add("leases", leases::close);
+  }
+
+  /** Takes the lease of a partition, before its journal is opened. */
+  void acquire(PartitionId partition, JournalGroup group) {
+    leases.acquire(partition.number(), RegionDatabases.serverOf(setup.config(), partition, group));
+  }
+
+  /** Creates the member, and makes it the region of the partitions. */
+  void attach(LocalPartitions hosted, Executor executor, StartedParts parts) {
+    partitions = hosted;
+    DatabaseAddress first = RegionDatabases.first(setup.config());
+    RegionMember created =
+        provider.create(
+            new RegionProvider.Parts(
+                settings, layout, first, leases.at(first), this, executor, ended));
+    member = created;
+    hosted.belongTo(created);
+    hosted.onOpen(partition -> settling.put(partition.id().number(), System.nanoTime()));
+    parts.add("cluster membership", created::close);
+  }
+
+  RegionMember member() {
+    return Objects.requireNonNull(member);
+  }
+
+  /** Joins the cluster, once all services are registered. Applications' plugins run in it. */
+  void join(ConvergeNode node, NetworkConfig network, ClassLoader loader, StartedParts parts)
+      throws StartupException {
+    List<ActorPlugin> plugins = new ArrayList<>();
+    if (setup.runsActorPlugins() && network.startsActors()) {
+      ServiceLoader.load(ActorPlugin.class, loader).forEach(plugins::add);
+    }
+    Config config = ActorSettings.ofWorker(setup.config(), network, setup.raw());
+    for (ActorPlugin plugin : plugins) {
+      config = config.withFallback(plugin.settings());
+    }
+    parts.add("handover", member()::handOver);
+    member()
+        .join(
+            config.withFallback(actorJournal),
+            loader,
+            system -> plugins.forEach(plugin -> PluginActors.run(plugin, system, node)));
+    LOG.info("{} is joining the region {}", settings.worker(), settings.name());
+  }
+
+  /** Returns why the worker serves nothing; empty if it is a working member. */
+  Optional<Cause> absence() {
+    return member()
+        .absence()
+        .map(
+            it -> it == RegionMember.Absence.DATABASE ? Cause.DATABASE_UNAVAILABLE : Cause.JOINING);
+  }
+
+  private LocalPartitions partitions() {
+    return Objects.requireNonNull(partitions);
+  }
+
+  @Override
+  public void assign(int partition) {
+    partitions().assign(partition);
+  }
+
+  @Override
+  public CompletionStage<Void> revoke(int partition) {
+    return partitions().revoke(partition);
+  }
+
+  @Override
+  public boolean isServing(int number) {
+    Partition partition = partitions().find(number).orElse(null);
+    Long openedAt = settling.get(number);
+    if (partition == null || openedAt == null) {
+      return partition != null;
+    }
+    // Without other regions, a replica may refuse writes for long, and can still be read.
+    boolean isSettled =
+        (partition.replicas().membershipRefusal() == null && !partition.replicas().isLevelRising())
+            || System.nanoTime() - openedAt > SETTLING_NANOS;
+    if (isSettled) {
+      settling.remove(number, openedAt);
+    }
+    return isSettled;
+  }
+}

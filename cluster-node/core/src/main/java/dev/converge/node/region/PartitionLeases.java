@@ -1,0 +1,116 @@
+package dev.converge.node.region;
+
+import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.FencedException;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.JournalLease;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases of the partitions that a worker hosts. Cluster Sharding decides where a partition
+ * belongs; its lease keeps a worker that has missed such a decision from serving it. Thread-safe.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class PartitionLeases implements JournalLease, AutoCloseable {
+  private final String owner;
+  private final CompletableFuture<Throwable> ended;
+  private final Map<String, Leases> servers = new ConcurrentHashMap<>();
+  private final Map<Integer, Leases.Held> held = new ConcurrentHashMap<>();
+  private final boolean isSingle;
+
+  /** Thrown while another worker, or a move to another server, has a partition's lease. */
+  public static final class TakenException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private TakenException() {
+      super("its previous host or a move still holds its lease");
+    }
+  }
+
+  /** Creates the leases of one run of a worker. */
+  public PartitionLeases(
+      String worker, PartitionLayout layout, CompletableFuture<Throwable> ended) {
+    this.owner = worker + " " + UUID.randomUUID();
+    this.isSingle = !layout.isPartitioned();
+    this.ended = ended;
+  }
+
+  /** Returns all leases of this worker on a server. */
+  public Leases at(DatabaseAddress server) {
+    return servers.computeIfAbsent(server.url(), url -> new Leases(server, owner, ended));
+  }
+
+  /**
+   * Takes a partition's lease. Blocks.
+   *
+   * @throws TakenException if another owner has it
+   * @throws JournalException if the server does not respond
+   */
+  public void acquire(int partition, DatabaseAddress server) {
+    try {
+      held.put(
+          partition,
+          at(server).acquire(LeaseTable.ofPartition(partition)).orElseThrow(TakenException::new));
+    } catch (SQLException e) {
+      throw JournalGroup.cannotOpen(server, e, "");
+    }
+  }
+
+  /** Frees a partition's lease, if this worker has it. Blocks. */
+  public void release(int partition) {
+    Leases.Held lease = held.remove(partition);
+    if (lease != null) {
+      lease.release();
+    }
+  }
+
+  /** Returns whether this worker may serve a partition now. */
+  public boolean isValid(int partition) {
+    Leases.Held lease = held.get(partition);
+    return lease != null && lease.isValid();
+  }
+
+  /** Completes when the lease that was last acquired for a partition turns out to be lost. */
+  public CompletionStage<Void> lost(int partition) {
+    return Objects.requireNonNull(held.get(partition)).lost();
+  }
+
+  @Override
+  public void require(DatabaseAddress journal, Connection connection) throws SQLException {
+    Leases.Held lease = leaseOf(journal);
+    if (lease == null || !lease.isRecorded(connection)) {
+      throw new FencedException("another worker has taken the lease of " + journal);
+    }
+  }
+
+  @Override
+  public BooleanSupplier validity(DatabaseAddress journal) {
+    Leases.Held lease = leaseOf(journal);
+    return () -> lease != null && lease.isValid();
+  }
+
+  private Leases.@Nullable Held leaseOf(DatabaseAddress journal) {
+    if (isSingle) {
+      return held.get(0);
+    }
+    String schema = Objects.requireNonNull(journal.schema());
+    return held.get(Integer.parseInt(schema.substring(schema.lastIndexOf("_p") + 2)));
+  }
+
+  @Override
+  public void close() {
+    servers.values().forEach(Leases::close);
+  }
+}

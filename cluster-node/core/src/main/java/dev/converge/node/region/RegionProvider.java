@@ -1,0 +1,61 @@
+package dev.converge.node.region;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.RegionSettings;
+import dev.converge.node.lifecycle.OptionalLibrary;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * The service that {@code converge-sharding} provides, so that the core does not depend on Cluster
+ * Sharding.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public interface RegionProvider {
+  /**
+   * Returns the provider on the class path.
+   *
+   * @throws StartupException if there is none
+   */
+  static RegionProvider load() throws StartupException {
+    return ServiceLoader.load(RegionProvider.class, RegionProvider.class.getClassLoader())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new StartupException(
+                    OptionalLibrary.message("converge.region", "dev.converge:converge-sharding")));
+  }
+
+  /**
+   * Creates the tables of applications' persistent actors if they are missing, and returns the
+   * settings of their journal. Blocks.
+   *
+   * @throws StartupException if the database does not respond
+   */
+  Config actorJournal(DatabaseAddress first) throws StartupException;
+
+  /** Creates a member that has not joined yet. */
+  RegionMember create(Parts parts);
+
+  /**
+   * What a member is built on.
+   *
+   * @param first the database that has the region's own tables
+   * @param leases the worker's leases in that database
+   * @param executor runs handlers and completes calls
+   * @param ended is completed when the worker cannot continue
+   */
+  record Parts(
+      RegionSettings settings,
+      PartitionLayout layout,
+      DatabaseAddress first,
+      Leases leases,
+      Hosting hosting,
+      Executor executor,
+      CompletableFuture<Throwable> ended) {}
+}

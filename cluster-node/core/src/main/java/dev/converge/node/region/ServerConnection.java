@@ -1,0 +1,87 @@
+package dev.converge.node.region;
+
+import dev.converge.pekko.journal.DatabaseAddress;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection to a database server, which is opened again after a failure. It belongs to no
+ * pool, so that load cannot delay the renewal of a lease. Thread-safe.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class ServerConnection implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+  private static final int TIMEOUT_MILLIS = 4_000;
+
+  private final DatabaseAddress address;
+  private @Nullable Connection connection;
+  private boolean isClosed;
+
+  /** Statements that run in auto-commit mode. */
+  @FunctionalInterface
+  public interface Work<T> {
+    T run(Connection connection) throws SQLException;
+  }
+
+  /** Creates a connection that opens on first use. */
+  public ServerConnection(DatabaseAddress address) {
+    this.address = address;
+  }
+
+  /** Runs idempotent statements; blocks for a few seconds at most. */
+  public synchronized <T> T use(Work<T> work) throws SQLException {
+    boolean wasOpen = connection != null;
+    try {
+      return work.run(open());
+    } catch (SQLException e) {
+      discard();
+      // The server may have restarted since the last use.
+      if (wasOpen && !(e.getCause() instanceof java.net.SocketTimeoutException)) {
+        return use(work);
+      }
+      throw e;
+    }
+  }
+
+  private Connection open() throws SQLException {
+    if (isClosed) {
+      throw new SQLException("the worker has stopped");
+    }
+    Connection opened = connection;
+    if (opened == null) {
+      opened = address.connect();
+      connection = opened;
+      opened.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
+      try (Statement statement = opened.createStatement()) {
+        // A lease that a crash forgets could be granted twice.
+        statement.execute(
+            "SELECT set_config('synchronous_commit', 'on', false)"
+                + " WHERE current_setting('synchronous_commit') = 'off'");
+      }
+    }
+    return opened;
+  }
+
+  private void discard() {
+    Connection broken = connection;
+    connection = null;
+    try {
+      if (broken != null) {
+        broken.close();
+      }
+    } catch (SQLException e) {
+      LOG.debug("cannot close a connection to {}", address, e);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    discard();
+  }
+}

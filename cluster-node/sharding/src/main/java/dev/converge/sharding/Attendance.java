@@ -1,0 +1,232 @@
+package dev.converge.sharding;
+
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.region.LeaseTable;
+import dev.converge.node.region.Leases;
+import dev.converge.node.region.RegionProvider;
+import dev.converge.pekko.threads.Worker;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a worker in its region's cluster: it registers, joins or founds the cluster, and starts a
+ * new actor system when the last one has ended. Pekko alone removes other members. Thread-safe.
+ */
+final class Attendance {
+  private static final Logger LOG = LoggerFactory.getLogger(Attendance.class);
+  private static final String FOUNDING = "founding";
+  private static final Duration TICK = Duration.ofMillis(200);
+  private static final Duration RENEWAL = Duration.ofSeconds(1);
+  private static final Duration JOIN_WARNING = Duration.ofSeconds(30);
+
+  /** Longer than a removed member's row lives, so that such a row is not taken for a cluster. */
+  private static final Duration SECOND_CLUSTER = LeaseTable.DURATION.plusSeconds(4);
+
+  /** Longer than the workers differ in noticing that a database is back. */
+  private static final Duration ALONE_WITHOUT_DATABASE = Duration.ofSeconds(4);
+
+  private final RegionProvider.Parts parts;
+  private final String worker;
+  private final Supplier<ClusterSeat> seats;
+  private final Roster roster;
+  private final Worker thread;
+  private volatile ClusterSeat seat;
+  private volatile long renewedAt;
+  private volatile boolean isLeaving;
+
+  // Confined to the thread.
+  private final Lasting unjoined = new Lasting(JOIN_WARNING);
+  private final Lasting apart = new Lasting(SECOND_CLUSTER);
+  private final Lasting alone = new Lasting(ALONE_WITHOUT_DATABASE);
+  private List<String> seeds = List.of();
+  private Leases.@Nullable Held founding;
+  private boolean isRegisteredAsMember;
+  private boolean hasWarned;
+
+  /** Starts the first actor system and registers the worker. Blocks. */
+  Attendance(RegionProvider.Parts parts, Supplier<ClusterSeat> seats) throws StartupException {
+    this.parts = parts;
+    this.worker = parts.settings().worker();
+    this.seats = seats;
+    this.roster = new Roster(worker, parts.first());
+    this.seat = seats.get();
+    try {
+      register();
+    } catch (StartupException e) {
+      seat.leave();
+      roster.close();
+      throw e;
+    }
+    this.thread = new Worker("converge-region", 1, parts.ended());
+    thread.repeat(Duration.ZERO, TICK, this::tick);
+  }
+
+  /** Waits for the row of a crashed predecessor to expire. */
+  private void register() throws StartupException {
+    long end = System.nanoTime() + LeaseTable.DURATION.plus(RENEWAL).toNanos();
+    try {
+      roster.prepare();
+      while (!renew(false)) {
+        if (System.nanoTime() - end > 0) {
+          throw new StartupException(worker + " cannot start: " + nameTaken());
+        }
+        LockSupport.parkNanos(TICK.toNanos());
+      }
+    } catch (SQLException e) {
+      throw new StartupException(
+          worker + " cannot start: it cannot register at " + parts.first() + ": " + e.getMessage(),
+          e);
+    }
+  }
+
+  private static String nameTaken() {
+    return "a running worker of the region has the same name; give each worker its own converge.node.name";
+  }
+
+  private boolean renew(boolean isMember) throws SQLException {
+    long askedAt = System.nanoTime();
+    if (!roster.renew(seat.address(), isMember)) {
+      return false;
+    }
+    renewedAt = askedAt;
+    isRegisteredAsMember = isMember;
+    return true;
+  }
+
+  ClusterSeat seat() {
+    return seat;
+  }
+
+  /** Returns whether the first database has responded within the duration of a lease. */
+  boolean hasDatabase() {
+    return System.nanoTime() - renewedAt < LeaseTable.DURATION.toNanos();
+  }
+
+  private void tick() {
+    if (seat.hasEnded()) {
+      replaceSeat();
+    }
+    boolean isMember = seat.isMember();
+    try {
+      if (!isMember || !isRegisteredAsMember || System.nanoTime() - renewedAt > RENEWAL.toNanos()) {
+        attend(isMember);
+      }
+    } catch (SQLException e) {
+      LOG.debug("{} cannot renew its registration", worker, e);
+    }
+    if (alone.hasLasted(
+        isMember && !hasDatabase() && seat.directory.anyHasDatabase(), System.nanoTime())) {
+      LOG.warn(
+          "{} is leaving the region until it reaches {} again, as other workers do",
+          worker,
+          parts.first());
+      seat.handOver();
+      seat.leave();
+    }
+  }
+
+  private void replaceSeat() {
+    if (isLeaving) {
+      return;
+    }
+    LOG.warn("{} is no longer a member of its region, and is joining it again", worker);
+    releaseFounding();
+    seeds = List.of();
+    hasWarned = false;
+    seat = seats.get();
+  }
+
+  private void attend(boolean isMember) throws SQLException {
+    if (!renew(isMember)) {
+      parts.ended().complete(new IllegalStateException(nameTaken()));
+      return;
+    }
+    List<String> members = roster.members();
+    long now = System.nanoTime();
+    if (isMember) {
+      releaseFounding(); // only now that the row shows the cluster
+    } else if (!isLeaving) {
+      join(members);
+    }
+    if (unjoined.hasLasted(!isMember, now) && !hasWarned) {
+      hasWarned = true;
+      LOG.warn(
+          "{} has not joined its region yet; check that it and {} reach each other, and set converge.actors.host if they are on different hosts without TLS",
+          seat.address(),
+          members);
+    }
+    // A long pause or outage can leave two clusters. The leases keep that safe; this ends it.
+    if (apart.hasLasted(
+        isMember && !members.isEmpty() && !seat.directory.isMember(members.get(0)), now)) {
+      LOG.warn("{} is leaving its cluster to join the older one of {}", worker, members.get(0));
+      seat.handOver();
+      seat.leave();
+    }
+  }
+
+  private void join(List<String> members) throws SQLException {
+    if (founding != null) {
+      return;
+    }
+    if (!members.isEmpty()) {
+      // Pekko repeats an attempt itself, and a new one would interrupt it.
+      if (!members.equals(seeds)) {
+        seeds = members;
+        seat.join(members);
+      }
+      return;
+    }
+    founding = parts.leases().acquire(FOUNDING).orElse(null);
+    if (founding != null) {
+      boolean isFirst = false;
+      try {
+        // The previous holder may have founded a cluster since the rows were read.
+        isFirst = roster.members().isEmpty();
+      } finally {
+        if (isFirst) {
+          seat.found();
+        } else {
+          releaseFounding();
+        }
+      }
+    }
+  }
+
+  private void releaseFounding() {
+    if (founding != null) {
+      founding.release();
+      founding = null;
+    }
+  }
+
+  /** Hands the partitions over, and does not join again. Blocks. */
+  void handOver() {
+    isLeaving = true;
+    seat.handOver();
+  }
+
+  /** Leaves the cluster. Blocks. */
+  void close() {
+    isLeaving = true;
+    thread.shutdown();
+    try {
+      // It may be starting an actor system, which has to end too.
+      thread.awaitTermination(LeaseTable.DURATION.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    seat.leave();
+    releaseFounding();
+    if (hasDatabase()) {
+      roster.withdraw();
+    }
+    roster.close();
+  }
+}

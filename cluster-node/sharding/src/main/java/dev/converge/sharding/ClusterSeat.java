@@ -1,0 +1,121 @@
+package dev.converge.sharding;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.pattern.Patterns;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One actor system of a worker, from its start until it leaves the cluster or is removed from it.
+ * Thread-safe.
+ */
+final class ClusterSeat {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterSeat.class);
+  private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(6);
+
+  final Exchange exchange;
+  final Directory directory;
+  private final ActorSystem<Void> system;
+  private final Cluster cluster;
+  private final ActorRef shardRegion;
+
+  /** Starts an actor system, which has not joined yet. Blocks. */
+  static ClusterSeat start(
+      String name,
+      ActorSystemSetup setup,
+      Exchange.Ends ends,
+      Consumer<ActorSystem<Void>> program) {
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, setup);
+    boolean isStarted = false;
+    try {
+      ClusterSeat seat = new ClusterSeat(system, ends);
+      program.accept(system);
+      isStarted = true;
+      return seat;
+    } finally {
+      if (!isStarted) {
+        system.terminate();
+      }
+    }
+  }
+
+  private ClusterSeat(ActorSystem<Void> system, Exchange.Ends ends) {
+    this.system = system;
+    cluster = Cluster.get(system.classicSystem());
+    directory = new Directory(system.classicSystem());
+    exchange =
+        new Exchange(
+            system.classicSystem(), ends, PartitionActor.startProxy(system.classicSystem()));
+    shardRegion =
+        PartitionActor.startRegion(system.classicSystem(), ends.services(), exchange.endpoint());
+  }
+
+  String address() {
+    return cluster.selfAddress().toString();
+  }
+
+  /** Returns whether it has joined a cluster, and has not been removed. */
+  boolean isMember() {
+    MemberStatus status = cluster.selfMember().status();
+    return !cluster.isTerminated()
+        && !status.equals(MemberStatus.removed())
+        && !status.equals(MemberStatus.down());
+  }
+
+  boolean hasEnded() {
+    return system.getWhenTerminated().toCompletableFuture().isDone();
+  }
+
+  void found() {
+    cluster.join(cluster.selfAddress());
+  }
+
+  void join(List<String> members) {
+    cluster.joinSeedNodes(members.stream().map(AddressFromURIString::parse).toList());
+  }
+
+  /** Lets the coordinator move all partitions to other workers, and waits for that. */
+  void handOver() {
+    if (isMember()) {
+      await(
+          Patterns.gracefulStop(
+              shardRegion, HANDOVER_LIMIT, ShardRegion.gracefulShutdownInstance()),
+          HANDOVER_LIMIT,
+          "hand all partitions over");
+    }
+  }
+
+  /** Leaves the cluster and terminates the actor system. Blocks. */
+  void leave() {
+    system.terminate();
+    if (!await(system.getWhenTerminated(), LEAVE_LIMIT, "leave the cluster")) {
+      // Leaving waits for unreachable members; the others then remove this one as a failed member.
+      cluster.down(cluster.selfAddress());
+      await(system.getWhenTerminated(), LEAVE_LIMIT, "terminate its actor system");
+    }
+  }
+
+  private static boolean await(CompletionStage<?> stage, Duration limit, String what) {
+    try {
+      stage.toCompletableFuture().copy().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
+      return true;
+    } catch (CompletionException e) {
+      LOG.warn("the worker did not {} within {} s", what, limit.toSeconds());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,271 @@
+package dev.converge.sharding;
+
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.region.Region.Request;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.sharding.Message.Call;
+import dev.converge.sharding.Message.Locate;
+import dev.converge.sharding.Message.Located;
+import dev.converge.sharding.Message.Outcome;
+import dev.converge.sharding.Message.Reply;
+import dev.converge.sharding.Routes.Route;
+import dev.converge.sharding.Services.Result;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+
+/**
+ * Single attempts of calls over one actor system, in both directions. Each attempt has a result by
+ * its timeout. Thread-safe; nothing blocks.
+ */
+final class Exchange {
+  private static final String ENDPOINT = "converge-calls";
+  private static final long LOCATE_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
+
+  private final ActorSystem system;
+  private final Ends ends;
+  private final ActorRef endpoint;
+  private final ActorRef sharding;
+  private final Routes routes = new Routes();
+  private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+  private final AtomicLongArray locatedAt;
+
+  /** Random, so that a late response to an earlier actor system at this address matches nothing. */
+  private final AtomicLong ids = new AtomicLong(ThreadLocalRandom.current().nextLong());
+
+  /** The parts of a worker that outlive its actor systems. */
+  record Ends(
+      String worker,
+      int partitions,
+      Services services,
+      Executor executor,
+      LongAdder sent,
+      LongAdder unanswered) {}
+
+  private record Pending(
+      Address host, int partition, Delivery delivery, CompletableFuture<Result> result) {}
+
+  Exchange(ActorSystem system, Ends ends, ActorRef sharding) {
+    this.system = system;
+    this.ends = ends;
+    this.sharding = sharding;
+    this.locatedAt = new AtomicLongArray(ends.partitions());
+    this.endpoint =
+        ((ExtendedActorSystem) system)
+            .systemActorOf(Props.create(Endpoint.class, () -> new Endpoint()), ENDPOINT);
+    locateAll();
+  }
+
+  /** Returns the actor that takes calls. */
+  ActorRef endpoint() {
+    return endpoint;
+  }
+
+  /** Asks for all partitions, which also starts those that have no host. */
+  void locateAll() {
+    for (int partition = 0; partition < ends.partitions(); partition++) {
+      locate(partition);
+    }
+  }
+
+  private void locate(int partition) {
+    long now = System.nanoTime();
+    locatedAt.set(partition, now);
+    sharding.tell(new Locate(partition, now), endpoint);
+  }
+
+  boolean isServedElsewhere(int partition) {
+    return routes
+        .find(partition, System.nanoTime())
+        .filter(it -> !it.endpoint().equals(endpoint))
+        .isPresent();
+  }
+
+  CompletionStage<Result> call(
+      int partition, String service, byte[] request, Delivery delivery, Duration timeout) {
+    long now = System.nanoTime();
+    Route route = routes.find(partition, now).orElse(null);
+    if (route == null) {
+      if (now - locatedAt.get(partition) > LOCATE_PAUSE_NANOS) {
+        locate(partition);
+      }
+      return CompletableFuture.completedFuture(Result.NOT_HERE);
+    }
+    long id = ids.incrementAndGet();
+    CompletableFuture<Result> result =
+        expect(id, route.endpoint().path().address(), partition, delivery, timeout);
+    long expiresAt = now + timeout.toNanos() + route.clockOffset();
+    route
+        .endpoint()
+        .tell(
+            new Call(
+                id,
+                partition,
+                service,
+                ends.worker(),
+                delivery == Delivery.POLL,
+                timeout.toNanos(),
+                expiresAt,
+                Payloads.pack(request, system)),
+            endpoint);
+    return result.thenApply(
+        ended -> {
+          if (ended.outcome() == Outcome.NOT_HERE) {
+            routes.forget(partition, route);
+          }
+          return ended;
+        });
+  }
+
+  CompletionStage<Result> call(Address worker, String service, byte[] request, Duration timeout) {
+    long id = ids.incrementAndGet();
+    CompletableFuture<Result> result = expect(id, worker, -1, Delivery.ONCE, timeout);
+    system
+        .actorSelection(worker + "/system/" + ENDPOINT)
+        .tell(
+            new Call(
+                id,
+                -1,
+                service,
+                ends.worker(),
+                false,
+                timeout.toNanos(),
+                null,
+                Payloads.pack(request, system)),
+            endpoint);
+    return result;
+  }
+
+  private CompletableFuture<Result> expect(
+      long id, Address host, int partition, Delivery delivery, Duration timeout) {
+    CompletableFuture<Result> result = new CompletableFuture<>();
+    pending.put(id, new Pending(host, partition, delivery, result));
+    ends.sent().increment();
+    result.thenAccept(
+        ended -> {
+          pending.remove(id);
+          if (ended.outcome() == Outcome.UNKNOWN && delivery != Delivery.POLL) {
+            ends.unanswered().increment();
+          }
+        });
+    return result.completeOnTimeout(
+        Result.of(Outcome.UNKNOWN, "the request has timed out"),
+        timeout.toNanos(),
+        TimeUnit.NANOSECONDS);
+  }
+
+  private void giveUp(Predicate<Pending> which, String cause) {
+    pending.values().stream()
+        .filter(which)
+        .forEach(call -> call.result().complete(Result.of(Outcome.UNKNOWN, cause)));
+  }
+
+  private void located(Located located, ActorRef host) {
+    long now = System.nanoTime();
+    Optional<ActorRef> before = routes.find(located.partition(), now).map(Route::endpoint);
+    routes.learn(located, host, now);
+    Optional<ActorRef> after = routes.find(located.partition(), now).map(Route::endpoint);
+    if (after.isPresent() && !after.equals(before)) {
+      // A call that runs at most once keeps waiting, because its response may still be on the way.
+      Address address = host.path().address();
+      giveUp(
+          call ->
+              call.partition() == located.partition()
+                  && call.delivery() != Delivery.ONCE
+                  && !call.host().equals(address),
+          "the partition has moved");
+    }
+  }
+
+  private void received(Reply reply) {
+    Pending call = pending.get(reply.id());
+    if (call != null) {
+      Payloads.unpack(reply.payload(), system)
+          .whenComplete(
+              (bytes, error) ->
+                  call.result()
+                      .complete(
+                          error == null
+                              ? new Result(reply.outcome(), bytes)
+                              : Result.of(Outcome.UNKNOWN, "the response was interrupted")));
+    }
+  }
+
+  private void received(Call call, ActorRef caller) {
+    long latest = System.nanoTime() + call.timeout();
+    Long expiresAt = call.expiresAt();
+    long deadline = expiresAt != null && expiresAt - latest < 0 ? expiresAt : latest;
+    Payloads.unpack(call.payload(), system)
+        .thenComposeAsync(request -> run(call, request, deadline), ends.executor())
+        .exceptionally(error -> Result.of(Outcome.UNKNOWN, Failures.cause(error).toString()))
+        .thenAccept(
+            result ->
+                caller.tell(
+                    new Reply(call.id(), result.outcome(), Payloads.pack(result.bytes(), system)),
+                    endpoint));
+  }
+
+  private CompletionStage<Result> run(Call call, byte[] request, long deadline) {
+    Duration left = Duration.ofNanos(deadline - System.nanoTime());
+    // After a pause of this worker, the caller may long have reported a failure and written again.
+    return left.isNegative()
+        ? CompletableFuture.completedFuture(Result.NOT_HERE)
+        : ends.services()
+            .run(
+                call.service(),
+                new Request(call.partition(), call.caller(), left, request),
+                call.isPoll());
+  }
+
+  private void removed(Address worker) {
+    routes.forget(worker);
+    giveUp(call -> call.host().equals(worker), "it has left the region");
+  }
+
+  private final class Endpoint extends AbstractActor {
+    @Override
+    public void preStart() {
+      Cluster.get(system)
+          .subscribe(
+              getSelf(), ClusterEvent.MemberRemoved.class, ClusterEvent.UnreachableMember.class);
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder()
+          .match(Call.class, call -> received(call, getSender()))
+          .match(Reply.class, Exchange.this::received)
+          .match(Located.class, located -> located(located, getSender()))
+          .match(
+              ClusterEvent.UnreachableMember.class,
+              event -> routes.forget(event.member().address()))
+          .match(ClusterEvent.MemberRemoved.class, event -> removed(event.member().address()))
+          .matchAny(other -> {})
+          .build();
+    }
+
+    @Override
+    public void postStop() {
+      giveUp(call -> true, "this worker has left the region");
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package dev.converge.sharding;
+
+import com.typesafe.config.Config;
+import dev.converge.sharding.Message.Locate;
+import dev.converge.sharding.Message.Located;
+import java.util.Optional;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
+import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
+import org.apache.pekko.cluster.sharding.ShardCoordinator;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.jspecify.annotations.Nullable;
+
+/** The only entity of a shard. Its partition is assigned to the worker for as long as it lives. */
+final class PartitionActor extends AbstractActor {
+  private static final String TYPE = "converge-partition";
+
+  /** How many partitions a rebalance moves at a time. */
+  private static final int MOVES = 4;
+
+  private final int partition = Integer.parseInt(getSelf().path().name());
+  private final Services services;
+  private final ActorRef endpoint;
+
+  private enum Stop {
+    HAND_OVER
+  }
+
+  private PartitionActor(Services services, ActorRef endpoint) {
+    this.services = services;
+    this.endpoint = endpoint;
+  }
+
+  /** Starts a proxy, which still finds partitions after the worker's shard region has stopped. */
+  static ActorRef startProxy(ActorSystem system) {
+    return ClusterSharding.get(system).startProxy(TYPE, Optional.empty(), new ByPartition());
+  }
+
+  /** Starts the shard region, which lets this worker host partitions. */
+  static ActorRef startRegion(ActorSystem system, Services services, ActorRef endpoint) {
+    Config all = system.settings().config();
+    return ClusterSharding.get(system)
+        .start(
+            TYPE,
+            Props.create(PartitionActor.class, () -> new PartitionActor(services, endpoint)),
+            ClusterShardingSettings.create(
+                all.getConfig("converge-region-sharding")
+                    .withFallback(all.getConfig("pekko.cluster.sharding"))),
+            new ByPartition(),
+            ShardCoordinator.leastShardAllocationStrategy(MOVES, 1.0),
+            Stop.HAND_OVER);
+  }
+
+  @Override
+  public void preStart() {
+    services.arrive(partition);
+  }
+
+  @Override
+  public Receive createReceive() {
+    ActorRef self = getSelf();
+    return receiveBuilder()
+        .match(
+            Locate.class,
+            locate ->
+                getSender()
+                    .tell(
+                        new Located(
+                            partition,
+                            locate.sentAt(),
+                            System.nanoTime(),
+                            services.isServing(partition)),
+                        endpoint))
+        .matchEquals(
+            Stop.HAND_OVER,
+            stop ->
+                services
+                    .handOver(partition)
+                    .whenComplete((closed, error) -> self.tell(PoisonPill.getInstance(), self)))
+        .build();
+  }
+
+  @Override
+  public void postStop() {
+    services.drop(partition);
+  }
+
+  private static final class ByPartition implements ShardRegion.MessageExtractor {
+    @Override
+    public @Nullable String entityId(Object message) {
+      return message instanceof Locate locate ? Integer.toString(locate.partition()) : null;
+    }
+
+    @Override
+    public @Nullable String shardId(Object message) {
+      return entityId(message);
+    }
+
+    @Override
+    public Object entityMessage(Object message) {
+      return message;
+    }
+  }
+}

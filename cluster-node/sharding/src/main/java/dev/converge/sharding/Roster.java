@@ -1,0 +1,109 @@
+package dev.converge.sharding;
+
+import dev.converge.node.region.LeaseTable;
+import dev.converge.node.region.ServerConnection;
+import dev.converge.pekko.journal.DatabaseAddress;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The table in which a region's workers find each other. Each renews its row, which expires like a
+ * lease. Thread-safe; every method blocks on the database.
+ */
+final class Roster implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Roster.class);
+
+  // A crashed worker's successor has its address, and need not wait for the row to expire.
+  private static final String RENEW =
+      """
+      INSERT INTO converge_workers AS old
+      VALUES (?, ?, ?, ?, clock_timestamp(), clock_timestamp() + interval '%d seconds')
+      ON CONFLICT (name) DO UPDATE SET run = excluded.run, address = excluded.address,
+        is_member = excluded.is_member, expires = excluded.expires,
+        since = CASE WHEN old.is_member AND old.run = excluded.run AND old.expires > clock_timestamp()
+          THEN old.since ELSE excluded.since END
+      WHERE old.run = excluded.run OR old.address = excluded.address OR old.expires < clock_timestamp()
+      """
+          .formatted(LeaseTable.DURATION.toSeconds());
+
+  private static final String MEMBERS =
+      "SELECT address FROM converge_workers WHERE is_member AND expires > clock_timestamp()"
+          + " ORDER BY since, name";
+
+  private final String worker;
+  private final String run = UUID.randomUUID().toString();
+  private final ServerConnection connection;
+
+  Roster(String worker, DatabaseAddress first) {
+    this.worker = worker;
+    this.connection = new ServerConnection(first);
+  }
+
+  /** Creates the table if it is missing, and deletes the rows of workers that are long gone. */
+  void prepare() throws SQLException {
+    connection.use(
+        it -> {
+          LeaseTable.createTable(
+              it,
+              "converge_workers (name text PRIMARY KEY, run text NOT NULL, address text NOT NULL,"
+                  + " is_member boolean NOT NULL, since timestamptz NOT NULL, expires timestamptz NOT NULL)");
+          return update(
+              it,
+              "DELETE FROM converge_workers WHERE expires < clock_timestamp() - interval '1 hour'");
+        });
+  }
+
+  /** Renews this worker's row; returns false if a running worker has the same name. */
+  boolean renew(String address, boolean isMember) throws SQLException {
+    return connection.use(it -> update(it, RENEW, worker, run, address, isMember)) == 1;
+  }
+
+  /**
+   * Returns the addresses of the workers that are members of a cluster, the longest-serving first.
+   */
+  List<String> members() throws SQLException {
+    return connection.use(
+        it -> {
+          try (PreparedStatement query = it.prepareStatement(MEMBERS);
+              ResultSet rows = query.executeQuery()) {
+            List<String> addresses = new ArrayList<>();
+            while (rows.next()) {
+              addresses.add(rows.getString(1));
+            }
+            return addresses;
+          }
+        });
+  }
+
+  private static int update(Connection connection, String sql, Object... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      return statement.executeUpdate();
+    }
+  }
+
+  /** Deletes this worker's row; if that fails, it expires. */
+  void withdraw() {
+    try {
+      connection.use(
+          it -> update(it, "DELETE FROM converge_workers WHERE name = ? AND run = ?", worker, run));
+    } catch (SQLException e) {
+      LOG.debug("cannot delete the registration of {}", worker, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}

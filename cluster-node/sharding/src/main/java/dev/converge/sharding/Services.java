@@ -1,0 +1,212 @@
+package dev.converge.sharding;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.node.region.Hosting;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Hold;
+import dev.converge.pekko.region.Region.Request;
+import dev.converge.pekko.region.Region.Service;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.sharding.Message.Outcome;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the calls that reach this worker, and lets those in progress finish before it hands a
+ * partition over. Thread-safe; nothing blocks.
+ */
+final class Services {
+  private static final Logger LOG = LoggerFactory.getLogger(Services.class);
+  private static final Duration DRAIN_LIMIT = Duration.ofSeconds(2);
+
+  private final Hosting hosting;
+  private final Map<String, Service> handlers = new ConcurrentHashMap<>();
+  private final Map<Integer, Stay> stays = new ConcurrentHashMap<>();
+
+  /** How a call has ended; the bytes of a failure are its message. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Result(Outcome outcome, byte[] bytes) {
+    static final Result NOT_HERE = new Result(Outcome.NOT_HERE, new byte[0]);
+
+    static Result of(Outcome outcome, String message) {
+      return new Result(outcome, message.getBytes(UTF_8));
+    }
+  }
+
+  /** A partition's time on this worker. Its fields are guarded by it. */
+  private static final class Stay {
+    final CompletableFuture<Void> drained = new CompletableFuture<>();
+    final Set<CompletableFuture<Result>> polls = Collections.newSetFromMap(new IdentityHashMap<>());
+    int holds;
+    boolean isLeaving;
+
+    @SuppressWarnings("CollectionUndefinedEquality") // the set compares identities
+    synchronized void forget(CompletableFuture<Result> poll) {
+      polls.remove(poll);
+    }
+  }
+
+  Services(Hosting hosting) {
+    this.hosting = hosting;
+  }
+
+  void serve(String service, Service handler) {
+    handlers.put(service, handler);
+  }
+
+  /** Begins to host a partition. */
+  void arrive(int partition) {
+    stays.put(partition, new Stay());
+    hosting.assign(partition);
+  }
+
+  /** Refuses new calls, waits for the others, and closes the partition. */
+  CompletionStage<Void> handOver(int partition) {
+    Stay stay = withdraw(partition);
+    // If the actor system ends meanwhile, the partition may have come back to the next one.
+    return stay.drained
+        .completeOnTimeout(null, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(
+            drained -> stays.containsKey(partition) ? stay.drained : hosting.revoke(partition));
+  }
+
+  /** Closes a partition at once. */
+  CompletionStage<Void> drop(int partition) {
+    withdraw(partition);
+    return hosting.revoke(partition);
+  }
+
+  private Stay withdraw(int partition) {
+    Stay stay = Objects.requireNonNullElseGet(stays.remove(partition), Stay::new);
+    List<CompletableFuture<Result>> polls;
+    boolean isIdle;
+    synchronized (stay) {
+      stay.isLeaving = true;
+      isIdle = stay.holds == 0;
+      polls = List.copyOf(stay.polls);
+    }
+    polls.forEach(poll -> poll.complete(Result.NOT_HERE));
+    if (isIdle) {
+      stay.drained.complete(null);
+    }
+    return stay;
+  }
+
+  boolean isServing(int partition) {
+    return stays.containsKey(partition) && hosting.isServing(partition);
+  }
+
+  /** See {@link Region#hold}. */
+  Optional<Hold> hold(int partition) {
+    Stay stay = stays.get(partition);
+    if (stay == null || !hosting.isServing(partition)) {
+      return Optional.empty();
+    }
+    synchronized (stay) {
+      if (stay.isLeaving) {
+        return Optional.empty();
+      }
+      stay.holds++;
+    }
+    AtomicBoolean isOpen = new AtomicBoolean(true);
+    return Optional.of(
+        () -> {
+          if (isOpen.getAndSet(false)) {
+            release(stay);
+          }
+        });
+  }
+
+  private static void release(Stay stay) {
+    boolean isDrained;
+    synchronized (stay) {
+      isDrained = --stay.holds == 0 && stay.isLeaving;
+    }
+    if (isDrained) {
+      stay.drained.complete(null);
+    }
+  }
+
+  /** Runs a call on the current thread. The stage completes by the request's timeout. */
+  CompletableFuture<Result> run(String service, Request request, boolean isPoll) {
+    int partition = request.partition();
+    CompletableFuture<Result> result = new CompletableFuture<>();
+    if (partition >= 0 && !(isPoll ? watch(partition, result) : holdFor(partition, result))) {
+      return CompletableFuture.completedFuture(Result.NOT_HERE);
+    }
+    Service handler = handlers.get(service);
+    if (handler == null) {
+      String cause =
+          "the worker has no service "
+              + service
+              + "; give all workers the same settings and release";
+      result.complete(Result.of(Outcome.FAILED, cause));
+      return result;
+    }
+    CompletionStage<byte[]> response;
+    try {
+      response = handler.handle(request);
+    } catch (RuntimeException e) {
+      response = CompletableFuture.failedFuture(e);
+    }
+    response.whenComplete(
+        (bytes, error) ->
+            result.complete(
+                error == null ? done(bytes) : failure(service, partition, Failures.cause(error))));
+    return result.completeOnTimeout(
+        Result.of(Outcome.UNKNOWN, "the request has timed out"),
+        request.timeout().toNanos(),
+        TimeUnit.NANOSECONDS);
+  }
+
+  private boolean holdFor(int partition, CompletableFuture<Result> result) {
+    Optional<Hold> hold = hold(partition);
+    hold.ifPresent(it -> result.thenRun(it::close));
+    return hold.isPresent();
+  }
+
+  private boolean watch(int partition, CompletableFuture<Result> poll) {
+    Stay stay = stays.get(partition);
+    if (stay == null || !hosting.isServing(partition)) {
+      return false;
+    }
+    synchronized (stay) {
+      if (stay.isLeaving) {
+        return false;
+      }
+      stay.polls.add(poll);
+    }
+    poll.thenRun(() -> stay.forget(poll));
+    return true;
+  }
+
+  private static Result done(byte[] response) {
+    return response.length <= Region.MAX_BYTES
+        ? new Result(Outcome.DONE, response)
+        : Result.of(Outcome.FAILED, "the response exceeds " + Region.MAX_BYTES + " bytes");
+  }
+
+  private static Result failure(String service, int partition, Throwable cause) {
+    if (cause instanceof PartitionUnavailableException closed && closed.partition() == partition) {
+      return Result.NOT_HERE;
+    }
+    LOG.debug("the service {} has failed", service, cause);
+    return Result.of(
+        Outcome.FAILED, Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+  }
+}
