@@ -4,10 +4,14 @@ import dev.converge.node.cli.local.ChildCommand;
 import dev.converge.node.cli.local.LocalBroker;
 import dev.converge.node.cli.local.LocalCluster;
 import dev.converge.node.cli.local.LocalLayout;
+import dev.converge.node.cli.local.LocalNodes;
+import dev.converge.node.cli.local.LocalRegions;
 import dev.converge.node.cli.local.LocalStorage;
+import dev.converge.node.cli.local.LocalTopology;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -23,11 +27,14 @@ import picocli.CommandLine.Spec;
     name = "local",
     description = {
       "Run a local cluster for development.",
-      "Each node runs in its own process and is restarted if it exits. Press Ctrl-C to"
+      "Each node or worker runs in its own process and is restarted if it exits. Press Ctrl-C to"
           + " stop the cluster."
     },
     mixinStandardHelpOptions = true)
 final class LocalCommand implements Callable<Integer> {
+  private static final int DEFAULT_NODES = 3;
+  private static final int DEFAULT_WORKERS = 2;
+
   private final Class<?> mainClass;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -35,8 +42,24 @@ final class LocalCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Number of nodes, 1 to 16. Default: ${DEFAULT-VALUE}.")
-  private int nodes = 3;
+      description = "Number of nodes, 1 to 16. Default: " + DEFAULT_NODES + ".")
+  private @Nullable Integer nodes;
+
+  @Option(
+      names = "--workers",
+      paramLabel = "N",
+      description =
+          "Run a region with N workers instead of nodes. Without --database, this also starts"
+              + " a PostgreSQL server from the installed programs.")
+  private @Nullable Integer workers;
+
+  @Option(
+      names = "--regions",
+      paramLabel = "N",
+      description =
+          "Run N regions, named eu, us, ap and so on. Each has two workers unless --workers is"
+              + " set. The limit is 8 regions and 16 workers in total.")
+  private @Nullable Integer regions;
 
   @Option(
       names = "--data",
@@ -59,8 +82,8 @@ final class LocalCommand implements Callable<Integer> {
       names = "--remote-port",
       paramLabel = "PORT",
       description =
-          "Replication port of the first node. The others use the following ports. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "Replication port of the first node. The others use the following ports, and workers"
+              + " need two each. Default: ${DEFAULT-VALUE}.")
   private int remotePort = 25551;
 
   @Option(
@@ -92,7 +115,7 @@ final class LocalCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Number of partitions: 1, 2, 4, 8, 16, 32 or 64. It must match the existing data."
-              + " Default: 1.")
+              + " Default: 1, or 16 for regions.")
   private @Nullable Integer partitions;
 
   @Option(
@@ -100,8 +123,8 @@ final class LocalCommand implements Callable<Integer> {
       paramLabel = "URL",
       description =
           "Store the data in PostgreSQL, such as jdbc:postgresql://localhost/test?user=ada. Node N"
-              + " uses schemas named converge_node_N, which --fresh drops. The password is read"
-              + " from CONVERGE_DATABASE_PASSWORD.")
+              + " uses schemas named converge_node_N, and region R converge_region_R; --fresh"
+              + " drops them. The password is read from CONVERGE_DATABASE_PASSWORD.")
   private @Nullable String database;
 
   LocalCommand(Class<?> mainClass) {
@@ -128,27 +151,47 @@ final class LocalCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop"));
     if (cluster.awaitFailure()) {
       throw new StartupException(
-          "All nodes failed to start; see the output above and node.log in their data"
-              + " directories.");
+          ("All " + layout.topology().noun() + "s failed to start;")
+              + " see the output above and node.log in their data directories.");
     }
     return 0;
   }
 
   private LocalLayout layout() {
     try {
+      LocalTopology topology = topology();
       return new LocalLayout(
-          nodes,
+          topology instanceof LocalRegions all
+              ? all.processes()
+              : Objects.requireNonNullElse(nodes, DEFAULT_NODES),
           data,
           httpPort,
           remotePort,
           Optional.ofNullable(config),
           secure,
           mqttPort == null ? OptionalInt.empty() : OptionalInt.of(mqttPort),
-          new LocalStorage(
-              partitions == null ? OptionalInt.empty() : OptionalInt.of(partitions),
-              Optional.ofNullable(database)));
+          topology);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private LocalTopology topology() {
+    LocalStorage storage =
+        new LocalStorage(
+            partitions == null ? OptionalInt.empty() : OptionalInt.of(partitions),
+            Optional.ofNullable(database));
+    if (workers == null && regions == null) {
+      return new LocalNodes(storage);
+    }
+    if (nodes != null) {
+      throw new IllegalArgumentException(
+          "--nodes cannot be combined with --workers or --regions, because a region consists of"
+              + " workers. Remove --nodes.");
+    }
+    return new LocalRegions(
+        Objects.requireNonNullElse(regions, 1),
+        Objects.requireNonNullElse(workers, DEFAULT_WORKERS),
+        storage);
   }
 }

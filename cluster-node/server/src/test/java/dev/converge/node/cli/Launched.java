@@ -16,13 +16,15 @@ import java.util.regex.Pattern;
 /** A process of {@link FakeMain}, leader of a process group of its own, with what it prints. */
 final class Launched implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final Pattern STARTED = Pattern.compile("(node-\\d+) started, process (\\d+)");
+  private static final Pattern STARTED = Pattern.compile("([a-z]+-\\d+) started, process (\\d+)");
 
   private final Process process;
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final Thread reader;
+  private final Duration limit;
 
-  private Launched(Process process) {
+  private Launched(Process process, Duration limit) {
+    this.limit = limit;
     this.process = process;
     this.reader = new Thread(() -> process.inputReader().lines().forEach(lines::add), "launched");
     reader.setDaemon(true);
@@ -30,6 +32,16 @@ final class Launched implements AutoCloseable {
   }
 
   static Launched run(String... args) throws IOException {
+    return launch(FakeMain.class, " -Dconverge.node.stop-timeout=2s", LIMIT, args);
+  }
+
+  /** Runs the real command line, whose nodes take longer to start. */
+  static Launched runReal(String... args) throws IOException {
+    return launch(Main.class, "", Duration.ofMinutes(3), args);
+  }
+
+  private static Launched launch(Class<?> main, String options, Duration limit, String... args)
+      throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -40,14 +52,12 @@ final class Launched implements AutoCloseable {
                 "--default-signal=INT",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
-                FakeMain.class.getName()));
+                main.getName()));
     command.addAll(List.of(args));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-    builder
-        .environment()
-        .put("CONVERGE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dconverge.node.stop-timeout=2s");
-    return new Launched(builder.start());
+    builder.environment().put("CONVERGE_JAVA_OPTS", "-XX:TieredStopAtLevel=1" + options);
+    return new Launched(builder.start(), limit);
   }
 
   List<String> lines() {
@@ -56,7 +66,7 @@ final class Launched implements AutoCloseable {
 
   Launched awaitLine(String part) {
     await("a line with \"" + part + "\" in " + lines)
-        .atMost(LIMIT)
+        .atMost(limit)
         .until(() -> lines.stream().anyMatch(l -> l.contains(part)));
     return this;
   }
@@ -96,7 +106,7 @@ final class Launched implements AutoCloseable {
   }
 
   int awaitExit() throws InterruptedException {
-    assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+    assertThat(process.waitFor(limit.toSeconds(), TimeUnit.SECONDS))
         .as("the process should end; it printed %s", lines)
         .isTrue();
     reader.join(LIMIT.toMillis());

@@ -31,8 +31,14 @@ final class Announcer {
 
   String starting() {
     return String.format(
-        "Starting %d node%s with data in %s; each node logs to node.log in its subdirectory.",
-        layout.nodes(), layout.nodes() == 1 ? "" : "s", layout.data());
+        "Starting %d %s%s with data in %s; each %s logs to node.log in its subdirectory.",
+        layout.nodes(), noun(), layout.nodes() == 1 ? "" : "s", layout.data(), noun());
+  }
+
+  String started(LocalPostgres server) {
+    return String.format(
+        "PostgreSQL started at %s; its data, log and password are in %s.",
+        server.address(), layout.data().resolve(LocalPostgres.FOLDER));
   }
 
   String started(int node, long pid) {
@@ -51,7 +57,7 @@ final class Announcer {
           String.format(
               "%s ready%s at %s", layout.name(r.node()), again(r.again()), url(r.node())));
     } else if (said instanceof Effect.SayUp u) {
-      return u.again() ? List.of("All nodes are ready again.") : up(millis);
+      return u.again() ? List.of("All " + noun() + "s are ready again.") : up(millis);
     } else if (said instanceof Effect.SayDied d) {
       String line =
           String.format(
@@ -73,18 +79,33 @@ final class Announcer {
               "%s did not stop within %s; killing it",
               layout.name(k.node()), seconds(k.limitMillis())));
     }
-    return List.of(said instanceof Effect.SayStopping ? "Stopping." : "All nodes have stopped.");
+    return List.of(
+        said instanceof Effect.SayStopping ? "Stopping." : "All " + noun() + "s have stopped.");
   }
 
   private List<String> up(long millis) {
     String urls = layout.urls().stream().map(URI::toString).collect(Collectors.joining("  "));
     List<String> lines = new ArrayList<>();
     lines.add("The cluster is up after " + seconds(millis) + ": " + urls);
+    if (layout.topology() instanceof LocalRegions regions) {
+      regions.names().forEach(name -> lines.add(region(regions, name)));
+    }
     lines.addAll(
         security
             .map(it -> it.lines(layout))
             .orElse(List.of("Console: " + layout.url(1) + "/   Stop: Ctrl-C")));
     return lines;
+  }
+
+  private String region(LocalRegions regions, String name) {
+    return regions
+        .workersOf(name)
+        .mapToObj(n -> url(n).toString())
+        .collect(Collectors.joining("  ", "Region " + name + ": ", ""));
+  }
+
+  private String noun() {
+    return layout.topology().noun();
   }
 
   private List<String> withTail(String line, int node, List<String> tail) {

@@ -40,16 +40,19 @@ public final class LocalCluster implements AutoCloseable {
   private final CountDownLatch over = new CountDownLatch(1);
   private final long startedAt = now();
   private final ReadyProbe probe;
+  private final Optional<LocalPostgres> postgres;
   private final Map<Integer, ChildProcess> processes = new ConcurrentHashMap<>();
   private volatile boolean failed;
 
   private LocalCluster(
       LocalLayout layout,
       Optional<LocalSecurity> security,
+      Optional<LocalPostgres> postgres,
       ChildCommand command,
       Supervision.Limits limits,
       Consumer<String> console) {
     this.layout = layout;
+    this.postgres = postgres;
     this.command = command;
     this.limits = limits;
     this.console = console;
@@ -80,12 +83,17 @@ public final class LocalCluster implements AutoCloseable {
       Supervision.Limits limits,
       Consumer<String> console)
       throws StartupException {
-    Preflight.run(layout, fresh);
-    Optional<LocalSecurity> security =
-        layout.isSecure() ? Optional.of(LocalSecurity.of(layout)) : Optional.empty();
-    LocalCluster cluster = new LocalCluster(layout, security, command, limits, console);
-    Daemon.thread("supervisor", cluster::supervise).start();
-    return cluster;
+    Optional<LocalPostgres> postgres = Preflight.run(layout, fresh);
+    try {
+      Optional<LocalSecurity> security =
+          layout.isSecure() ? Optional.of(LocalSecurity.of(layout)) : Optional.empty();
+      LocalCluster cluster = new LocalCluster(layout, security, postgres, command, limits, console);
+      Daemon.thread("supervisor", cluster::supervise).start();
+      return cluster;
+    } catch (StartupException | RuntimeException e) {
+      postgres.ifPresent(LocalPostgres::close);
+      throw e;
+    }
   }
 
   /** Returns the roots of the nodes' HTTP APIs, in order. */
@@ -118,7 +126,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Stops all nodes and waits for their end; by force after a limit. Idempotent. */
+  /** Stops all nodes, by force after a limit, and then the cluster's own database. Idempotent. */
   @Override
   public void close() {
     inputs.add(new Input.Stop());
@@ -128,9 +136,11 @@ public final class LocalCluster implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    postgres.ifPresent(LocalPostgres::close);
   }
 
   private void supervise() {
+    postgres.ifPresent(server -> console.accept(announcer.started(server)));
     console.accept(announcer.starting());
     Supervision.Step step = Supervision.begin(layout.nodes(), limits);
     try {

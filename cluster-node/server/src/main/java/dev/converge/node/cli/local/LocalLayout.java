@@ -9,8 +9,8 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * The names, ports and folders of a local cluster's nodes. Node n is {@code node-n}, on the n-th
- * port of each row, in {@code data/node-n}. Immutable.
+ * The names, ports and folders of a local cluster's nodes. Node n is on the n-th port of each row,
+ * in the directory of its name. A worker counts as a node. Immutable.
  *
  * @param nodes how many, 1 to {@value #MAX_NODES}
  * @param data the folder of all data
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * @param settings a configuration file whose settings all nodes share, over the built-in ones
  * @param isSecure whether the nodes have certificates, and ask who somebody is
  * @param mqttPort the port of a broker on this machine, over which the nodes serve devices
- * @param storage the nodes' partitions and database
+ * @param topology the nodes' names, storage and peers
  */
 public record LocalLayout(
     int nodes,
@@ -29,7 +29,7 @@ public record LocalLayout(
     Optional<Path> settings,
     boolean isSecure,
     OptionalInt mqttPort,
-    LocalStorage storage) {
+    LocalTopology topology) {
   /** The most nodes that one machine is asked to run. */
   public static final int MAX_NODES = 16;
 
@@ -48,12 +48,14 @@ public record LocalLayout(
           "--nodes must be from 1 to " + MAX_NODES + ", not " + nodes);
     }
     checkRow("--http-port", httpPort, nodes);
-    checkRow("--remote-port", remotePort, nodes);
+    int remotePorts = nodes * topology.remotePortsEach();
+    checkRow("--remote-port", remotePort, remotePorts);
     mqttPort.ifPresent(port -> checkRow("--mqtt", port, 1));
-    if (Math.abs(httpPort - remotePort) < nodes) {
+    int distance = httpPort < remotePort ? nodes : remotePorts;
+    if (Math.abs(httpPort - remotePort) < distance) {
       throw new IllegalArgumentException(
           ("--http-port " + httpPort + " and --remote-port " + remotePort)
-              + (" must be at least " + nodes + " apart, because each starts a range of ports"));
+              + (" must be at least " + distance + " apart, because each starts a range of ports"));
     }
   }
 
@@ -73,7 +75,7 @@ public record LocalLayout(
         settings,
         isSecure,
         OptionalInt.empty(),
-        LocalStorage.DEFAULT);
+        new LocalNodes(LocalStorage.DEFAULT));
   }
 
   /** Creates a layout open to all programs of this machine. */
@@ -90,7 +92,7 @@ public record LocalLayout(
 
   /** Returns the name of node {@code n}, from 1. */
   public String name(int n) {
-    return "node-" + n;
+    return topology.name(n);
   }
 
   /** Returns the folder of node {@code n}, from 1. */
@@ -106,6 +108,13 @@ public record LocalLayout(
   /** Returns the roots of the HTTP APIs of all nodes, in order. */
   public List<URI> urls() {
     return IntStream.rangeClosed(1, nodes).mapToObj(this::url).toList();
+  }
+
+  /** Returns whether a node or the broker listens on {@code port}. */
+  boolean usesPort(int port) {
+    return (port >= httpPort && port < httpPort + nodes)
+        || (port >= remotePort && port < remotePort + nodes * topology.remotePortsEach())
+        || (mqttPort.isPresent() && mqttPort.getAsInt() == port);
   }
 
   Path configFile(int n) {
@@ -125,7 +134,8 @@ public record LocalLayout(
     text.append(
             "# Written by \"converge local\" on every start. Do not edit: changes are"
                 + " overwritten.\n")
-        .append("include required(classpath(\"local-cluster.conf\"))\n");
+        .append("include required(classpath(\"local-cluster.conf\"))\n")
+        .append(topology.defaultsText());
     settings.ifPresent(
         file ->
             text.append("include required(file(")
@@ -135,9 +145,8 @@ public record LocalLayout(
     text.append("\n  node.data-dir = ").append(quoted(folder(n)));
     // Shorter than the launcher's own patience, so that a node ends itself before it is killed.
     text.append("\n  node.stop-timeout = 10s\n");
-    text.append("  http { host = ").append(listener(httpPort + n - 1)).append(" }\n");
-    text.append("  remote { host = ").append(listener(remotePort + n - 1)).append(" }\n");
-    text.append(storage.configText(n));
+    text.append("  http ").append(listener(httpPort + n - 1));
+    text.append("\n  remote ").append(listener(remotePort + n - 1)).append('\n');
     if (mqttPort.isPresent()) {
       text.append("  edge.mqtt.url = ")
           .append(ConfigUtil.quoteString(LocalBroker.url(mqttPort.getAsInt())));
@@ -149,27 +158,21 @@ public record LocalLayout(
       text.append("\n  security.idempotency-per-caller = on\n  security.jwt.require-scopes = on");
       text.append("\n  security.jwt.device-lifetime = 365d");
       text.append("\n  security.tls {\n    certificate = ")
-          .append(quoted(certificates.resolve(name(n) + ".crt")))
+          .append(quoted(certificates.resolve(topology.replicaName(n) + ".crt")))
           .append("\n    key = ")
-          .append(quoted(certificates.resolve(name(n) + ".key")))
+          .append(quoted(certificates.resolve(topology.replicaName(n) + ".key")))
           .append("\n    authorities = ")
           .append(quoted(LocalSecurity.authority(data)))
           .append("\n  }\n");
     }
-    text.append("  peers = [\n");
-    for (int peer = 1; peer <= nodes; peer++) {
-      text.append("    { name = ").append(name(peer));
-      text.append(", remote { host = ").append(listener(remotePort + peer - 1)).append(" }");
-      text.append(", http { host = ").append(listener(httpPort + peer - 1)).append(" } }\n");
-    }
-    return text.append("  ]\n}\n").toString();
+    return text.append("}\n").append(topology.configText(this, n)).toString();
   }
 
-  private static String quoted(Path path) {
+  static String quoted(Path path) {
     return ConfigUtil.quoteString(path.toString());
   }
 
-  private static String listener(int port) {
-    return HOST + ", port = " + port;
+  static String listener(int port) {
+    return "{ host = " + HOST + ", port = " + port + " }";
   }
 }

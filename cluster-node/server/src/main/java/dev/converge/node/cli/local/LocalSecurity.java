@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -55,8 +56,14 @@ record LocalSecurity(String token, SSLContext trust) {
     Path data = layout.data();
     try {
       CertificateAuthority authority = CertificateAuthority.in(certificates(data));
-      for (int n = 1; n <= layout.nodes(); n++) {
-        authority.issueNode(layout.name(n), List.of(LocalLayout.HOST, "localhost"));
+      // The workers of a region share its certificate.
+      List<String> names =
+          IntStream.rangeClosed(1, layout.nodes())
+              .mapToObj(layout.topology()::replicaName)
+              .distinct()
+              .toList();
+      for (String name : names) {
+        authority.issueNode(name, List.of(LocalLayout.HOST, "localhost"));
       }
       return new LocalSecurity(token(data), Authorities.trusting(authority(data)));
     } catch (IOException | IllegalArgumentException e) {

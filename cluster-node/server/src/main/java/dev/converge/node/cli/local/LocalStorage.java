@@ -6,12 +6,6 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
@@ -21,8 +15,7 @@ import java.util.regex.Pattern;
  * How the nodes of a local cluster store their data. Immutable.
  *
  * @param partitions the partition count; empty to leave it to the settings
- * @param database the JDBC URL of a PostgreSQL database, in which node n has the schema {@code
- *     converge_node_n}; empty for SQLite
+ * @param database the JDBC URL of a PostgreSQL database, in which each node or region has a schema
  */
 public record LocalStorage(OptionalInt partitions, Optional<String> database) {
   /** The storage that the settings describe. */
@@ -31,11 +24,6 @@ public record LocalStorage(OptionalInt partitions, Optional<String> database) {
 
   private static final String PASSWORD = "CONVERGE_DATABASE_PASSWORD";
   private static final Pattern USER = Pattern.compile("[?&]user=([^&]+)");
-
-  /** The schemas of any node, with those of its partitions and former incarnations. */
-  private static final String SCHEMAS =
-      "SELECT nspname FROM pg_catalog.pg_namespace"
-          + " WHERE nspname ~ '^converge_node_[0-9]+(_p[0-9]+)?(_(attic|done)_[0-9]+)?$'";
 
   /**
    * Validates the count and the URL.
@@ -54,17 +42,17 @@ public record LocalStorage(OptionalInt partitions, Optional<String> database) {
     }
     if (database.isPresent() && database.get().contains("currentSchema=")) {
       throw new IllegalArgumentException(
-          "--database must not set currentSchema, because each node gets its own schema");
+          "--database must not set currentSchema, because each node or region gets its own schema");
     }
   }
 
-  /** Returns the lines for the {@code converge} section of node {@code n}, from 1. */
-  String configText(int n) {
+  /** Returns the lines for the {@code converge} section of the schema's owner. */
+  String configText(String schema) {
     StringBuilder text = new StringBuilder();
     partitions.ifPresent(count -> text.append("  partitions.count = ").append(count).append('\n'));
     if (database.isPresent()) {
       String url = database.get();
-      String own = url + (url.contains("?") ? "&" : "?") + "currentSchema=" + schema(n);
+      String own = url + (url.contains("?") ? "&" : "?") + "currentSchema=" + schema;
       text.append("  database.kind = postgresql\n");
       text.append("  database.url = ").append(ConfigUtil.quoteString(own)).append('\n');
       text.append("  database.user = ").append(ConfigUtil.quoteString(user(url))).append('\n');
@@ -74,50 +62,18 @@ public record LocalStorage(OptionalInt partitions, Optional<String> database) {
   }
 
   /**
-   * Creates the nodes' schemas, if they are on PostgreSQL.
+   * Creates the schemas, if there is a database.
    *
    * @param fresh whether to drop those of this or an earlier, larger cluster first
    */
-  void prepare(int nodes, boolean fresh) throws StartupException {
+  void prepare(LocalSchemas schemas, boolean fresh) throws StartupException {
     if (database.isEmpty()) {
       return;
     }
     String url = database.get();
     DatabaseAddress address =
         DatabaseAddress.postgresql(url, user(url), System.getenv().getOrDefault(PASSWORD, ""));
-    try (Connection connection = address.connect();
-        Statement statement = connection.createStatement()) {
-      // A node that still runs holds locks on its tables.
-      statement.execute("SET lock_timeout = '10s'");
-      if (fresh) {
-        // One by one: a single transaction would run out of locks with many partitions.
-        for (String schema : schemas(statement)) {
-          statement.execute("DROP SCHEMA " + schema + " CASCADE");
-        }
-      }
-      for (int n = 1; n <= nodes; n++) {
-        statement.execute("CREATE SCHEMA IF NOT EXISTS " + schema(n));
-      }
-    } catch (SQLException e) {
-      throw new StartupException(
-          ("The nodes' schemas cannot be created at " + address + " (" + e.getMessage() + ").")
-              + (" Check the URL, its user parameter and " + PASSWORD + "."),
-          e);
-    }
-  }
-
-  private static List<String> schemas(Statement statement) throws SQLException {
-    List<String> names = new ArrayList<>();
-    try (ResultSet rows = statement.executeQuery(SCHEMAS)) {
-      while (rows.next()) {
-        names.add(rows.getString(1));
-      }
-    }
-    return names;
-  }
-
-  private static String schema(int n) {
-    return "converge_node_" + n;
+    schemas.prepare(address, fresh, "Check the URL, its user parameter and " + PASSWORD + ".");
   }
 
   /** Returns the user in the URL, or that of the operating system, as {@code psql} does. */

@@ -15,40 +15,70 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The checks before a local cluster starts; each failure says in one line what to do. */
 final class Preflight {
-  private static final Pattern NODE_FOLDER = Pattern.compile("node-[0-9]+");
   private static final List<String> OF_THE_LAYOUT =
       List.of("node", "http.host", "http.port", "remote", "peers", "actors.port");
+  private static final List<String> OF_REGIONS = List.of("region", "regions", "actors.host");
 
   private Preflight() {}
 
   /**
    * Checks settings, folders and ports, forgets the data if asked to, and writes each node's
    * configuration. The data is forgotten only when everything else is right.
+   *
+   * @return the PostgreSQL server that was started for regions without a database
    */
-  static void run(LocalLayout layout, boolean fresh) throws StartupException {
+  static Optional<LocalPostgres> run(LocalLayout layout, boolean fresh) throws StartupException {
     if (layout.settings().isPresent()) {
-      checkSettings(layout.settings().get());
+      checkSettings(layout.settings().get(), layout.topology());
     }
+    if (layout.topology() instanceof LocalRegions regions
+        && regions.storage().database().isEmpty()) {
+      return Optional.of(runWithPostgres(layout, regions, fresh));
+    }
+    prepareStorage(layout, fresh);
+    writeConfigs(layout);
+    return Optional.empty();
+  }
+
+  private static LocalPostgres runWithPostgres(
+      LocalLayout layout, LocalRegions regions, boolean fresh) throws StartupException {
+    Path programs = PostgresPrograms.find();
+    prepareStorage(layout, fresh);
+    LocalPostgres postgres = LocalPostgres.start(programs, layout);
+    try {
+      regions.schemas().prepare(postgres.address(), false, "Delete the data with --fresh.");
+      writeConfigs(layout);
+      return postgres;
+    } catch (StartupException | RuntimeException e) {
+      postgres.close();
+      throw e;
+    }
+  }
+
+  private static void prepareStorage(LocalLayout layout, boolean fresh) throws StartupException {
     // The folders first: a second start of a running cluster is told so, not of a taken port.
     checkFolders(layout, fresh);
     checkPorts(layout);
-    layout.storage().prepare(layout.nodes(), fresh);
+    layout.topology().prepare(layout.nodes(), fresh);
     if (fresh) {
-      for (Path folder : nodeFolders(layout.data())) {
+      for (Path folder : nodeFolders(layout)) {
         delete(folder);
       }
     }
+  }
+
+  private static void writeConfigs(LocalLayout layout) throws StartupException {
     for (int n = 1; n <= layout.nodes(); n++) {
       writeConfig(layout, n);
     }
   }
 
-  private static void checkSettings(Path file) throws StartupException {
+  private static void checkSettings(Path file, LocalTopology topology) throws StartupException {
     Config said;
     try {
       said =
@@ -58,14 +88,20 @@ final class Preflight {
       throw new StartupException(
           "The configuration file " + file + " cannot be read: " + e.getMessage(), e);
     }
-    for (String key : OF_THE_LAYOUT) {
+    String count = "--" + topology.noun() + "s";
+    refuse(file, said, OF_THE_LAYOUT, "--http-port, --remote-port, " + count + " or --data");
+    if (topology instanceof LocalRegions) {
+      refuse(file, said, OF_REGIONS, "--regions, --workers or --database");
+    }
+  }
+
+  private static void refuse(Path file, Config said, List<String> keys, String options)
+      throws StartupException {
+    for (String key : keys) {
       if (said.hasPathOrNull("converge." + key)) {
         throw new StartupException(
-            file
-                + " sets converge."
-                + key
-                + ", which the local cluster manages. Remove the setting and use --http-port,"
-                + " --remote-port, --nodes or --data instead.");
+            (file + " sets converge." + key + ", which the local cluster manages.")
+                + (" Remove the setting and use " + options + " instead."));
       }
     }
   }
@@ -85,7 +121,7 @@ final class Preflight {
       DataFolderLock.acquire(layout.folder(n)).close();
     }
     if (fresh) {
-      for (Path folder : nodeFolders(layout.data())) {
+      for (Path folder : nodeFolders(layout)) {
         DataFolderLock.acquire(folder).close();
       }
     }
@@ -95,6 +131,10 @@ final class Preflight {
     for (int n = 1; n <= layout.nodes(); n++) {
       checkPort(layout.httpPort() + n - 1, "HTTP on " + layout.name(n), "--http-port");
       checkPort(layout.remotePort() + n - 1, "replication on " + layout.name(n), "--remote-port");
+      if (layout.topology() instanceof LocalRegions) {
+        int port = layout.remotePort() + layout.nodes() + n - 1;
+        checkPort(port, "cluster traffic on " + layout.name(n), "--remote-port");
+      }
     }
   }
 
@@ -114,13 +154,12 @@ final class Preflight {
     }
   }
 
-  /**
-   * Returns the folders that nodes of this or an earlier, larger cluster have left in {@code data}.
-   */
-  private static List<Path> nodeFolders(Path data) throws StartupException {
+  /** Returns the folders that nodes of this or an earlier, larger cluster have left. */
+  private static List<Path> nodeFolders(LocalLayout layout) throws StartupException {
+    Path data = layout.data();
     try (Stream<Path> entries = Files.list(data)) {
       return entries
-          .filter(p -> NODE_FOLDER.matcher(p.getFileName().toString()).matches())
+          .filter(p -> layout.topology().ownsFolder(p.getFileName().toString()))
           .filter(p -> Files.isDirectory(p, LinkOption.NOFOLLOW_LINKS))
           .sorted()
           .toList();
@@ -144,6 +183,9 @@ final class Preflight {
     Path file = layout.configFile(n);
     try {
       Files.createDirectories(layout.folder(n));
+      if (layout.topology() instanceof LocalRegions regions) {
+        Files.createDirectories(LocalRegions.sharedDir(layout.data(), regions.replicaName(n)));
+      }
       Files.writeString(file, layout.configText(n));
       ConfigLoader.load(file);
     } catch (IOException e) {

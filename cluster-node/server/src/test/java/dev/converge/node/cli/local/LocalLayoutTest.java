@@ -55,7 +55,14 @@ class LocalLayoutTest {
         new LocalStorage(OptionalInt.of(4), Optional.of("jdbc:postgresql://db/test?user=ada"));
     LocalLayout layout =
         new LocalLayout(
-            3, folder, 8551, 25551, Optional.empty(), false, OptionalInt.empty(), storage);
+            3,
+            folder,
+            8551,
+            25551,
+            Optional.empty(),
+            false,
+            OptionalInt.empty(),
+            new LocalNodes(storage));
 
     var loaded =
         ConfigLoader.load(Files.writeString(folder.resolve("x.conf"), layout.configText(2)));

@@ -38,7 +38,7 @@ class LocalStorageTest {
   }
 
   @Test
-  void freshDropsTheSchemasOfTheNodesAndNoOthers() throws Exception {
+  void freshDropsTheSchemasOfTheNodesOrRegionsAndNoOthers() throws Exception {
     try (EmbeddedPostgres server = postgres();
         Connection connection = server.getPostgresDatabase().getConnection();
         Statement statement = connection.createStatement()) {
@@ -47,12 +47,25 @@ class LocalStorageTest {
       statement.execute("CREATE SCHEMA converge_node_1_p3_attic_7");
       statement.execute("CREATE SCHEMA converge_node_1_reports");
 
-      storage.prepare(2, false);
+      new LocalNodes(storage).prepare(2, false);
       assertThat(schemas(statement)).hasSize(4).contains("converge_node_1", "converge_node_2");
 
-      storage.prepare(1, true);
+      new LocalNodes(storage).prepare(1, true);
       assertThat(schemas(statement))
           .containsExactlyInAnyOrder("converge_node_1", "converge_node_1_reports");
+
+      new LocalRegions(2, 1, storage).prepare(2, false);
+      assertThat(schemas(statement)).contains("converge_region_eu", "converge_region_us");
+      statement.execute("CREATE SCHEMA converge_region_us_p15");
+      statement.execute("CREATE SCHEMA converge_region_mars");
+
+      new LocalRegions(1, 1, storage).prepare(1, true);
+      assertThat(schemas(statement))
+          .containsExactlyInAnyOrder(
+              "converge_node_1",
+              "converge_node_1_reports",
+              "converge_region_eu",
+              "converge_region_mars");
     }
   }
 }

@@ -1,0 +1,164 @@
+package dev.converge.node.cli.local;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.ConfigUtil;
+import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.security.WholeFiles;
+import dev.converge.pekko.journal.DatabaseAddress;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The PostgreSQL server of local regions that were given no database. It listens on loopback,
+ * requires a generated password, and keeps its files below the cluster's data directory. A shell
+ * script runs it, and also stops it if this JVM is killed. Thread-safe.
+ */
+final class LocalPostgres implements AutoCloseable {
+  /** Its directory in the cluster's data directory. */
+  static final String FOLDER = "local-postgresql";
+
+  private static final String USER = "converge";
+  private static final String SETTINGS = "connection.conf";
+  private static final long STOP_SECONDS = 20;
+
+  /** Covers a worker's pools, and those of a killed predecessor that are not yet closed. */
+  private static final int CONNECTIONS_PER_WORKER = 50;
+
+  private static final int SPARE_CONNECTIONS = 50;
+
+  private final Process script;
+  private final DataFolderLock lock;
+  private final DatabaseAddress address;
+
+  private LocalPostgres(Process script, DataFolderLock lock, DatabaseAddress address) {
+    this.script = script;
+    this.lock = lock;
+    this.address = address;
+  }
+
+  /** Returns the settings in HOCON that connect a worker to a schema of the started server. */
+  static String configText(Path data, String schema) {
+    Path file = data.resolve(FOLDER).resolve(SETTINGS).toAbsolutePath();
+    return ("include required(file(" + LocalLayout.quoted(file) + "))\n")
+        + ("converge.database.url = ${" + FOLDER + ".url}")
+        + (ConfigUtil.quoteString("?currentSchema=" + schema) + "\n");
+  }
+
+  /**
+   * Starts the server, after creating its files if necessary, and waits until it accepts
+   * connections.
+   *
+   * @param programs see {@link PostgresPrograms#find}
+   */
+  static LocalPostgres start(Path programs, LocalLayout layout) throws StartupException {
+    Path folder = layout.data().resolve(FOLDER);
+    DataFolderLock lock = DataFolderLock.acquire(folder);
+    try {
+      int port = port(folder, layout);
+      String url = "jdbc:postgresql://" + LocalLayout.HOST + ":" + port + "/postgres";
+      String password = remembered(folder.resolve("password"), UUID.randomUUID().toString());
+      writeSettings(folder, url, password);
+      int connections = SPARE_CONNECTIONS + CONNECTIONS_PER_WORKER * layout.nodes();
+      Process script = run(folder, programs, port, connections);
+      return new LocalPostgres(script, lock, DatabaseAddress.postgresql(url, USER, password));
+    } catch (IOException | NumberFormatException e) {
+      lock.close();
+      throw new StartupException(
+          ("PostgreSQL failed to start in " + folder + " (" + e.getMessage() + ").")
+              + " Remove the cause, delete the data with --fresh, or name a running server with"
+              + " --database.",
+          e);
+    }
+  }
+
+  /** Writes the file that {@link #configText} includes. Only its owner can read it. */
+  static void writeSettings(Path folder, String url, String password) throws IOException {
+    String text =
+        (FOLDER + ".url = " + ConfigUtil.quoteString(url) + "\n")
+            + ("converge.database { kind = postgresql, user = " + USER)
+            + (", password = " + ConfigUtil.quoteString(password) + " }\n");
+    WholeFiles.write(folder.resolve(SETTINGS), text.getBytes(UTF_8), true);
+  }
+
+  /** Keeps the port of the first start, because a region stores the URLs of its servers. */
+  private static int port(Path folder, LocalLayout layout) throws IOException {
+    int free;
+    do {
+      free = FreePorts.row(1, new Random());
+    } while (layout.usesPort(free));
+    int port = Integer.parseInt(remembered(folder.resolve("port"), Integer.toString(free)));
+    if (layout.usesPort(port) || !FreePorts.isFree(port)) {
+      throw new IOException("its port " + port + " is already in use");
+    }
+    return port;
+  }
+
+  /** Returns the value in a file, after writing {@code initial} to it if it is missing. */
+  private static String remembered(Path file, String initial) throws IOException {
+    if (!Files.exists(file)) {
+      WholeFiles.write(file, (initial + "\n").getBytes(UTF_8), true);
+    }
+    return Files.readString(file).strip();
+  }
+
+  private static Process run(Path folder, Path programs, int port, int connections)
+      throws IOException {
+    Path file = folder.resolve("postgresql.sh").toAbsolutePath();
+    try (InputStream source =
+        Objects.requireNonNull(LocalPostgres.class.getResourceAsStream("postgresql.sh"))) {
+      WholeFiles.write(file, source.readAllBytes(), false);
+    }
+    Process script =
+        new ProcessBuilder(
+                "sh",
+                file.toString(),
+                programs.toString(),
+                Integer.toString(port),
+                Integer.toString(connections))
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .start();
+    List<String> lines = new ArrayList<>();
+    try (BufferedReader output = script.inputReader(UTF_8)) {
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        if (line.equals("started")) {
+          return script;
+        }
+        lines.add(line.strip());
+      }
+    }
+    throw new IOException(String.join(" ", lines));
+  }
+
+  DatabaseAddress address() {
+    return address;
+  }
+
+  /** Stops the server and waits for its end. Idempotent. */
+  @Override
+  public synchronized void close() {
+    try (OutputStream input = script.getOutputStream()) {
+      input.write('\n');
+    } catch (IOException e) {
+      // The script has already ended.
+    }
+    try {
+      script.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    lock.close();
+  }
+}
