@@ -66,14 +66,14 @@ final class LocalPostgres implements AutoCloseable {
     Path folder = layout.data().resolve(FOLDER);
     DataFolderLock lock = DataFolderLock.acquire(folder);
     try {
-      int port = port(folder, layout);
+      int port = freePort(layout);
       String url = "jdbc:postgresql://" + LocalLayout.HOST + ":" + port + "/postgres";
-      String password = remembered(folder.resolve("password"), UUID.randomUUID().toString());
+      String password = password(folder.resolve("password"));
       writeSettings(folder, url, password);
       int connections = SPARE_CONNECTIONS + CONNECTIONS_PER_WORKER * layout.nodes();
       Process script = run(folder, programs, port, connections);
       return new LocalPostgres(script, lock, DatabaseAddress.postgresql(url, USER, password));
-    } catch (IOException | NumberFormatException e) {
+    } catch (IOException e) {
       lock.close();
       throw new StartupException(
           ("PostgreSQL failed to start in " + folder + " (" + e.getMessage() + ").")
@@ -92,23 +92,20 @@ final class LocalPostgres implements AutoCloseable {
     WholeFiles.write(folder.resolve(SETTINGS), text.getBytes(UTF_8), true);
   }
 
-  /** Keeps the port of the first start, because a region stores the URLs of its servers. */
-  private static int port(Path folder, LocalLayout layout) throws IOException {
-    int free;
+  /** Returns a free port, other than those on which the workers are about to listen. */
+  private static int freePort(LocalLayout layout) {
+    Random random = new Random();
+    int port;
     do {
-      free = FreePorts.row(1, new Random());
-    } while (layout.usesPort(free));
-    int port = Integer.parseInt(remembered(folder.resolve("port"), Integer.toString(free)));
-    if (layout.usesPort(port) || !FreePorts.isFree(port)) {
-      throw new IOException("its port " + port + " is already in use");
-    }
+      port = FreePorts.row(1, random);
+    } while (layout.usesPort(port));
     return port;
   }
 
-  /** Returns the value in a file, after writing {@code initial} to it if it is missing. */
-  private static String remembered(Path file, String initial) throws IOException {
+  /** Returns the password in a file, which the first start generates. */
+  private static String password(Path file) throws IOException {
     if (!Files.exists(file)) {
-      WholeFiles.write(file, (initial + "\n").getBytes(UTF_8), true);
+      WholeFiles.write(file, (UUID.randomUUID() + "\n").getBytes(UTF_8), true);
     }
     return Files.readString(file).strip();
   }
