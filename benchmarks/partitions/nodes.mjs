@@ -24,8 +24,8 @@ function postgresqlProgram(name) {
   return path.join(directory, name);
 }
 
-/** Starts a PostgreSQL server with default settings. As root, it runs as the user `nobody`. */
-export async function startPostgresql() {
+/** Starts a PostgreSQL server with default settings and any further options. As root, it runs as the user `nobody`. */
+export async function startPostgresql(...options) {
   const name = `postgresql-${++started}`;
   const data = path.join(folder, name);
   const port = await freePorts(1);
@@ -37,11 +37,12 @@ export async function startPostgresql() {
   execFileSync(command, [...prefix, postgresqlProgram('initdb'), '-N', '-A', 'trust', '-U', 'postgres', '-E', 'UTF8', data]);
   const query = (sql) =>
     execFileSync(postgresqlProgram('psql'), ['-h', '127.0.0.1', '-p', port, '-U', 'postgres', '-Atc', sql], { stdio: 'pipe' });
-  const args = [...prefix, postgresqlProgram('postgres'), '-D', data, '-p', port, '-k', '', '-h', '127.0.0.1'];
+  const args = [...prefix, postgresqlProgram('postgres'), '-D', data, '-p', port, '-k', '', '-h', '127.0.0.1', ...options];
   const { pid } = await start(name, command, args, {}, async () => query('SELECT 1'));
   return {
     settings: { kind: 'postgresql', url: `jdbc:postgresql://127.0.0.1:${port}/postgres`, user: 'postgres' },
     cpu: () => cpuOfTree(pid),
+    query: (sql) => String(query(sql)).trim(),
     connections: () => Number(query("SELECT count(*) - 1 FROM pg_stat_activity WHERE backend_type = 'client backend'")),
   };
 }

@@ -1,0 +1,200 @@
+// Each worker's share of a region's memory and CPU time, and the cost of a hop.
+//
+//   node benchmarks/regions/shares.mjs [capacity] [shares] [hop] [entities=150000] [keys=1000000] [rate=300] [seconds=60]
+//   node benchmarks/regions/shares.mjs hop rate=100 seconds=2       a short trial
+import { setTimeout as pause } from 'node:timers/promises';
+import { stopAll } from '../documents/servers.mjs';
+import {
+  figure,
+  header,
+  idsIn,
+  incrementAll,
+  inParallel,
+  json,
+  Ledger,
+  PARTITIONS,
+  range,
+  row,
+  runParts,
+  since,
+  startRegions,
+  sum,
+  until,
+} from './workers.mjs';
+
+const sizes = { entities: 150_000, keys: 1_000_000, rate: 300, seconds: 60 };
+const BATCH = 250;
+/** An entity that was used only once or twice is evicted early. */
+const USES = 3;
+const HEAP_MB = 768;
+
+const entityId = (i) => `e${i}`;
+const keyUrl = (region, i) => `${region.next().url}/v1/data/k${i}`;
+const percent = (part, whole) => Math.round((100 * part) / whole);
+
+async function startRegion(workers, heapMb) {
+  const settings = `converge.entities { idle-time = 2h, max-live = ${2 * sizes.entities + 10_000} }`;
+  return (await startRegions({ workers, heap: `${heapMb}m`, settings }))[0];
+}
+
+async function stop(region) {
+  await Promise.all(region.workers.map((worker) => worker.end('SIGKILL')));
+  await stopAll();
+}
+
+function inBatches(count, task) {
+  const numbers = (batch) => range(Math.min(BATCH, count - batch * BATCH)).map((i) => batch * BATCH + i);
+  return inParallel(Math.ceil(count / BATCH), 2, (batch) => task(numbers(batch)));
+}
+
+/** Writes all keys and entities. Rejects if the region keeps refusing a batch. */
+async function fill(region) {
+  await inBatches(sizes.keys, (numbers) => {
+    const operations = numbers.map((i) => ({ key: `k${i}`, type: 'lwwregister', op: 'set', value: i }));
+    const attempt = async () => {
+      const { results } = await json(`${region.next().url}/v1/data`, { body: { operations } });
+      const failed = results.find((result) => result.value === undefined);
+      if (failed) throw new Error(JSON.stringify(failed));
+      return true;
+    };
+    return until('a batch of keys is stored', attempt, 60);
+  });
+  await inBatches(sizes.entities, async (numbers) => {
+    for (const use of range(USES))
+      await incrementAll(
+        region.next().url,
+        numbers.map((i) => ({ id: entityId(i), key: `use-${use}` })),
+      );
+  });
+}
+
+/** Returns how many entities and keys are in the workers' memory. */
+async function held(region) {
+  const total = async (name) => sum(await Promise.all(region.workers.map((worker) => worker.metric(name))));
+  return { entities: await total('converge_entities_live'), keys: await total('converge_store_keys') };
+}
+
+/** Reads about 1,000 entities and 1,000 keys, and rejects if one has a wrong value. */
+async function checkSample(region) {
+  await inParallel(1000, 4, async (n) => {
+    const [i, k] = [sizes.entities, sizes.keys].map((count) => Math.floor((n * count) / 1000));
+    const { state } = await json(`${region.next().url}/v1/entities/counter/${entityId(i)}`);
+    if (state.value !== USES) throw new Error(`${entityId(i)} is ${state.value} after ${USES} writes`);
+    const { value } = await json(keyUrl(region, k));
+    if (value !== k) throw new Error(`k${k} is ${value}`);
+  });
+}
+
+async function capacity() {
+  header(`${sizes.entities} live entities and ${sizes.keys} keys`, 'Measured', 'Target');
+  for (const workers of [4, 1]) {
+    const region = await startRegion(workers, HEAP_MB);
+    const title = `${workers} × ${HEAP_MB} MB: live entities; keys`;
+    const target = workers === 1 ? 'do not fit' : 'fit';
+    const refusal = await fill(region).catch((error) => error);
+    if (refusal) {
+      if (workers > 1) throw refusal;
+      figure(
+        title,
+        region.workers[0].isRunning ? `refused: ${(refusal.cause ?? refusal).message}` : 'the worker exited',
+        target,
+      );
+    } else {
+      const { entities, keys } = await held(region);
+      const fits = entities >= sizes.entities && keys >= sizes.keys;
+      figure(title, `${entities}; ${keys}`, target, fits === workers > 1);
+      await checkSample(region);
+    }
+    await stop(region);
+  }
+}
+
+/** Calls `task` at a constant rate, and returns the CPU microseconds per second of each worker and of PostgreSQL. */
+async function cpuAtRate(region, task) {
+  const processes = [...region.workers, region.servers[0]];
+  const [began, before] = [performance.now(), processes.map((each) => each.cpu())];
+  await inParallel(sizes.rate * sizes.seconds, 32, async (i) => {
+    await pause(Math.max(0, began + (1000 * i) / sizes.rate - performance.now()));
+    await task(i);
+  });
+  const used = processes.map((each, i) => (each.cpu() - before[i]) / sizes.seconds);
+  if (since(began) > 1.1 * sizes.seconds)
+    row(`The rate was not reached: the next figure took ${since(began).toFixed(0)} s`);
+  return { workers: used.slice(0, -1), postgresql: used.at(-1) };
+}
+
+async function measureShares(workers) {
+  // The total heap is the same, so that one worker can hold everything.
+  const region = await startRegion(workers, (4 * HEAP_MB) / workers);
+  const empty = region.workers.map((worker) => worker.liveHeap());
+  await fill(region);
+  const { entities } = await held(region);
+  const heaps = region.workers.map((worker, i) => worker.liveHeap() - empty[i]);
+  await checkSample(region);
+  const ledger = new Ledger();
+  const requests = [
+    (i) => ledger.write(region, `w${i % 997}`, { timeout: 30_000 }),
+    (i) => json(`${region.next().url}/v1/entities/counter/${entityId((i * 7919) % sizes.entities)}`),
+    (i) => json(keyUrl(region, (i * 7919) % sizes.keys)),
+  ];
+  const request = (i) => requests[i % requests.length](i);
+  await cpuAtRate(region, request); // warm-up
+  const cpu = await cpuAtRate(region, request);
+  await ledger.verify(region);
+  const partitions = await Promise.all(region.workers.map((worker) => region.partitionsOf(worker)));
+  await stop(region);
+  const withDatabase = cpu.workers.map((own, i) => own + (cpu.postgresql * partitions[i].length) / PARTITIONS);
+  return { entities, heaps, cpu, withDatabase };
+}
+
+async function shares() {
+  header(`Shares at ${sizes.rate} requests per second`, 'Measured', 'Target');
+  let lone;
+  for (const workers of [1, 2, 4]) {
+    const own = await measureShares(workers);
+    lone ??= own;
+    const share = (title, values, whole, limit) => {
+      const largest = percent(Math.max(...values), whole);
+      const target = workers === 4 && limit ? [`at most ${limit}`, largest <= limit] : [];
+      figure(`Workers: ${workers}. Largest share of a lone worker's ${title}, %`, largest, ...target);
+    };
+    const millis = (micros) => (micros / 1000).toFixed(0);
+    figure(`Workers: ${workers}. Live entities; live data of each, MB`, `${own.entities}; ${own.heaps.join(', ')}`);
+    figure(
+      `Workers: ${workers}. CPU of each; of PostgreSQL, ms/s`,
+      `${own.cpu.workers.map(millis).join(', ')}; ${millis(own.cpu.postgresql)}`,
+    );
+    share('live data', own.heaps, lone.heaps[0], 35);
+    share('CPU, without PostgreSQL', own.cpu.workers, lone.cpu.workers[0]);
+    share('CPU, with PostgreSQL', own.withDatabase, lone.withDatabase[0], 45);
+  }
+}
+
+async function hop() {
+  header('CPU µs per request, above idle', 'Host', 'Other worker', 'PostgreSQL');
+  const region = await startRegion(2, HEAP_MB);
+  const [host, other] = region.workers;
+  const ids = (await region.partitionsOf(host)).flatMap((partition) => idsIn(partition, 'h', 100));
+  const ledger = new Ledger();
+  const write = (first) => (i) => ledger.write(region, ids[i % ids.length], { first });
+  const read = (worker) => (i) => ledger.read(region, ids[i % ids.length], { worker, timeout: 30_000 });
+  const cases = Object.entries({
+    'Write at the host': write(host),
+    'Write through the other worker': write(other),
+    'Read at the host': read(host),
+    'Read through the other worker': read(other),
+  });
+  for (const [, task] of cases) await cpuAtRate(region, task); // warm-up
+  const cells = ({ workers, postgresql }) => [...workers, postgresql];
+  const idle = cells(await cpuAtRate(region, () => {}));
+  for (const [title, task] of cases) {
+    const busy = cells(await cpuAtRate(region, task));
+    row(title, ...busy.map((micros, i) => Math.round((micros - idle[i]) / sizes.rate)));
+  }
+  row('Idle, µs per second', ...idle.map(Math.round));
+  header('Checks', 'Measured', 'Target');
+  figure('Failed requests', ledger.failedAttempts, 0, ledger.failedAttempts === 0);
+  await ledger.verify(region);
+}
+
+await runParts({ capacity, shares, hop }, sizes);
