@@ -233,6 +233,12 @@
     </dependency>
     <dependency>
       <groupId>dev.converge</groupId>
+      <artifactId>converge-projection</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.converge</groupId>
       <artifactId>converge-sharding</artifactId>
       <scope>test</scope>
     </dependency>

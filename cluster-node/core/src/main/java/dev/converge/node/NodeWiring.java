@@ -200,12 +200,7 @@ final class NodeWiring {
     types.add(DeviceRegistry.TYPE);
     NodeClock clock = new NodeClock(wallMillis);
     ConnectionSettings link = LinkAddresses.settings(config, network, raw);
-    connections = PeerConnections.create(system.classicSystem(), config.name(), link, layout);
-    parts.add("peer connections", connections::close);
-    if (hasHttp || !config.peers().isEmpty()) {
-      connections.listen();
-    }
-    config.peers().forEach(peer -> connections.expect(peer.name(), peer.remote().toString()));
+    connections = LinkWiring.connect(setup, system, partitions, link, parts);
 
     base =
         new NodeBase(
@@ -252,12 +247,7 @@ final class NodeWiring {
     parts.add("discovery", cluster::close);
     cluster.start();
 
-    readiness =
-        new Readiness(
-            !config.peers().isEmpty(),
-            () -> questions.peers().isEmpty(),
-            () -> store.hasMetPeers() && !isForming(),
-            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    readiness = LinkWiring.readiness(config, partitions, () -> store.hasMetPeers() && !isForming());
     monitor =
         new HealthMonitor(
             NodeStorage.folder(config),
@@ -381,9 +371,7 @@ final class NodeWiring {
   Departure serve(Supplier<Optional<Cause>> transition, BooleanSupplier isLeaving, Runnable leave)
       throws StartupException {
     this.transition = transition;
-    LastRows lastRows =
-        new LastRows(
-            config.name(), () -> partitions.open().stream().map(LastRows.Log::of).toList());
+    LastRows lastRows = LinkWiring.lastRows(config, partitions);
     parts.add(
         "replication of pending writes",
         () -> {
@@ -420,7 +408,7 @@ final class NodeWiring {
       MqttProvider provider = MqttProvider.load();
       MqttProvider.Connection mqtt =
           provider.connect(
-              config.name(),
+              base.setup().name(),
               config.edge(),
               system.settings().config(),
               edge.get().gateway(),
