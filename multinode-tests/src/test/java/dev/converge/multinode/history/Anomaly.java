@@ -19,6 +19,8 @@ public record Anomaly(Kind kind, String what) {
     SESSION,
     /** A majority read does not see a majority-acknowledged write before it. */
     MAJORITY,
+    /** A read does not see a write that its own region had acknowledged before it. */
+    STALE,
     /** Final events have another order or decision elsewhere, or later. */
     FINAL_CHANGED,
     /** Replicas differ at the end. */

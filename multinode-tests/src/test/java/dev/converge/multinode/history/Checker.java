@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Finds the broken promises in a history. What was removed, or may have been, need be nowhere; no
@@ -47,6 +50,28 @@ public final class Checker {
     checker.majorities();
     checker.finality();
     checker.ends(nodes);
+    return checker.anomalies;
+  }
+
+  /** Returns the reads that miss an earlier write through any worker of the same region. */
+  public static List<Anomaly> staleReads(
+      List<Operation> operations, UnaryOperator<String> regionOf) {
+    Checker checker = new Checker(operations);
+    Function<Operation, String> place = it -> regionOf.apply(it.node()) + " " + it.key();
+    Map<String, List<Operation>> written =
+        checker.adds.values().stream()
+            .filter(add -> add.outcome() == Outcome.OK)
+            .collect(Collectors.groupingBy(place));
+    for (Operation read : operations) {
+      if (read.action() == Action.READ && read.outcome() == Outcome.OK) {
+        List<String> before =
+            written.getOrDefault(place.apply(read), List.of()).stream()
+                .filter(add -> add.to() < read.from())
+                .map(Operation::value)
+                .toList();
+        checker.requireSeen(Kind.STALE, read, before);
+      }
+    }
     return checker.anomalies;
   }
 

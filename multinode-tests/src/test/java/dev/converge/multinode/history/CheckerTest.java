@@ -39,6 +39,17 @@ class CheckerTest {
     did(session, "node-1", Action.ADD, CART, value, level, Outcome.OK, seen);
   }
 
+  @Test
+  void aLocalReadIsStaleOnlyIfItMissesAWriteOfItsOwnRegion() {
+    add(1, "a", Level.LOCAL, "a");
+    read(2, Level.LOCAL);
+
+    assertThat(Checker.staleReads(operations, node -> node)).isEmpty();
+    assertThat(Checker.staleReads(operations, node -> "eu"))
+        .extracting(Anomaly::kind)
+        .containsExactly(Anomaly.Kind.STALE);
+  }
+
   private void read(int session, Level level, String... seen) {
     did(session, "node-2", Action.READ, CART, "", level, Outcome.OK, seen);
   }

@@ -1,43 +1,42 @@
 package dev.converge.multinode.nemesis;
 
-import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.history.Fault;
-import dev.converge.multinode.suite.Databases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntSupplier;
 
 /** Does what goes wrong: faults from a seed, one or two at a time, each over after some seconds. */
 final class Nemesis {
-  private static final int KINDS = 9;
   private static final long MILLIS_BEFORE = 500;
   private static final long MILLIS_MORE = 1_000;
-  private static final long MILLIS_LONG = 2_500;
 
-  private final MultiNode group;
-  private final @Nullable Databases databases;
+  private final Deck faults;
   private final Recorder recorder;
   private final Random random;
-  private final List<String> nodes;
   private final List<Integer> deck = new ArrayList<>();
 
-  private record Planned(String kind, String target, String node, Runnable begin, Runnable end) {}
+  /** A fault; two with the same {@code node} do not overlap. */
+  record Planned(String kind, String target, String node, Runnable begin, Runnable end) {}
 
-  /**
-   * @param databases without them there is no outage of one
-   */
-  Nemesis(MultiNode group, @Nullable Databases databases, Recorder recorder, long seed) {
-    this.group = group;
-    this.databases = databases;
+  /** The faults that a group can have. */
+  interface Deck {
+    int kinds();
+
+    int longestMillis();
+
+    /** Returns a fault of the kind that {@code kind} draws. */
+    Planned plan(Random random, IntSupplier kind);
+  }
+
+  Nemesis(Deck faults, Recorder recorder, long seed) {
+    this.faults = faults;
     this.recorder = recorder;
     this.random = new Random(seed);
-    this.nodes = group.names();
   }
 
   /** Goes on until some time is over. */
@@ -45,16 +44,16 @@ final class Nemesis {
     long end = System.nanoTime() + time.toNanos();
     while (System.nanoTime() < end) {
       pause(MILLIS_BEFORE + random.nextInt((int) MILLIS_MORE));
-      List<Planned> planned = new ArrayList<>(List.of(plan()));
+      List<Planned> planned = new ArrayList<>(List.of(faults.plan(random, this::nextKind)));
       if (random.nextInt(3) == 0) {
-        Planned second = plan();
+        Planned second = faults.plan(random, this::nextKind);
         if (!second.node().equals(planned.get(0).node())) {
           planned.add(second);
         }
       }
       long from = recorder.now();
       planned.forEach(fault -> fault.begin().run());
-      pause(MILLIS_MORE + random.nextInt((int) MILLIS_LONG));
+      pause(MILLIS_MORE + random.nextInt(faults.longestMillis() - (int) MILLIS_MORE));
       planned.forEach(fault -> fault.end().run());
       planned.forEach(
           fault -> recorder.add(new Fault(fault.kind(), fault.target(), from, recorder.now())));
@@ -71,70 +70,11 @@ final class Nemesis {
   /** Draws fault kinds from a shuffled deck, so that even a short run has them all. */
   private int nextKind() {
     if (deck.isEmpty()) {
-      for (int kind = 0; kind < (databases == null ? KINDS - 1 : KINDS); kind++) {
+      for (int kind = 0; kind < faults.kinds(); kind++) {
         deck.add(kind);
       }
       Collections.shuffle(deck, random);
     }
     return deck.remove(deck.size() - 1);
-  }
-
-  private Planned plan() {
-    int index = random.nextInt(nodes.size());
-    String node = nodes.get(index);
-    String peer = nodes.get((index + 1 + random.nextInt(nodes.size() - 1)) % nodes.size());
-    List<String> others = nodes.stream().filter(other -> !other.equals(node)).toList();
-    Duration offset = Duration.ofSeconds(random.nextInt(1_200) - 600);
-    return switch (nextKind()) {
-      case 0 ->
-          planned(
-              "partition",
-              node + " " + peer,
-              node,
-              () -> group.cut(node, peer),
-              () -> group.heal(node, peer));
-      case 1 ->
-          planned(
-              "isolation",
-              node,
-              node,
-              () -> group.cut(List.of(node), others),
-              () -> others.forEach(other -> group.heal(node, other)));
-      case 2 ->
-          planned(
-              "one-way partition",
-              node + " to " + peer,
-              node,
-              () -> group.cutOneWay(node, peer),
-              () -> group.heal(node, peer));
-      case 3 ->
-          planned(
-              "slow link",
-              node + " to " + peer,
-              node,
-              () -> group.slow(node, peer, Duration.ofMillis(300)),
-              () -> group.slow(node, peer, Duration.ZERO));
-      case 4 -> planned("kill", node, node, () -> group.kill(node), () -> group.start(node));
-      case 5 -> planned("pause", node, node, () -> group.pause(node), () -> group.resume(node));
-      case 6 ->
-          planned(
-              "clock offset",
-              node,
-              node,
-              () -> group.setClock(node, offset),
-              () -> group.setClock(node, Duration.ZERO));
-      case 7 ->
-          planned("restart", node, node, () -> group.terminate(node), () -> group.start(node));
-      default -> {
-        Databases present = Objects.requireNonNull(databases);
-        yield planned(
-            "database outage", node, node, () -> present.stop(node), () -> present.start(node));
-      }
-    };
-  }
-
-  private static Planned planned(
-      String kind, String target, String node, Runnable begin, Runnable end) {
-    return new Planned(kind, target, node, begin, end);
   }
 }

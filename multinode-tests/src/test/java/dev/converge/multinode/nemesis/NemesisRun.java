@@ -4,14 +4,12 @@ import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.history.Anomaly;
 import dev.converge.multinode.history.Checker;
 import dev.converge.multinode.history.HistoryFile;
-import dev.converge.multinode.suite.Databases;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** One history: faults and load from a seed on nodes that run, then quiet, then the check. */
 final class NemesisRun {
@@ -26,8 +24,7 @@ final class NemesisRun {
    */
   record Result(long seed, Path file, HistoryFile.Content history, List<Anomaly> anomalies) {}
 
-  static Result run(
-      MultiNode group, @Nullable Databases databases, long seed, Duration time, Path file)
+  static Result run(MultiNode group, Nemesis.Deck faults, long seed, Duration time, Path file)
       throws InterruptedException {
     Map<String, String> addresses = new HashMap<>();
     for (String node : group.names()) {
@@ -37,7 +34,7 @@ final class NemesisRun {
       Workload workload = new Workload(addresses, recorder, seed);
       workload.start();
       try {
-        new Nemesis(group, databases, recorder, seed).run(time);
+        new Nemesis(faults, recorder, seed).run(time);
       } finally {
         workload.stop();
       }

@@ -173,7 +173,7 @@ class NemesisTest {
       results.add(
           NemesisRun.run(
               group(),
-              databases,
+              new NodeFaults(group(), databases),
               seed,
               Duration.ofSeconds(SECONDS),
               output.resolve("history-" + seed + ".jsonl")));

@@ -37,6 +37,11 @@ public final class ConvergeTestNode implements TestNode {
     LoadedConfig loaded = ConfigLoader.load(file);
     RestartingNode started = RestartingNode.start(loaded.node(), loaded.raw(), context.clock());
     node = started;
+    supervise(started);
+  }
+
+  /** Ends the process when the node fails, and stops the node when the process is told to end. */
+  static void supervise(RestartingNode started) {
     started
         .terminated()
         .whenComplete(

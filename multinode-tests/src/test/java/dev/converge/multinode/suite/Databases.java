@@ -78,10 +78,14 @@ public final class Databases implements AutoCloseable {
 
   /** Returns a node's database settings. */
   public String config(String node) {
-    return "converge.database { kind = postgresql, user = postgres, password = \"\", url ="
-        + " \"jdbc:postgresql://localhost:"
-        + ports.get(node)
-        + "/postgres\" }";
+    return "converge.database { kind = postgresql, user = postgres, password = \"\", url = \""
+        + url(node)
+        + "\" }";
+  }
+
+  /** Returns the JDBC URL of a node's database, whose user is {@code postgres}. */
+  public String url(String node) {
+    return "jdbc:postgresql://localhost:" + ports.get(node) + "/postgres";
   }
 
   public void stop(String node) {

@@ -78,6 +78,15 @@ public final class JsonHttp {
     return postText(path, MAPPER.valueToTree(body).toString());
   }
 
+  /** Sends a POST with an idempotency key, so that it can be repeated. */
+  public Answer postOnce(String path, Object body, String key) {
+    return send(
+        request(path)
+            .header("Content-Type", "application/json")
+            .header("Idempotency-Key", key)
+            .POST(BodyPublishers.ofString(MAPPER.valueToTree(body).toString())));
+  }
+
   /**
    * Sends a POST of a text that need not be JSON, though it is called so.
    *

@@ -1,0 +1,68 @@
+package dev.converge.multinode.suite;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.multinode.NodeContext;
+import dev.converge.multinode.TestNode;
+import dev.converge.node.RestartingNode;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.LoadedConfig;
+import java.util.Optional;
+import org.apache.pekko.actor.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The worker of a region, as {@code ./converge node} runs it. The test's settings for {@code
+ * test.only.NAME} apply to that worker alone, and must name its region and its ports.
+ */
+public final class WorkerTestNode implements TestNode {
+  private @Nullable RestartingNode node;
+
+  /** Made by the harness. */
+  public WorkerTestNode() {}
+
+  @Override
+  public void start(NodeContext context) throws Exception {
+    Config given = ConfigFactory.parseString(context.config()).resolve();
+    String own =
+        """
+        converge {
+          node { name = %s, data-dir = "%s", drain-time = 0s }
+          http.port = %d
+          documents {
+            note { resolver = last-writer-wins }
+            profile { resolver = field-merge, on-delete-update = update-wins }
+            contract { resolver = manual }
+          }
+        }
+        pekko.fail-mixed-versions = off
+        """
+            .formatted(context.name(), context.dataFolder(), context.servicePort(context.name()));
+    LoadedConfig loaded =
+        ConfigLoader.load(
+            given
+                .getConfig("test.only." + context.name())
+                .withFallback(given.withoutPath("test"))
+                .withFallback(ConfigFactory.parseString(own)));
+    RestartingNode started = RestartingNode.start(loaded.node(), loaded.raw(), context.clock());
+    node = started;
+    ConvergeTestNode.supervise(started);
+  }
+
+  @Override
+  public Optional<ActorSystem> system() {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean isWithoutSystem() {
+    return true;
+  }
+
+  @Override
+  public void stop() {
+    if (node != null) {
+      node.stop();
+    }
+  }
+}
