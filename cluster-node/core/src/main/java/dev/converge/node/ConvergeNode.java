@@ -208,6 +208,16 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     return name;
   }
 
+  /** Returns this worker's name; empty unless the node is a worker of a region. */
+  public Optional<String> worker() {
+    return wiring.worker.map(it -> name);
+  }
+
+  /** Returns the partitions that are open on this node, in ascending order. */
+  public List<Integer> hostedPartitions() {
+    return wiring.partitions.open().stream().map(it -> it.id().number()).toList();
+  }
+
   LocalPartitions partitions() {
     return wiring.partitions;
   }

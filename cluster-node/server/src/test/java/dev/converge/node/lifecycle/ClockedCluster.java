@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.node.ConvergeNode;
@@ -19,6 +20,8 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.config.PartitionSettings;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.json.Json;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.SessionToken;
@@ -45,8 +48,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +71,7 @@ public final class ClockedCluster implements AutoCloseable {
   private final Map<Integer, Storage> storage = new ConcurrentSkipListMap<>();
   private final Map<Integer, ConvergeNode> running = new ConcurrentSkipListMap<>();
   private final AtomicInteger names = new AtomicInteger();
+  private Optional<SecondWorkers> regions = Optional.empty();
   private SessionToken acknowledged = SessionToken.EMPTY;
 
   private record Storage(Path folder, DatabaseConfig database) {}
@@ -108,6 +114,11 @@ public final class ClockedCluster implements AutoCloseable {
               new Endpoint("127.0.0.1", port + 2 * i),
               new Endpoint("127.0.0.1", port + 2 * i + 1)));
     }
+  }
+
+  /** Makes each node a region; call it before the first start. */
+  void useRegions() {
+    regions = Optional.of(new SecondWorkers());
   }
 
   public static ConditionFactory await(String what) {
@@ -161,8 +172,8 @@ public final class ClockedCluster implements AutoCloseable {
   public void start(Deployment deployment, int... nodes) {
     List<CompletableFuture<Void>> starts = new ArrayList<>();
     for (int node : nodes) {
-      NodeBuilder builder = ConvergeNode.builder(config(node, deployment)).clock(clock::wallMillis);
-      starts.add(inThread(() -> running.put(node, started(deployment.types().apply(builder)))));
+      NodeConfig config = config(node, deployment);
+      starts.add(inThread(() -> launch(node, config, deployment)));
     }
     starts.forEach(CompletableFuture::join);
     for (int node : nodes) {
@@ -179,17 +190,23 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** Starts a retired node on its old data, and again as a new incarnation once it has heard. */
   public void rejoin(Deployment deployment, int node) {
-    NodeBuilder builder = ConvergeNode.builder(config(node, deployment)).clock(clock::wallMillis);
-    running.put(node, started(deployment.types().apply(builder)));
+    launch(node, config(node, deployment), deployment);
     await(name(node) + " has heard of its retirement")
         .untilAsserted(() -> get(node, "/v1/replicas").expect(409));
     stop(node);
     start(deployment, node);
   }
 
-  private static ConvergeNode started(NodeBuilder builder) {
+  private void launch(int node, NodeConfig config, Deployment deployment) {
+    Function<NodeConfig, NodeBuilder> builder =
+        own -> deployment.types().apply(ConvergeNode.builder(own).clock(clock::wallMillis));
     try {
-      return builder.start();
+      if (regions.isEmpty()) {
+        running.put(node, builder.apply(config).start());
+      } else {
+        running.put(node, builder.apply(config).settings(regions.get().settings(config)).start());
+        regions.get().start(node, config, builder);
+      }
     } catch (StartupException e) {
       throw new AssertionError(e.getMessage(), e);
     }
@@ -200,6 +217,7 @@ public final class ClockedCluster implements AutoCloseable {
   }
 
   public void stop(int node) {
+    regions.ifPresent(workers -> workers.stop(node));
     Objects.requireNonNull(running.remove(node)).stop();
   }
 
@@ -224,7 +242,19 @@ public final class ClockedCluster implements AutoCloseable {
   void restore(Path file, Deployment deployment) throws Exception {
     close();
     storage.clear();
-    OfflineRestore.run(config(0, deployment), file, BackupContents.check(file), null);
+    NodeConfig first = config(0, deployment);
+    if (regions.isEmpty()) {
+      OfflineRestore.run(first, file, BackupContents.check(file), null);
+    } else {
+      Config settings = regions.get().settings(first);
+      OfflineRestore.run(
+          first,
+          RegionSettings.from(settings, first),
+          PartitionSettings.from(settings),
+          file,
+          BackupContents.check(file),
+          null);
+    }
     for (int node = 0; node < peers.size(); node++) {
       start(deployment, node);
     }
@@ -409,7 +439,10 @@ public final class ClockedCluster implements AutoCloseable {
   /** Waits until a node's live entities have released all their events from memory. */
   public void awaitRelease(int node) {
     await("release of events at " + name(node))
-        .until(() -> node(node).entities().status().notSettled() == 0);
+        .until(
+            () ->
+                Stream.concat(Stream.of(node(node)), regions.flatMap(it -> it.of(node)).stream())
+                    .allMatch(it -> it.entities().status().notSettled() == 0));
   }
 
   /** Lets time pass in a few steps, with an unrelated write in each. */

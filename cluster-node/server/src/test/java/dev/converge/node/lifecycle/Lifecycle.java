@@ -86,6 +86,11 @@ final class Lifecycle implements AutoCloseable {
     this.authors = new OfflineAuthors(cluster, clock, oracle, workload, random, this::acknowledged);
   }
 
+  /** Makes each of the three nodes a region of two workers. */
+  void useRegions() {
+    cluster.useRegions();
+  }
+
   /** Returns the steps so far, one on each line. */
   String log() {
     return String.join("\n", log);

@@ -1,12 +1,14 @@
 package dev.converge.node.lifecycle;
 
 import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.region.TestPostgres;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Ninety days of real nodes, databases and devices with the default retention: see {@link
@@ -47,6 +50,21 @@ class LifecycleTest {
     }
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2})
+  @Tag("full")
+  void theSameHoldsInThreeRegionsOfTwoWorkers(long seed, @TempDir Path folder) throws Exception {
+    Supplier<DatabaseConfig> databases =
+        () ->
+            new DatabaseConfig(
+                DatabaseConfig.Kind.POSTGRESQL,
+                TestPostgres.newDatabase(),
+                "postgres",
+                "",
+                DatabaseConfig.Durability.PROCESS);
+    play(seed, folder, databases, Lifecycle::useRegions);
+  }
+
   private static DatabaseConfig create(EmbeddedPostgres server, String name) {
     try (Connection connection = server.getPostgresDatabase().getConnection();
         Statement statement = connection.createStatement()) {
@@ -64,7 +82,14 @@ class LifecycleTest {
 
   private static void play(long seed, Path folder, Supplier<DatabaseConfig> databases)
       throws Exception {
+    play(seed, folder, databases, lifecycle -> {});
+  }
+
+  private static void play(
+      long seed, Path folder, Supplier<DatabaseConfig> databases, Consumer<Lifecycle> setup)
+      throws Exception {
     try (Lifecycle lifecycle = new Lifecycle(seed, folder, databases)) {
+      setup.accept(lifecycle);
       try {
         lifecycle.run();
       } catch (AssertionError | RuntimeException e) {
