@@ -24,6 +24,31 @@ groups:
         annotations:
           summary: "Partition {{ $labels.partition }} on {{ $labels.instance }} is closed or rejects writes; run converge status for the cause"
           runbook: docs/partitions.md#when-a-partition-is-unavailable
+      - alert: ConvergeWorkerUnreachable
+        expr: max by (region) (converge_region_workers{state="unreachable"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} workers of the region {{ $labels.region }} are unreachable and have not been removed"
+          runbook: docs/troubleshooting.md#a-worker-is-unreachable
+      - alert: ConvergePartitionWithoutHost
+        # The minimum, because a worker that is starting or cut off sees no host for any partition.
+        expr: min by (region) (converge_region_partitions{state="unhosted"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} partitions of the region {{ $labels.region }} have no host; run converge status for the cause"
+          runbook: docs/troubleshooting.md#a-partition-has-no-host
+      - alert: ConvergePartitionsMoveTooOften
+        # The limit leaves room for a rolling restart, which moves each partition a few times.
+        expr: |
+          sum by (region) (increase(converge_region_partition_openings_total[30m]))
+            / max by (region) (sum by (region, instance) (converge_region_partitions)) > 6
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Each partition of the region {{ $labels.region }} was opened {{ $value | humanize }} times in 30 minutes on average"
+          runbook: docs/troubleshooting.md#partitions-move-too-often
       - alert: ConvergeDiskLow
         expr: converge_disk_low == 1 or predict_linear(converge_disk_free_bytes[1h], 4 * 3600) < 0
         for: 5m

@@ -1,5 +1,5 @@
-# Run with: promtool test rules converge.test.yml. Each case has a "bad" instance or job that must trigger the alert
-# and a "good" one that must not.
+# Run with: promtool test rules converge.test.yml. Each case has a "bad" instance, job or region that must trigger
+# the alert and a "good" one that must not.
 rule_files: [ converge.rules.yml ]
 evaluation_interval: 1m
 tests:
@@ -356,3 +356,39 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="ConvergeBrokerDisconnected",alertstate="firing"})
         eval_time: 28m
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_region_workers{region="bad",state="unreachable",instance="a"}', values: '1x30' }
+      - { series: 'converge_region_workers{region="bad",state="unreachable",instance="b"}', values: '0x30' }
+      - { series: 'converge_region_workers{region="good",state="unreachable",instance="c"}', values: '0x27 1 0 0' }
+      - { series: 'converge_region_workers{region="good",state="up",instance="c"}', values: '2x30' }
+    promql_expr_test:
+      - expr: count by (region) (ALERTS{alertname="ConvergeWorkerUnreachable",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{region="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_region_partitions{region="bad",state="unhosted",instance="a"}', values: '1x30' }
+      - { series: 'converge_region_partitions{region="bad",state="unhosted",instance="b"}', values: '1x30' }
+      - { series: 'converge_region_partitions{region="good",state="unhosted",instance="c"}', values: '0x30' }
+      - { series: 'converge_region_partitions{region="good",state="remote",instance="c"}', values: '2x30' }
+      - { series: 'converge_region_partitions{region="good",state="unhosted",instance="d"}', values: '4x30' }
+    promql_expr_test:
+      - expr: count by (region) (ALERTS{alertname="ConvergePartitionWithoutHost",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{region="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_region_partitions{region="bad",state="local",instance="a"}', values: '2x30' }
+      - { series: 'converge_region_partitions{region="bad",state="remote",instance="a"}', values: '2x30' }
+      - { series: 'converge_region_partitions{region="bad",state="local",instance="b"}', values: '2x30' }
+      - { series: 'converge_region_partitions{region="bad",state="remote",instance="b"}', values: '2x30' }
+      - { series: 'converge_region_partitions{region="good",state="local",instance="c"}', values: '2x30' }
+      - { series: 'converge_region_partitions{region="good",state="remote",instance="c"}', values: '2x30' }
+      - { series: 'converge_region_partition_openings_total{region="bad",instance="a"}', values: '0+1x30' }
+      - { series: 'converge_region_partition_openings_total{region="bad",instance="b"}', values: '0+1x30' }
+      - { series: 'converge_region_partition_openings_total{region="good",instance="c"}', values: '0+2x6 12x23' }
+    promql_expr_test:
+      - expr: count by (region) (ALERTS{alertname="ConvergePartitionsMoveTooOften",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{region="bad"}', value: 1 } ]

@@ -70,7 +70,7 @@ class StrangerOverHttpTest {
           GET /v1/nodes/{node}/data, POST /v1/nodes/{node}/data/{key},
           GET /v1/nodes/{node}/entities/{type}/{id}, POST /v1/nodes/{node}/entities/{type}/{id},
           GET /v1/nodes/{node}/entities/{type}/{id}/history, POST /v1/nodes/{node}/faults/partition,
-          DELETE /v1/nodes/{node}/faults/partition/{peer}
+          DELETE /v1/nodes/{node}/faults/partition/{peer}, GET /v1/region
           """);
 
   /** Routes that have a test of their own below. */

@@ -62,6 +62,7 @@ final class FuzzedRequests {
           "/client/@",
           "/v1/cluster",
           "/v1/status",
+          "/v1/region",
           "/v1/entities/cart/@/conflicts",
           "/v1/nodes/@/status",
           "/v1/nodes/node-2/data/@",

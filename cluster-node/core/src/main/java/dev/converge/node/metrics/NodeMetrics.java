@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -27,6 +28,7 @@ public final class NodeMetrics {
   private final HttpMetrics http = new HttpMetrics(registry);
   private final SyncMetrics sync = new SyncMetrics(registry);
   private final Supplier<CompletionStage<NodeState>> states;
+  private volatile Optional<RegionStates> region = Optional.empty();
 
   /**
    * The response to a scrape.
@@ -64,6 +66,17 @@ public final class NodeMetrics {
   /** Adds the metrics of the node's files. Call it at most once. */
   public void addFiles(FileService files) {
     new FileMetrics(registry, files).register();
+  }
+
+  /** Adds the metrics of a worker's region. Call it at most once. */
+  public void addRegion(RegionStates added) {
+    new RegionMetrics(registry, added::view).register(added::openings, added::calls);
+    region = Optional.of(added);
+  }
+
+  /** Returns the state of the whole region; empty unless this node is a worker. */
+  public Optional<RegionStates> region() {
+    return region;
   }
 
   /** Returns the HTTP server's metrics. */

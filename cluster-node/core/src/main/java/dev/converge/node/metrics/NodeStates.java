@@ -5,6 +5,7 @@ import dev.converge.node.cluster.PartitionStatus;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.health.Health;
 import dev.converge.node.security.NodeTls;
+import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.partition.PartitionId;
@@ -38,6 +39,13 @@ public final class NodeStates {
     this.health = health;
     this.storeKeys = storeKeys;
     this.totals = new NodeTotals(config.name());
+    if (partitions.region().isPresent()) {
+      partitions.onOpen(this::opened);
+    }
+  }
+
+  private synchronized void opened(Partition partition) {
+    totals.opened(partition.id(), partition.database().held());
   }
 
   /** Collects the state, omitting replica sets that do not respond quickly. */
@@ -45,9 +53,13 @@ public final class NodeStates {
     return PartitionStatus.collect(partitions).thenApply(this::state);
   }
 
-  private NodeState state(List<PartitionStatus> statuses) {
+  private NodeState state(List<PartitionStatus> all) {
+    // A worker accounts only for its own partitions, so that series add up across the region.
+    boolean isWorker = partitions.region().isPresent();
+    List<PartitionStatus> statuses =
+        isWorker ? all.stream().filter(PartitionStatus::isOpen).toList() : all;
     // A single partition is shown as it is, with its incarnations.
-    boolean isSingle = statuses.size() == 1;
+    boolean isSingle = !isWorker && statuses.size() == 1;
     ReplicaSample sample = isSingle ? ReplicaSample.of(partitions.get(0)) : total();
     return new NodeState(
         sample.self(),

@@ -26,22 +26,38 @@ final class NodeTotals {
   /** The latest positions of each partition that has been open. */
   private final Map<PartitionId, VersionVector> held = new HashMap<>();
 
+  /** The rows, by node, that partitions gained while they were hosted elsewhere. */
+  private final Map<ReplicaId, Long> elsewhere = new HashMap<>();
+
   private final Map<String, PeerTotals> peers = new TreeMap<>();
 
   NodeTotals(String node) {
     this.self = ReplicaId.of(node);
   }
 
+  /**
+   * Excludes the rows that a partition brings along to a worker, which would otherwise appear as a
+   * burst of writes.
+   */
+  void opened(PartitionId id, VersionVector positions) {
+    add(elsewhere, id, positions, 1);
+    add(elsewhere, id, held.getOrDefault(id, VersionVector.empty()), -1);
+    held.put(id, positions);
+  }
+
+  private static void add(Map<ReplicaId, Long> rows, PartitionId id, VersionVector logs, int sign) {
+    logs.entries()
+        .forEach(
+            (log, lsn) -> rows.merge(ReplicaId.of(id.nodeName(log.name())), sign * lsn, Long::sum));
+  }
+
   /** Returns the totals, given the current samples of the open partitions. */
   ReplicaSample update(Map<PartitionId, ReplicaSample> open) {
     open.forEach((id, sample) -> held.put(id, sample.held()));
     Map<ReplicaId, Long> rows = new TreeMap<>();
-    held.forEach(
-        (id, logs) ->
-            logs.entries()
-                .forEach(
-                    (log, lsn) ->
-                        rows.merge(ReplicaId.of(id.nodeName(log.name())), lsn, Long::sum)));
+    held.forEach((id, logs) -> add(rows, id, logs, 1));
+    elsewhere.forEach(
+        (node, count) -> rows.put(node, Math.max(0, rows.getOrDefault(node, 0L) - count)));
     VersionVector total = VersionVector.of(rows);
     Collection<ReplicaSample> samples = open.values();
     return new ReplicaSample(

@@ -9,6 +9,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.http.Requests.Answer;
+import dev.converge.node.http.admin.RegionRoutes;
 import dev.converge.node.http.entity.ConflictRoutes;
 import dev.converge.node.http.entity.EntityRoutes;
 import dev.converge.node.http.entity.FakeEntities;
@@ -18,6 +19,7 @@ import dev.converge.node.http.entity.ListRoutes;
 import dev.converge.node.http.entity.TypeRoutes;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
+import dev.converge.node.metrics.RegionView;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
@@ -25,6 +27,7 @@ import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FinalHooks;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.region.Region;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -102,6 +105,9 @@ class OpenApiTest {
     new HookRoutes(new OneFailingHook(), entities.names()).addTo(router);
     new TypeRoutes(types, AccessRules.NONE).addTo(router);
     new SessionRoutes(AccessGuard.NONE, RuleCheck.NONE).addTo(router);
+    Region.WorkerState worker = new Region.WorkerState("eu-1", 1, "Up", true, List.of(0), Map.of());
+    new RegionRoutes(() -> Optional.of(RegionView.of("eu", "eu-1", 2, List.of(worker))))
+        .addTo(router);
     OpenApi.addTo(router, types, AccessRules.NONE);
   }
 
@@ -265,6 +271,7 @@ class OpenApiTest {
       {"POST", "/v1/hooks/retry", "{}", "/v1/hooks/retry"},
       {"POST", "/v1/hooks/cart/c/retry", "{}", "/v1/hooks/{type}/{id}/retry"},
       {"POST", "/v1/hooks/cart/c/skip", "{'all':true}", "/v1/hooks/{type}/{id}/skip"},
+      {"GET", "/v1/region", "", "/v1/region"},
       {"GET", "/v1/session", "", "/v1/session"},
       {"GET", "/v1/data/none", "", "/v1/data/{key}"},
     };

@@ -27,6 +27,14 @@ public final class MonitoringFiles {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** Returns the metrics that they ask of workers only. */
+  public static Set<String> regionMetrics() throws IOException {
+    String name = "\\b(converge_region_[a-z_]+)\\b";
+    Set<String> all = found(RULES, name);
+    all.addAll(found(DASHBOARD, name));
+    return all;
+  }
+
   /** Returns the metrics that they ask of every node. */
   public static Set<String> metrics() throws IOException {
     String name = "\\b((?:converge|jvm|process)_[a-z_]+)\\b";
@@ -34,6 +42,7 @@ public final class MonitoringFiles {
     all.addAll(found(DASHBOARD, name));
     all.remove(WITH_BROKER);
     all.remove(WITH_PARTITIONS);
+    all.removeAll(regionMetrics());
     return all;
   }
 }

@@ -80,6 +80,19 @@ class NodeTotalsTest {
   }
 
   @Test
+  void theRowsThatAPartitionBringsToAWorkerAreNotCountedAsWrites() {
+    ReplicaId self = new ReplicaId("a.0", 7);
+    totals.opened(FIRST, VersionVector.of(Map.of(self, 2L)));
+    Map<PartitionId, ReplicaSample> atTen = Map.of(FIRST, sample(FIRST, true, 4, 5, 0, 0));
+    assertThat(scrape(atTen, List.of()))
+        .containsEntry("converge_log_rows_written_total", 8.0)
+        .containsEntry("converge_peer_rows_behind{peer=\"b\"}", 6.0);
+
+    totals.opened(FIRST, VersionVector.of(Map.of(self, 1_000L)));
+    assertThat(scrape(Map.of(), List.of())).containsEntry("converge_log_rows_written_total", 8.0);
+  }
+
+  @Test
   void theSeriesOfANodeAddUpItsPartitionsAndNamePeersByNode() {
     Map<String, Double> samples =
         scrape(

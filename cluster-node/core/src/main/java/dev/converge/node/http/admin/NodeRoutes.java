@@ -19,10 +19,12 @@ import dev.converge.node.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -32,6 +34,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /** The routes about the node itself: cluster, faults, health, and its peers' probe. */
 final class NodeRoutes {
   private final ClusterRuntime cluster;
+  private final Optional<String> worker;
   private final List<String> types;
   private final Supplier<Health> health;
   private final Runnable drain;
@@ -39,12 +42,18 @@ final class NodeRoutes {
   /**
    * Routes about a node.
    *
+   * @param worker its name within its region, if it is a worker
    * @param types the names of the entity types that it serves
    * @param drain begins to stop it
    */
   NodeRoutes(
-      ClusterRuntime cluster, Collection<String> types, Supplier<Health> health, Runnable drain) {
+      ClusterRuntime cluster,
+      Optional<String> worker,
+      Collection<String> types,
+      Supplier<Health> health,
+      Runnable drain) {
     this.cluster = cluster;
+    this.worker = worker;
     this.types = List.copyOf(types);
     this.health = health;
     this.drain = drain;
@@ -54,8 +63,9 @@ final class NodeRoutes {
    * Adds the routes.
    *
    * @param faults whether those that inject faults are among them
+   * @param blocking runs a change of faults, which on a worker waits for the other workers
    */
-  void addTo(Router router, boolean faults) {
+  void addTo(Router router, boolean faults, Executor blocking) {
     Console.addTo(router);
     router
         .add(
@@ -71,11 +81,12 @@ final class NodeRoutes {
     if (faults) {
       router
           .add("GET", "/v1/faults", Access.READ, plain(call -> cut(cluster.faults())))
-          .add("POST", "/v1/faults/partition", Access.OPERATE, plain(this::partition))
+          .add("POST", "/v1/faults/partition", Access.OPERATE, on(blocking, this::partition))
           .add("POST", "/v1/faults/remove", Access.OPERATE, plain(this::remove))
-          .add("DELETE", "/v1/faults", Access.OPERATE, plain(call -> heal()))
-          .add("DELETE", "/v1/faults/partition/{peer}", Access.OPERATE, plain(this::healLink))
-          .add("DELETE", "/v1/faults/partition", Access.OPERATE, plain(call -> heal()));
+          .add("DELETE", "/v1/faults", Access.OPERATE, on(blocking, call -> heal()))
+          .add(
+              "DELETE", "/v1/faults/partition/{peer}", Access.OPERATE, on(blocking, this::healLink))
+          .add("DELETE", "/v1/faults/partition", Access.OPERATE, on(blocking, call -> heal()));
     }
   }
 
@@ -87,8 +98,18 @@ final class NodeRoutes {
     };
   }
 
+  private Router.Handler on(Executor blocking, Router.Handler handler) {
+    if (worker.isEmpty()) {
+      return plain(handler);
+    }
+    return plain(
+        call ->
+            CompletableFuture.completedFuture(call).thenComposeAsync(handler::handle, blocking));
+  }
+
   private CompletionStage<HttpResponse> index(Router router) {
     ObjectNode node = Json.object().put("node", cluster.view().self());
+    worker.ifPresent(name -> node.put("worker", name));
     ArrayNode routes = node.putArray("routes");
     router.routes().stream()
         .filter(route -> !route.pattern().startsWith("/v1/internal"))

@@ -6,15 +6,24 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /** The outcome of an operator's action that runs in each partition. Thread-safe. */
 final class PartitionProgress {
+  /** A partition's own timeout has the better message, but it ends when the partition closes. */
+  private static final Duration GRACE = Duration.ofSeconds(2);
+
   private final String action;
   private final int count;
   private final Set<String> nodes;
@@ -30,6 +39,32 @@ final class PartitionProgress {
     this.action = action;
     this.count = count;
     this.nodes = nodes;
+  }
+
+  /** Runs a step in all partitions at once, and fails with a problem unless all succeed. */
+  CompletionStage<Void> run(Duration limit, IntFunction<CompletionStage<?>> step) {
+    List<CompletableFuture<?>> running = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      int number = i;
+      running.add(
+          step.apply(number)
+              .thenApply(result -> true)
+              .toCompletableFuture()
+              .orTimeout(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
+              .exceptionally(
+                  error -> {
+                    failed(number, error);
+                    return false;
+                  }));
+    }
+    return CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]))
+        .thenRun(
+            () -> {
+              Optional<Problem> problem = problem();
+              if (problem.isPresent()) {
+                throw problem.get();
+              }
+            });
   }
 
   synchronized void failed(int partition, Throwable error) {

@@ -1,22 +1,19 @@
 package dev.converge.node.http.admin;
 
-import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.node.cluster.ReplicaCalls;
 import dev.converge.node.http.Problem;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.membership.ReplicasStatus;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -24,9 +21,6 @@ import java.util.function.Function;
  * own, so an action can succeed in some of them; repeating it resumes it. Thread-safe.
  */
 final class PartitionedReplicas implements ReplicaHost {
-  /** A partition's own timeout has the better message, but it ends when the partition closes. */
-  private static final Duration GRACE = Duration.ofSeconds(2);
-
   private static final Duration REJOIN_LIMIT = Duration.ofSeconds(10);
 
   private final Partitions partitions;
@@ -40,20 +34,9 @@ final class PartitionedReplicas implements ReplicaHost {
     this.cluster = cluster;
   }
 
-  /** Fails if an open partition does not respond, because actions rely on the result. */
   @Override
   public CompletionStage<ReplicasStatus> status() {
-    return report()
-        .thenApply(
-            report -> {
-              for (PartitionStatus partition : report.partitions()) {
-                if (partition.isOpen() && partition.replicas().isEmpty()) {
-                  throw Problem.unavailable(
-                      partition.id() + " did not report its status in time; retry later");
-                }
-              }
-              return report.status();
-            });
+    return report().thenApply(Report::complete);
   }
 
   @Override
@@ -69,24 +52,10 @@ final class PartitionedReplicas implements ReplicaHost {
 
   @Override
   public CompletionStage<Void> retire(Collection<String> nodes, boolean force, Duration limit) {
-    return inEach("the retirement", limit, partition -> retireIn(partition, nodes, force, limit));
-  }
-
-  private static CompletionStage<?> retireIn(
-      Partition partition, Collection<String> nodes, boolean force, Duration limit) {
-    ReplicaSet set = partition.replicas().set();
-    // Without a set, the partition gets all names and explains why it cannot retire them.
-    List<String> members =
-        nodes.stream()
-            .map(partition.id()::replicaName)
-            .filter(
-                name ->
-                    set == null || set.members().stream().anyMatch(it -> it.name().equals(name)))
-            .toList();
-    if (members.isEmpty()) {
-      return CompletableFuture.completedFuture(true);
-    }
-    return partition.replicas().retire(members, force, limit);
+    return inEach(
+        "the retirement",
+        limit,
+        partition -> ReplicaCalls.retireIn(partition, nodes, force, limit));
   }
 
   @Override
@@ -121,35 +90,16 @@ final class PartitionedReplicas implements ReplicaHost {
   /** Runs an action in all partitions at once, and fails with a problem unless all succeed. */
   private CompletionStage<Void> inEach(
       String name, Duration limit, Function<Partition, CompletionStage<?>> action) {
-    int count = partitions.layout().count();
-    PartitionProgress progress = new PartitionProgress(name, count, cluster.nodes());
-    List<CompletableFuture<?>> running = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      int number = i;
-      Optional<Partition> partition = partitions.find(number);
-      if (partition.isEmpty()) {
-        progress.failed(number, Problem.unavailable(partitions.closedBecause(number)));
-        continue;
-      }
-      running.add(
-          action
-              .apply(partition.get())
-              .thenApply(result -> true)
-              .toCompletableFuture()
-              .orTimeout(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
-              .exceptionally(
-                  error -> {
-                    progress.failed(number, error);
-                    return false;
-                  }));
-    }
-    return CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]))
-        .thenRun(
-            () -> {
-              Optional<Problem> problem = progress.problem();
-              if (problem.isPresent()) {
-                throw problem.get();
+    return new PartitionProgress(name, partitions.layout().count(), cluster.nodes())
+        .run(
+            limit,
+            number -> {
+              Optional<Partition> partition = partitions.find(number);
+              if (partition.isEmpty()) {
+                return CompletableFuture.failedFuture(
+                    Problem.unavailable(partitions.closedBecause(number)));
               }
+              return action.apply(partition.get());
             });
   }
 }

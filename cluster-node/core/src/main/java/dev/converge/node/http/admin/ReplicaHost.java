@@ -2,6 +2,7 @@ package dev.converge.node.http.admin;
 
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.node.cluster.PartitionStatus;
+import dev.converge.node.http.Problem;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.membership.ReplicasStatus;
 import java.time.Duration;
@@ -10,12 +11,23 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The routes' view of a node's part in the set of replicas: {@link Replicas}, or {@link
- * PartitionedReplicas} with several partitions.
+ * The routes' view of a node's part in the set of replicas: {@link Replicas}, {@link
+ * PartitionedReplicas} with several partitions, or {@link RegionReplicas} on a worker.
  */
 interface ReplicaHost {
   /** The node's status, and that of each partition if there are several. */
-  record Report(ReplicasStatus status, List<PartitionStatus> partitions) {}
+  record Report(ReplicasStatus status, List<PartitionStatus> partitions) {
+    /** Returns the status, or fails if an open partition is missing from it. */
+    ReplicasStatus complete() {
+      for (PartitionStatus partition : partitions) {
+        if (partition.isOpen() && partition.replicas().isEmpty()) {
+          throw Problem.unavailable(
+              partition.id() + " did not report its status in time; retry later");
+        }
+      }
+      return status;
+    }
+  }
 
   CompletionStage<ReplicasStatus> status();
 

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -60,13 +61,25 @@ final class StatusRoutes {
   }
 
   void addTo(Router router) {
+    addTo(router, status -> {});
+  }
+
+  /** Adds the route; {@code amend} extends each response. */
+  void addTo(Router router, Consumer<ObjectNode> amend) {
     router.add(
         "GET",
         "/v1/status",
         Access.READ,
         call -> {
           call.onlyQuery();
-          return states.get().thenApply(state -> Answers.json(shown(state, call.who().scopes())));
+          return states
+              .get()
+              .thenApply(
+                  state -> {
+                    ObjectNode status = shown(state, call.who().scopes());
+                    amend.accept(status);
+                    return Answers.json(status);
+                  });
         });
   }
 
