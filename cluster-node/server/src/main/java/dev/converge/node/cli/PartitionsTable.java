@@ -11,25 +11,44 @@ import java.util.TreeMap;
 
 /** Renders the partitions in responses of {@code /v1/status}: a row for each on each node. Pure. */
 final class PartitionsTable {
+  private static final int HOST_COLUMN = 2;
+
   private PartitionsTable() {}
 
   /** Returns the lines to print; none for nodes with one partition. */
   static List<String> lines(List<JsonNode> statuses) {
+    boolean hasWorkers = statuses.stream().anyMatch(status -> status.has("worker"));
     Map<Integer, List<List<String>>> byPartition = new TreeMap<>();
     for (JsonNode status : statuses) {
       for (JsonNode partition : status.path("partitions")) {
+        List<String> row = new ArrayList<>(row(status.path("node").asText("?"), partition));
+        if (hasWorkers) {
+          row.add(HOST_COLUMN, partition.path("host").asText("-"));
+        }
         byPartition
             .computeIfAbsent(partition.path("partition").asInt(), number -> new ArrayList<>())
-            .add(row(status.path("node").asText("?"), partition));
+            .add(row);
       }
     }
     if (byPartition.isEmpty()) {
       return List.of();
     }
     List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        List.of(
-            "PARTITION", "NODE", "EPOCH", "PHASE", "ROWS", "FINAL UP TO", "NOT FINAL", "REPLICAS"));
+    List<String> header =
+        new ArrayList<>(
+            List.of(
+                "PARTITION",
+                "NODE",
+                "EPOCH",
+                "PHASE",
+                "ROWS",
+                "FINAL UP TO",
+                "NOT FINAL",
+                "REPLICAS"));
+    if (hasWorkers) {
+      header.add(HOST_COLUMN, "HOST");
+    }
+    rows.add(header);
     byPartition.values().forEach(rows::addAll);
     return Columns.lines(rows);
   }

@@ -20,7 +20,9 @@ import picocli.CommandLine.Spec;
       "Show cluster membership and replication status.",
       "Shows each node's readiness, its view of the other members, replication and"
           + " finality lag, and differences between the nodes' entity types. Exits with code 1"
-          + " if a node is unreachable or not ready, or has a closed partition."
+          + " if a node is unreachable or not ready, or has a closed partition.",
+      "For a worker, it also shows the workers of its region and the host of each partition, and"
+          + " exits with code 1 if a worker is unreachable or a partition has no host."
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
@@ -33,18 +35,21 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailedException {
     NodeClient client = addresses.client(LIMIT);
-    List<CompletableFuture<JsonNode>> statuses =
-        addresses.all().stream().map(node -> status(client, node)).toList();
+    List<CompletableFuture<JsonNode>> statuses = getAll(client, "/v1/status");
+    List<CompletableFuture<JsonNode>> regionViews = getAll(client, "/v1/region");
     List<NodeView> views = new NodeViews(client).ask(addresses.all());
-    PrintWriter out = spec.commandLine().getOut();
-    StatusTable.lines(views).forEach(out::println);
+    List<JsonNode> regions = regionViews.stream().map(CompletableFuture::join).toList();
     List<JsonNode> reports = statuses.stream().map(CompletableFuture::join).toList();
+    RegionReports shown = new RegionReports(views, reports, regions);
+    PrintWriter out = spec.commandLine().getOut();
+    StatusTable.lines(shown.viewsByWorker()).forEach(out::println);
     for (List<String> section :
         List.of(
-            ReplicasTable.lines(views),
-            PartitionsTable.lines(reports),
+            WorkersTable.lines(shown.regions()),
+            ReplicasTable.lines(shown.views()),
+            PartitionsTable.lines(shown.statuses()),
             TypesTable.lines(reports),
-            StatusTable.remarks(reports))) {
+            StatusTable.remarks(reports).stream().distinct().toList())) {
       if (!section.isEmpty()) {
         out.println();
         section.forEach(out::println);
@@ -52,14 +57,20 @@ final class StatusCommand implements Callable<Integer> {
     }
     out.flush();
     boolean isWell =
-        views.stream().allMatch(NodeView::isWell) && PartitionsTable.areAllOpen(reports);
+        views.stream().allMatch(NodeView::isWell)
+            && PartitionsTable.areAllOpen(reports)
+            && regions.stream().allMatch(WorkersTable::isWell);
     return isWell ? 0 : 1;
   }
 
   /** A node that does not respond is already shown in the first table. */
-  private static CompletableFuture<JsonNode> status(NodeClient client, URI node) {
+  private List<CompletableFuture<JsonNode>> getAll(NodeClient client, String path) {
+    return addresses.all().stream().map(node -> get(client, node, path)).toList();
+  }
+
+  private static CompletableFuture<JsonNode> get(NodeClient client, URI node, String path) {
     return client
-        .getAsync(node, "/v1/status")
+        .getAsync(node, path)
         .handle((answer, error) -> error == null ? answer.body() : MissingNode.getInstance());
   }
 }

@@ -28,11 +28,13 @@ final class StatusTable {
   static List<String> remarks(List<JsonNode> statuses) {
     List<String> lines = new ArrayList<>();
     for (JsonNode status : statuses) {
-      String node = status.path("node").asText();
+      String region = status.path("node").asText();
+      String node = status.path("worker").asText(region);
       for (JsonNode alarm : status.path("alarms")) {
         String kind = alarm.path("kind").asText();
         if (SHOWN_ALARMS.contains(kind)) {
-          lines.add(node + " " + kind + ": " + alarm.path("detail").asText());
+          String subject = alarm.has("partition") ? region : node;
+          lines.add(subject + " " + kind + ": " + alarm.path("detail").asText());
         }
       }
       status.path("warnings").forEach(text -> lines.add(node + " warning: " + text.asText()));
