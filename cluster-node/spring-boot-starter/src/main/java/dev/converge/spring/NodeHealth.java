@@ -10,12 +10,21 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
-/** The health of a node. Lost peers are details only: a node that is cut off still takes writes. */
+/**
+ * The health of a node. Lost peers are details only: a node that is cut off still takes writes. A
+ * worker's peers are regions, and its status does not depend on how many partitions it hosts.
+ */
 record NodeHealth(ConvergeNode node) implements HealthIndicator {
   @Override
   public Health health() {
     CompletableFuture<Void> terminated = node.terminated().toCompletableFuture();
     Health.Builder health = Health.down().withDetail("node", node.name());
+    node.region()
+        .ifPresent(
+            region ->
+                health
+                    .withDetail("region", region)
+                    .withDetail("hostedPartitions", node.hostedPartitions()));
     if (terminated.isDone()) {
       return health
           .withDetail(

@@ -93,6 +93,7 @@ class ConvergeAutoConfigurationTest {
               AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
               NodeHealth health = context.getBean(NodeHealth.class);
               assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+              assertThat(health.health().getDetails()).doesNotContainKey("region");
 
               context.getBean(ConvergeNode.class).system().terminate();
               await()
