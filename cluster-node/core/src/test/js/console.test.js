@@ -17,6 +17,13 @@ import { conditionsOf, toJson } from '../../main/resources/dev/converge/node/htt
 import { findingsOf } from '../../main/resources/dev/converge/node/http/web/console/findings.js';
 import { alignFields, outliers } from '../../main/resources/dev/converge/node/http/web/console/json.js';
 import { partitionsOf } from '../../main/resources/dev/converge/node/http/web/console/partitions.js';
+import {
+  finalDate,
+  linkCondition,
+  partitionCondition,
+  ranges,
+  workerCondition,
+} from '../../main/resources/dev/converge/node/http/web/console/region.js';
 import { linksOf, rowsBehind } from '../../main/resources/dev/converge/node/http/web/console/topology.js';
 
 /** @type {(replica: string, seq: number, dependencies: Record<string, number>) => Causal} */
@@ -299,4 +306,38 @@ test('the colours of three nodes are far apart in hue, in both themes', () => {
       assert.ok(Math.min(distance, 360 - distance) >= 90, `hues ${hues}`);
     }
   }
+});
+
+test('a fault of one worker is not attributed to its region', () => {
+  const alarms = [
+    { kind: 'memory-exhausted', detail: 'full' },
+    { kind: 'worker-unreachable', detail: 'silent', worker: 'eu-2' },
+    { kind: 'partition-unavailable', detail: 'no host', partition: 3 },
+  ];
+  const region = node('eu', { worker: 'eu-1', ready: false, notReady: 'memory-exhausted', alarms });
+  assert.deepEqual(
+    findingsOf([region], [], 0, 0).map(({ title }) => title),
+    [
+      'eu-1 rejects writes: its memory is exhausted',
+      'Worker eu-2 of eu is unreachable',
+      'Partition 3 is unavailable on eu',
+    ],
+  );
+});
+
+test('what an unreachable worker last published does not make it look healthy', () => {
+  const worker = { worker: 'eu-2', status: 'Up', reachable: true, partitions: [], ready: true };
+  assert.deepEqual(workerCondition(worker), ['good', 'ready']);
+  assert.deepEqual(workerCondition({ ...worker, reachable: false }), ['bad', 'unreachable']);
+  assert.deepEqual(workerCondition({ ...worker, status: 'WeaklyUp' }), ['warn', 'weakly up']);
+  assert.deepEqual(partitionCondition({ partition: 0, host: null, health: 'unhosted' }), ['bad', 'no host']);
+  const link = { region: 'us', reachable: true, linkedPartitions: 3, rowsBehind: 0 };
+  assert.deepEqual(linkCondition(link, 4), ['warn', 'partly up']);
+});
+
+test('partitions are listed as ranges, and a final time of zero is no date', () => {
+  assert.equal(ranges([0, 1, 2, 3, 5, 7, 8, 10, 11, 12]), '0–3, 5, 7, 8, 10–12');
+  assert.equal(ranges([]), '');
+  assert.equal(finalDate('0.0'), undefined);
+  assert.equal(finalDate('1500.7')?.getTime(), 1500);
 });

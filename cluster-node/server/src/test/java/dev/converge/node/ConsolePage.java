@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -166,6 +167,22 @@ final class ConsolePage implements AutoCloseable {
       } else {
         System.err.println("axe is skipped; npm ci installs it");
       }
+    }
+  }
+
+  /** Saves a phone and a desk in the directory {@code converge.screenshots}, if that is set. */
+  void saveScreenshots(String name) throws Exception {
+    String directory = System.getProperty("converge.screenshots");
+    if (directory == null) {
+      return;
+    }
+    for (int width : List.of(390, 1400)) {
+      emulate(width, "light");
+      JsonNode shot = browser.call("Page.captureScreenshot", Map.of());
+      Files.write(
+          Files.createDirectories(Path.of(directory))
+              .resolve(name + (width == 390 ? "-phone.png" : ".png")),
+          Base64.getDecoder().decode(shot.at("/result/data").asText()));
     }
   }
 

@@ -11,6 +11,7 @@ import { HealthPage } from './health-page.js';
 import { hasExactNumbers } from './json.js';
 import { ConflictsPage, DataPage, DevicesPage, SearchPage } from './list-pages.js';
 import { useAction } from './live.js';
+import { RegionPage } from './region-page.js';
 import { useRoute } from './route.js';
 import { button, field, manualLink, problem, submits } from './ui.js';
 
@@ -22,6 +23,7 @@ const PAGES = new Map(
     conflicts: ConflictsPage,
     devices: DevicesPage,
     health: HealthPage,
+    region: RegionPage,
     search: SearchPage,
   }),
 );
@@ -42,6 +44,7 @@ function Console({ visit }) {
   }, [page, params]);
   const signOut = () =>
     run(() => ask('DELETE', '/v1/session').then(() => signals.dispatchEvent(new Event('unauthorized'))));
+  const server = cluster.worker ?? cluster.self;
   const lost = cluster.nodes.find(({ name }) => name === cluster.self)?.error;
   return h(
     ClusterContext.Provider,
@@ -51,9 +54,7 @@ function Console({ visit }) {
       'main',
       { class: 'page stack', tabIndex: -1, ref: main },
       problem(
-        lost
-          ? `${cluster.self}, which serves this page, is unavailable. The data shown may be stale. Retrying…`
-          : error,
+        lost ? `${server}, which serves this page, is unavailable. The data shown may be stale. Retrying…` : error,
       ),
       !hasExactNumbers &&
         problem('This browser rounds numbers with more than 15 digits. Update it to see exact values.'),
@@ -62,7 +63,7 @@ function Console({ visit }) {
     h(
       'footer',
       { class: 'row small muted' },
-      `Served by ${cluster.self}`,
+      `Served by ${server}`,
       manualLink('console.html', 'Manual'),
       h('a', { href: '/metrics' }, 'Metrics'),
       h('a', { href: '/v1/openapi.json' }, 'OpenAPI'),

@@ -52,14 +52,14 @@ function Picker({ subject }) {
 }
 
 /** @param {Cluster} cluster */
-function headline({ nodes, findings }) {
+function headline({ nodes, findings, worker }) {
   const [worst] = findings;
   if (worst) {
     const more = findings.length > 1 ? `, and ${count(findings.length - 1, 'more issue')}` : '';
     return h('a', { class: `headline ${worst.tone}`, href: href('health') }, worst.title + more);
   }
   return nodes.every(({ status }) => status)
-    ? h('span', { class: 'headline good' }, `${count(nodes.length, 'node')}, no issues`)
+    ? h('span', { class: 'headline good' }, `${count(nodes.length, worker ? 'region' : 'node')}, no issues`)
     : 'Loading node status…';
 }
 

@@ -37,6 +37,7 @@ export function useLiveCluster({ session, index, types }) {
   const isScoped = session.keys !== undefined;
   return {
     self,
+    worker: index.worker,
     at,
     nodes,
     links,

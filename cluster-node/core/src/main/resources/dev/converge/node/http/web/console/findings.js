@@ -52,10 +52,15 @@ const fault = (title, detail, manual) => ({ tone: 'bad', title, detail, manual }
 /** @type {typeof fault} */
 const warning = (title, detail, manual) => ({ tone: 'warn', title, detail, manual });
 
-/** @type {(node: string, alarm: Alarm) => Finding} */
-function ofAlarm(node, { kind, detail, type, id, peer, partition }) {
+/**
+ * Describes an alarm. In a region, `server` is the worker that reported it, and otherwise the node.
+ * @type {(node: string, server: string, alarm: Alarm) => Finding}
+ */
+function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker }) {
   const cause = CAUSES[kind];
-  if (cause) return fault(`${node} rejects writes: ${cause[0]}`, detail, cause[1]);
+  if (cause) return fault(`${server} rejects writes: ${cause[0]}`, detail, cause[1]);
+  if (kind === 'worker-unreachable')
+    return fault(`Worker ${worker} of ${node} is unreachable`, detail, 'troubleshooting.html#a-worker-is-unreachable');
   if (kind === 'partition-unavailable')
     return fault(
       `Partition ${partition} is unavailable on ${node}`,
@@ -63,7 +68,7 @@ function ofAlarm(node, { kind, detail, type, id, peer, partition }) {
       'partitions.html#when-a-partition-is-unavailable',
     );
   if (kind === 'disk-low')
-    return warning(`The disk of ${node} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
+    return warning(`The disk of ${server} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
   const title = [type, id, peer, what, 'on', node].filter(Boolean).join(' ');
   const finding = kind === 'parked' ? warning(title, `Parked events: ${detail}`, manual) : fault(title, detail, manual);
@@ -71,15 +76,16 @@ function ofAlarm(node, { kind, detail, type, id, peer, partition }) {
 }
 
 /** @type {(name: string, status: Status, now: number) => Generator<Finding>} */
-function* ofNode(name, { ready, notReady, replicas, partitions, alarms, peers, certificateExpires }, now) {
-  yield* alarms.map((alarm) => ofAlarm(name, alarm));
+function* ofNode(name, { worker, ready, notReady, replicas, partitions, alarms, peers, certificateExpires }, now) {
+  const server = worker ?? name;
+  yield* alarms.map((alarm) => ofAlarm(name, server, alarm));
   const manual = PHASES[replicas?.phase ?? ''] ?? 'monitoring.html#status';
   if (notReady) {
-    if (!(notReady in CAUSES)) yield warning(`${name} is not ready`, `It is ${notReady}.`, 'monitoring.html#health');
+    if (!(notReady in CAUSES)) yield warning(`${server} is not ready`, `It is ${notReady}.`, 'monitoring.html#health');
   } else if (replicas?.refusesWrites && !partitions) {
     // Nodes of an older version name no cause. Partitions have alarms of their own.
     yield fault(`${name} rejects commands`, replicas.refusesWrites, manual);
-  } else if (!ready) yield warning(`${name} is not ready`, 'It is starting or stopping.', manual);
+  } else if (!ready) yield warning(`${server} is not ready`, 'It is starting or stopping.', manual);
   if (replicas?.notes.length) yield warning(`${name} reports a replica set warning`, replicas.notes.join('; '), manual);
   for (const { node, clockSkewMillis: skew } of peers.filter((peer) => peer.clockOff)) {
     const title = `The clock of ${node} is ${skew > 0 ? 'ahead of' : 'behind'} ${name}`;
@@ -87,7 +93,7 @@ function* ofNode(name, { ready, notReady, replicas, partitions, alarms, peers, c
   }
   if (certificateExpires && Date.parse(certificateExpires) - now < CERTIFICATE_WARNING_MILLIS) {
     yield fault(
-      `The certificate of ${name} needs renewal`,
+      `The certificate of ${server} needs renewal`,
       `It is valid until ${certificateExpires}.`,
       'troubleshooting.html#a-certificate-expires',
     );

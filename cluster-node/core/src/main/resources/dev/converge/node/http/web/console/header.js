@@ -10,7 +10,7 @@ import { badge, button, icon, submits } from './ui.js';
 
 /** @param {{page: string, session: Session, signOut: () => void}} props */
 export function Header({ page, session, signOut }) {
-  const { self, nodes, findings, hasDevices, hasNotes } = useCluster();
+  const { self, worker, nodes, findings, hasDevices, hasNotes } = useCluster();
   const [isPaused, setPaused] = useState(false);
   useEffect(() => {
     if (!isPaused) return undefined;
@@ -33,6 +33,7 @@ export function Header({ page, session, signOut }) {
       'nav',
       { class: 'tabs', 'aria-label': 'Pages' },
       tab('', 'Cluster'),
+      worker && tab('region', 'Region'),
       tab('data', 'Data'),
       tab('conflicts', 'Conflicts', conflicts > 0 && badge('warn', number(conflicts))),
       hasDevices && tab('devices', 'Devices'),

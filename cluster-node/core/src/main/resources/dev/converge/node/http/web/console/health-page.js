@@ -79,19 +79,20 @@ const partitionCells = ({ partition, troubles, epoch, members, finalityLagMillis
 ];
 
 export function HealthPage() {
-  const { nodes, links } = useCluster();
+  const { nodes, links, worker } = useCluster();
+  const kind = worker ? 'Region' : 'Node';
   const partitions = partitionsOf(nodes);
   return h(
     Fragment,
     null,
-    pageHead('Health', 'Alarms, replication lag and link status, as reported by each node.'),
+    pageHead('Health', `Alarms, replication lag and link status, as reported by each ${kind.toLowerCase()}.`),
     h(Findings, null),
     panel(
       'nodes',
-      'Nodes',
+      `${kind}s`,
       manualLink('console.html#terms', 'Column definitions'),
       table(
-        ['Node', 'Status', 'Phase', 'Finality lag', 'Waiting for', 'Log rows', 'Keys'],
+        [kind, 'Status', 'Phase', 'Finality lag', 'Waiting for', 'Log rows', 'Keys'],
         nodes.map((node) => ({ key: node.name, cells: nodeCells(node, links) })),
       ),
     ),

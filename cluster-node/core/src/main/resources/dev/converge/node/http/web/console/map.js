@@ -34,8 +34,10 @@ function place(position, total) {
 /** @type {(node: ClusterNode, links: Link[]) => [Tone, string]} */
 export function conditionOf({ name, status, error }, links) {
   if (!status) return error ? ['bad', 'no response'] : ['plain', 'unknown'];
+  if (status.worker && status.notReady) return ['warn', `${status.worker} not ready`];
   if (status.notReady) return [status.notReady in CAUSES ? 'bad' : 'warn', status.notReady.replace('-', ' ')];
   if (status.replicas?.refusesWrites) return ['bad', 'rejects commands'];
+  if (status.alarms.some(({ kind }) => kind === 'worker-unreachable')) return ['bad', 'worker unreachable'];
   if (!status.ready) return ['warn', 'not ready'];
   const rows = rowsBehind(name, links);
   return rows > 0 ? ['warn', `${count(rows, 'row')} behind`] : ['good', 'ready'];
@@ -101,7 +103,7 @@ export function ClusterMap() {
   const hasCuts = links.some(({ state }) => state === 'cut');
   return panel(
     'map',
-    'Nodes and links',
+    cluster.worker ? 'Regions and links' : 'Nodes and links',
     mayCut && button('Heal all', hasCuts, () => run(() => heal(cluster, links)), 'heal-all'),
     h(
       'div',

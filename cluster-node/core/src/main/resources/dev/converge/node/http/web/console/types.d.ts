@@ -15,7 +15,7 @@ export type Subject = { kind: 'entity' | 'key'; type: string; id: string };
 export type Version = Record<string, number>;
 export type Role = 'read' | 'write' | 'operate';
 export type Session = { name: string; role: Role; keys?: string[] };
-export type Index = { node: string; routes: string[] };
+export type Index = { node: string; worker?: string; routes: string[] };
 export type Types = { entities: string[]; store: string[] };
 export type Visit = { session: Session; index: Index; types: Types };
 
@@ -91,7 +91,15 @@ export type Device = {
 };
 export type Devices = { devices: Device[]; online: number; next?: string | null };
 
-export type Alarm = { kind: string; detail: string; type?: string; id?: string; peer?: string; partition?: number };
+export type Alarm = {
+  kind: string;
+  detail: string;
+  type?: string;
+  id?: string;
+  peer?: string;
+  partition?: number;
+  worker?: string;
+};
 export type Peer = {
   node: string;
   up: boolean;
@@ -122,6 +130,8 @@ export type Partition = {
   heldBackBy?: string[];
 };
 export type Status = {
+  /** The worker that responded for a region. Readiness and the certificate are its own. */
+  worker?: string;
   replica: string;
   ready: boolean;
   /** The cause, such as `disk-full`. */
@@ -133,11 +143,43 @@ export type Status = {
   cutOff: string[];
   peers: Peer[];
   replicas?: Replicas;
-  /** Present only if there are several. */
+  /** Present for a region, or if there are several. */
   partitions?: Partition[];
   certificateExpires?: string;
   warnings?: string[];
   alarms: Alarm[];
+};
+
+/** The optional fields are missing until the worker has published them. */
+export type RegionWorker = {
+  worker: string;
+  status: string;
+  reachable: boolean;
+  partitions: number[];
+  ready?: boolean;
+  notReady?: string;
+  http?: string;
+  remote?: string;
+  heapUsedBytes?: number;
+  heapMaxBytes?: number;
+};
+export type RegionPartition = {
+  partition: number;
+  host: string | null;
+  health: 'available' | 'unavailable' | 'unhosted';
+  reason?: string;
+  phase?: string;
+  rows?: number;
+  finalTime?: string;
+  finalityLagMillis?: number;
+};
+export type RegionLink = { region: string; reachable: boolean; linkedPartitions: number; rowsBehind: number };
+export type Region = {
+  region: string;
+  self: string;
+  workers: RegionWorker[];
+  partitions: RegionPartition[];
+  regions: RegionLink[];
 };
 
 /** A node has neither status nor error until its first answer. */
@@ -165,6 +207,8 @@ export type PartitionSummary = {
 export type Finding = { tone: 'bad' | 'warn'; title: string; detail: string; manual: string; subject?: Subject };
 export type Cluster = {
   self: string;
+  /** The worker that serves the page, if `self` is a region. */
+  worker?: string;
   nodes: ClusterNode[];
   links: Link[];
   findings: Finding[];
