@@ -208,9 +208,9 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     return name;
   }
 
-  /** Returns this worker's name; empty unless the node is a worker of a region. */
-  public Optional<String> worker() {
-    return wiring.worker.map(it -> name);
+  /** Returns the name of this worker's region; empty if the node is not a worker. */
+  public Optional<String> region() {
+    return wiring.worker.map(it -> config.name());
   }
 
   /** Returns the partitions that are open on this node, in ascending order. */

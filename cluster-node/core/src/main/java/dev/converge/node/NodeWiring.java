@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.LinkAddresses;
+import dev.converge.node.cluster.ReplicaCalls;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NetworkConfig;
@@ -36,6 +37,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.NodeState;
 import dev.converge.node.metrics.NodeStates;
+import dev.converge.node.metrics.RegionStates;
 import dev.converge.node.region.PartitionLeases;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.security.access.AccessRules;
@@ -258,6 +260,13 @@ final class NodeWiring {
             ended);
     parts.add("health", monitor::close);
     states = new NodeStates(config, partitions, cluster, this::health, store::size);
+    worker.ifPresent(
+        it -> {
+          ReplicaCalls.serve(it.member(), partitions);
+          metrics.addRegion(
+              new RegionStates(
+                  config, hasHttp, it.member(), partitions, cluster, this::health, store::size));
+        });
     system
         .getWhenTerminated()
         .thenRun(

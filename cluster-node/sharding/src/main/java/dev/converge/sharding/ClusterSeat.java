@@ -31,6 +31,7 @@ final class ClusterSeat {
   final Directory directory;
   private final ActorSystem<Void> system;
   private final Cluster cluster;
+  private final ActorRef proxy;
   private final ActorRef shardRegion;
 
   /** Starts an actor system, which has not joined yet. Blocks. */
@@ -57,9 +58,8 @@ final class ClusterSeat {
     this.system = system;
     cluster = Cluster.get(system.classicSystem());
     directory = new Directory(system.classicSystem());
-    exchange =
-        new Exchange(
-            system.classicSystem(), ends, PartitionActor.startProxy(system.classicSystem()));
+    proxy = PartitionActor.startProxy(system.classicSystem());
+    exchange = new Exchange(system.classicSystem(), ends, proxy);
     shardRegion =
         PartitionActor.startRegion(system.classicSystem(), ends.services(), exchange.endpoint());
   }
@@ -101,6 +101,8 @@ final class ClusterSeat {
 
   /** Leaves the cluster and terminates the actor system. Blocks. */
   void leave() {
+    // Pekko would wait for it to deliver its buffer, which the last worker cannot.
+    system.classicSystem().stop(proxy);
     system.terminate();
     if (!await(system.getWhenTerminated(), LEAVE_LIMIT, "leave the cluster")) {
       // Leaving waits for unreachable members; the others then remove this one as a failed member.

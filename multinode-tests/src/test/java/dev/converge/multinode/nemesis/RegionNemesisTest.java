@@ -35,7 +35,7 @@ class RegionNemesisTest {
   private static final int SECONDS = Integer.getInteger("converge.nemesis", 45);
   private static final int SEEDS = Integer.getInteger("converge.seeds", 1);
   private static final long SEED = Long.getLong("converge.seed", 1L);
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Path OUTPUT = Layout.outputRoot().resolve("region-nemesis");
 
   @TempDir(cleanup = CleanupMode.ALWAYS)
