@@ -66,7 +66,7 @@ public final class ClusterRuntime implements AutoCloseable {
     this.faults = new Faults(config, this::peers);
     Supplier<PeerHttp> http = PeerHttp.lazy(config, CONNECT_LIMIT);
     this.search = new PeerSearch(config, connections, http, faults);
-    this.directory = new PeerDirectory(config, hasHttp, questions);
+    this.directory = new PeerDirectory(config, hasHttp, questions, partitions.region());
     this.introduction = new Introduction(config, partitions, secret, connections, http);
     this.timer = new Worker("converge-discovery", 1, ended);
   }

@@ -6,6 +6,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.region.Region;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The addresses of the peers: the configured ones, and those that peers report over the link
@@ -21,18 +24,22 @@ import java.util.regex.Pattern;
  */
 final class PeerDirectory {
   private static final String TOPIC = "node-addresses";
+  private static final String FACT = "peer-addresses";
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
   private static final String ADDRESS = "([\\w.:\\[\\]-]{1,255}):([0-9]{1,5})";
   private static final Pattern ANSWER = Pattern.compile(ADDRESS + " " + ADDRESS);
 
   private final NodeConfig config;
   private final PeerQuestions questions;
+  private final Optional<Region> region;
   private final Map<String, Peer> learned = new ConcurrentHashMap<>();
 
   /** The peers that have been asked since they last connected. */
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
 
-  PeerDirectory(NodeConfig config, boolean hasHttp, PeerQuestions questions) {
+  PeerDirectory(
+      NodeConfig config, boolean hasHttp, PeerQuestions questions, Optional<Region> region) {
+    this.region = region;
     this.config = config;
     this.questions = questions;
     questions.answer(
@@ -41,6 +48,24 @@ final class PeerDirectory {
           Endpoint http = hasHttp ? httpForPeers(config) : config.remote();
           return CompletableFuture.completedFuture((config.remote() + " " + http).getBytes(UTF_8));
         });
+    region.ifPresent(it -> it.publish(FACT, this::reachableAddresses));
+  }
+
+  /** Returns a line for each reachable peer, for the workers that host no partition to ask over. */
+  private String reachableAddresses() {
+    return questions.peers().stream()
+        .flatMap(name -> Stream.ofNullable(learned.get(name)))
+        .map(peer -> peer.name() + " " + peer.remote() + " " + peer.http())
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static Optional<Peer> publishedIn(Region region, String name) {
+    return region.workers().stream()
+        .filter(Region.WorkerState::isReachable)
+        .flatMap(worker -> worker.facts().getOrDefault(FACT, "").lines())
+        .filter(line -> line.startsWith(name + " "))
+        .flatMap(line -> parse(name, line.substring(name.length() + 1)).stream())
+        .findFirst();
   }
 
   /** Returns the address at which peers reach a node's HTTP API; its remote address if none. */
@@ -67,7 +92,7 @@ final class PeerDirectory {
             .whenComplete(
                 (answer, error) -> {
                   if (error == null) {
-                    learn(name, new String(answer, UTF_8));
+                    parse(name, new String(answer, UTF_8)).ifPresent(it -> learned.put(name, it));
                   } else {
                     asked.remove(name);
                   }
@@ -76,25 +101,31 @@ final class PeerDirectory {
     }
   }
 
-  private void learn(String name, String answer) {
+  private static Optional<Peer> parse(String name, String answer) {
     Matcher parts = ANSWER.matcher(answer);
-    if (parts.matches()) {
-      Endpoint remote = new Endpoint(parts.group(1), Integer.parseInt(parts.group(2)));
-      Endpoint http = new Endpoint(parts.group(3), Integer.parseInt(parts.group(4)));
-      learned.put(name, new Peer(name, remote, http));
+    if (!parts.matches()) {
+      return Optional.empty();
     }
+    Endpoint remote = new Endpoint(parts.group(1), Integer.parseInt(parts.group(2)));
+    Endpoint http = new Endpoint(parts.group(3), Integer.parseInt(parts.group(4)));
+    return Optional.of(new Peer(name, remote, http));
   }
 
   /**
    * Returns a peer's addresses. The configured ones win unless the peer has moved, because they may
-   * name a proxy, or the host in its certificate.
+   * name a proxy, or the host in its certificate. A region has those of one of its workers.
    */
   Optional<Peer> find(String name) {
-    Peer reported = learned.get(name);
+    Peer reported = region.flatMap(it -> publishedIn(it, name)).orElse(learned.get(name));
     return config.peers().stream()
         .filter(peer -> peer.name().equals(name))
-        .filter(peer -> reported == null || reported.remote().equals(peer.remote()))
+        .filter(peer -> reported == null || isCurrent(peer, reported))
         .findFirst()
         .or(() -> Optional.ofNullable(reported));
+  }
+
+  private boolean isCurrent(Peer configured, Peer reported) {
+    boolean isContact = region.isPresent() && !PeerHttp.isServedBy(configured);
+    return !isContact && reported.remote().equals(configured.remote());
   }
 }
