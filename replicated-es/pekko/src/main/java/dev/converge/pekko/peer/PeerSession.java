@@ -158,6 +158,7 @@ final class PeerSession {
     if (state == State.UP) {
       greetAgain(now);
     }
+    compareAgain(); // a request of a running comparison may be lost
     attempts = 0;
     nextHello = now;
   }

@@ -116,6 +116,16 @@ class PeerSessionTest {
     assertThat(peering.wantsAnswer()).isTrue();
   }
 
+  /** The peer's connection can come up first, so that the comparison's request is dropped. */
+  @Test
+  void a_new_route_restarts_a_comparison_instead_of_waiting_for_its_timeout() {
+    peering.hello(A, 1, hello(MINE), MINE, 0);
+    peering.answers();
+    peering.newWay(100);
+    assertThat(peering.helloIsDue(100)).isTrue();
+    assertThat(peering.wantsAnswer()).isTrue();
+  }
+
   @Test
   void heartbeats_come_when_nothing_else_was_told() {
     up(0);
