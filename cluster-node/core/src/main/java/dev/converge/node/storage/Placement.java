@@ -73,7 +73,8 @@ record Placement(DatabaseAddress first, List<String> urls) {
         connection,
         "CREATE TABLE "
             + TABLE
-            + " (partition integer PRIMARY KEY, server text NOT NULL, moving_to text)");
+            + " (partition integer PRIMARY KEY, server text NOT NULL, moving_to text,"
+            + " fenced_schema text)");
     for (int number = 0; number < urls.size(); number++) {
       Sql.update(connection, "INSERT INTO " + TABLE + " VALUES (?, ?)", number, urls.get(number));
     }

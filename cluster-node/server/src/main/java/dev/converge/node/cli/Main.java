@@ -112,6 +112,7 @@ public final class Main {
     line.addSubcommand(new RejoinCommand());
     line.addSubcommand(new BackupCommand());
     line.addSubcommand(new RestoreFromCommand());
+    line.addSubcommand(new PartitionCommand());
     line.addSubcommand(new RepairCommand());
     line.addSubcommand(new EraseCommand());
     line.addSubcommand(new HooksCommand());

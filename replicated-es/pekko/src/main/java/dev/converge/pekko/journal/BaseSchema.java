@@ -1,7 +1,11 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.JournalSchema;
+import dev.converge.pekko.journal.database.PostgresqlBackend;
+import dev.converge.pekko.journal.database.Timeline;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +37,16 @@ public final class BaseSchema {
       throw new SQLException("the connection's search_path contains no existing schema");
     }
     return schema;
+  }
+
+  /** Returns the names of a journal's tables. */
+  public static List<String> journalTables() {
+    return JournalSchema.tables(PostgresqlBackend.INSTANCE.types());
+  }
+
+  /** Returns the server's identity and timeline; null if it reports none. */
+  public static @Nullable String timeline(Connection connection) {
+    return Timeline.of(connection);
   }
 
   /**

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * the one that the previous process wrote to.
  */
 final class DiskCheck {
-  private static final String STATE = "boot";
+  static final String STATE = "boot";
   private static final int FORM = 1;
   private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
 
@@ -93,6 +93,16 @@ final class DiskCheck {
     return isSure
         ? shell.log.putState(STATE, encode(now(), true))
         : CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Returns the record for an exact copy of a database, which must not count as a failover.
+   *
+   * @param timeline that of the original's server; any doubt about the original stays
+   */
+  static byte[] forCopy(byte[] record, @Nullable String timeline) {
+    String written = decode(record).id();
+    return (SERVER + timeline).equals(written) ? encode(written, true) : record;
   }
 
   private static byte[] encode(@Nullable String id, boolean clean) {

@@ -1,0 +1,82 @@
+package dev.converge.node.storage;
+
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RegionSettings;
+import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.region.LeaseTable;
+import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A command's exclusive use of the storage of a stopped node or region. Not thread-safe. */
+final class OfflineAccess implements AutoCloseable {
+  private final NodeConfig node;
+  private final DataFolderLock folder;
+
+  /** Keeps workers from starting; null for databases in files. */
+  private @Nullable RegionLock region;
+
+  private OfflineAccess(NodeConfig node, DataFolderLock folder) {
+    this.node = node;
+    this.folder = folder;
+  }
+
+  /**
+   * Locks the storage.
+   *
+   * @throws StartupException if the node or a worker runs, or a partition is being moved
+   */
+  static OfflineAccess begin(NodeConfig node) throws StartupException {
+    OfflineAccess access = new OfflineAccess(node, DataFolderLock.acquire(node.dataDir()));
+    try {
+      if (NodeStorage.isAtServer(node)) {
+        access.region = RegionLock.setup(NodeStorage.server(node));
+        requireNoLeases(Placement.read(NodeStorage.server(node)));
+      }
+      return access;
+    } catch (StartupException | RuntimeException e) {
+      access.close();
+      throw e;
+    }
+  }
+
+  private static void requireNoLeases(Placement placement) throws StartupException {
+    for (int number = 0; number < placement.urls().size(); number++) {
+      DatabaseAddress server = placement.at(placement.urls().get(number));
+      String lease = LeaseTable.ofPartition(number);
+      Optional<String> holder =
+          Sql.transaction(server, (connection, schema) -> LeaseTable.holder(connection, lease));
+      if (holder.isPresent()) {
+        throw new StartupException(
+            "The region is in use: %s holds the lease of partition %d. %s Nothing was changed."
+                .formatted(
+                    holder.get(),
+                    number,
+                    holder.get().equals(PartitionMove.OWNER)
+                        ? "Finish or cancel that move first."
+                        : "Stop all workers; the lease of a killed one expires after "
+                            + LeaseTable.DURATION.toSeconds()
+                            + " seconds."));
+      }
+    }
+  }
+
+  /** See {@link RegionSetup#place}. */
+  void place(RegionSettings settings, PartitionLayout layout) throws StartupException {
+    RegionSetup.place(node, settings, layout, Objects.requireNonNull(region));
+  }
+
+  @Override
+  public void close() {
+    try {
+      if (region != null) {
+        region.close();
+      }
+    } finally {
+      folder.close();
+    }
+  }
+}

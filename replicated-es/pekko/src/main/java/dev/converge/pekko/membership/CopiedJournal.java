@@ -1,0 +1,21 @@
+package dev.converge.pekko.membership;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The change that lets a replica continue on an exact copy of its journal. Otherwise it would take
+ * the new server for a standby that may have lost commits, and wait for all of its peers.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class CopiedJournal {
+  /** The named value to change. */
+  public static final String STATE = DiskCheck.STATE;
+
+  private CopiedJournal() {}
+
+  /** Returns the new value, given the timeline of the original's server. */
+  public static byte[] state(byte[] stored, @Nullable String timeline) {
+    return DiskCheck.forCopy(stored, timeline);
+  }
+}
