@@ -2,10 +2,13 @@ package dev.converge.node.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.files.FileStore;
 import dev.converge.node.files.RemoteFiles;
 import dev.converge.node.store.StoreExport;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.entity.HookMarks;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
@@ -33,19 +36,57 @@ final class BackupExport {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
   private static final int PAGE_BYTES = 1 << 20;
 
-  private final List<Source> sources;
+  private final List<? extends BackupSource> sources;
   private final Optional<FileStore> files;
   private final LongSupplier wallMillis;
   private final BackupWriter writer;
 
   /**
-   * A partition to back up.
+   * A partition in this process.
    *
    * @param level see {@code ReplicaState.level}
    * @param isOpen whether the partition still uses this journal
    */
-  record Source(JournalDatabase journal, int level, BooleanSupplier isOpen) {
-    private BackupHeader.Settings settings() {
+  record Source(JournalDatabase journal, int level, BooleanSupplier isOpen)
+      implements BackupSource {
+    /** Returns the source of a partition's present instance. */
+    static Source of(Partition partition, Partitions all) {
+      return new Source(
+          partition.database(),
+          partition.replicas().level(),
+          () ->
+              all.find(partition.id().number())
+                  .filter(present -> present.database() == partition.database())
+                  .isPresent());
+    }
+
+    @Override
+    public Optional<byte[]> hookProgress() {
+      return HookMarks.exact(journal);
+    }
+
+    @Override
+    public ExportPage page(byte[] cursor, int maxBytes) {
+      return journal.exportPage(cursor, maxBytes);
+    }
+
+    @Override
+    public void keepAlive(byte[] cursor) {
+      journal.exportPage(cursor, 0);
+    }
+
+    @Override
+    public VersionVector hooks() {
+      return HookMarks.of(journal);
+    }
+
+    @Override
+    public boolean isIntact() {
+      return isOpen.getAsBoolean();
+    }
+
+    @Override
+    public BackupHeader.Settings settings() {
       return new BackupHeader.Settings(
           level,
           journal.state(DocumentSettings.NAME).map(bytes -> new String(bytes, UTF_8)).orElse(""));
@@ -61,7 +102,7 @@ final class BackupExport {
   BackupExport(
       String node,
       PartitionLayout layout,
-      List<Source> sources,
+      List<? extends BackupSource> sources,
       LongSupplier wallMillis,
       OutputStream out)
       throws IOException {
@@ -71,7 +112,7 @@ final class BackupExport {
   BackupExport(
       String node,
       PartitionLayout layout,
-      List<Source> sources,
+      List<? extends BackupSource> sources,
       Optional<FileStore> files,
       LongSupplier wallMillis,
       OutputStream out)
@@ -79,7 +120,7 @@ final class BackupExport {
     this.sources = sources;
     this.files = files;
     this.wallMillis = wallMillis;
-    List<BackupHeader.Settings> settings = sources.stream().map(Source::settings).toList();
+    List<BackupHeader.Settings> settings = sources.stream().map(BackupSource::settings).toList();
     Instant begun = Instant.ofEpochMilli(wallMillis.getAsLong());
     BackupHeader header = new BackupHeader(node, begun, layout, settings);
     this.writer = new BackupWriter(out, header, files.isPresent());
@@ -143,17 +184,17 @@ final class BackupExport {
   /** The export of one journal. Its first page fixes where it ends. */
   private static final class Section {
     private final int number;
-    private final Source source;
+    private final BackupSource source;
     private final Optional<byte[]> hookProgress;
     private ExportPage page;
 
-    Section(int number, Source source) {
+    Section(int number, BackupSource source) {
       this.number = number;
       this.source = source;
       // Read before the journal, so that it cannot name rows that the backup lacks.
-      this.hookProgress = HookMarks.exact(source.journal());
+      this.hookProgress = source.hookProgress();
       // A section that has to wait starts with a page without rows, which takes no memory.
-      this.page = source.journal().exportPage(new byte[0], number == 0 ? PAGE_BYTES : 0);
+      this.page = source.page(new byte[0], number == 0 ? PAGE_BYTES : 0);
     }
 
     /** Reads the next page; returns false if there is none. */
@@ -162,19 +203,18 @@ final class BackupExport {
       if (page.cursor().length == 0) {
         return false;
       }
-      page = source.journal().exportPage(page.cursor(), PAGE_BYTES);
+      page = source.page(page.cursor(), PAGE_BYTES);
       return true;
     }
 
     /** Keeps compaction paused, which resumes when no page is requested for some minutes. */
     void keepAlive() {
       requireOpen();
-      source.journal().exportPage(page.cursor(), 0);
+      source.keepAlive(page.cursor());
     }
 
     BackupEnd.Logs logs() {
-      return new BackupEnd.Logs(
-          page.held(), HookMarks.of(source.journal()).meet(page.held()), hookProgress);
+      return new BackupEnd.Logs(page.held(), source.hooks().meet(page.held()), hookProgress);
     }
 
     /**
@@ -182,9 +222,8 @@ final class BackupExport {
      * the partition's next instance compacts or replaces its tables.
      */
     private void requireOpen() {
-      if (!source.isOpen().getAsBoolean()) {
-        throw new IllegalStateException(
-            "partition " + number + " was closed during the backup; take a new backup");
+      if (!source.isIntact()) {
+        throw BackupSource.closed(number);
       }
     }
   }

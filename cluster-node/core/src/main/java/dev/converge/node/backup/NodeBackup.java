@@ -5,13 +5,18 @@ import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.Region;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Writes all that a running node has into a stream, as fast as that takes it: first the store as it
@@ -48,6 +53,7 @@ public final class NodeBackup {
     this.partitions = partitions;
     this.store = store;
     this.wallMillis = wallMillis;
+    partitions.region().ifPresent(region -> new BackupService(partitions).addTo(region));
   }
 
   /** Returns whether a backup is in progress. */
@@ -72,18 +78,11 @@ public final class NodeBackup {
    */
   public void requireOpen(List<Partition> selected) {
     for (Partition partition : selected) {
-      if (!isOpen(partition)) {
+      if (!source(partition).isIntact()) {
         throw new PartitionUnavailableException(
             partition.id().number(), "it was closed while the backup was being prepared");
       }
     }
-  }
-
-  private boolean isOpen(Partition partition) {
-    return partitions
-        .find(partition.id().number())
-        .filter(present -> present.database() == partition.database())
-        .isPresent();
   }
 
   /**
@@ -106,7 +105,39 @@ public final class NodeBackup {
    */
   public void write(List<Partition> selected, boolean isComplete, OutputStream out)
       throws IOException {
-    List<BackupExport.Source> sources = selected.stream().map(this::source).toList();
+    export(selected.stream().map(this::source).toList(), isComplete, out);
+  }
+
+  /** A backup that has passed its checks. */
+  public interface Prepared {
+    /** Works like {@link NodeBackup#write(List, OutputStream)}. */
+    void write(OutputStream out) throws IOException;
+  }
+
+  /** Returns whether this is a worker, which must use {@link #prepareRegion}. */
+  public boolean isOfRegion() {
+    return partitions.region().isPresent();
+  }
+
+  /**
+   * Prepares a backup of all partitions of the region, wherever they are hosted. Fails with a
+   * {@link PartitionUnavailableException} if one has no host or is still joining.
+   *
+   * @param isComplete whether to first get what reachable regions have, within {@code limit}
+   */
+  public CompletionStage<Prepared> prepareRegion(boolean isComplete, Duration limit) {
+    Region region = partitions.region().orElseThrow();
+    List<CompletableFuture<BackupSource>> sources =
+        IntStream.range(0, partitions.layout().count())
+            .mapToObj(number -> RemoteSource.open(region, number, isComplete, limit))
+            .toList();
+    return CompletableFuture.allOf(sources.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> sources.stream().map(CompletableFuture::join).toList())
+        .thenApply(all -> out -> export(all, isComplete, out));
+  }
+
+  private void export(List<? extends BackupSource> sources, boolean isComplete, OutputStream out)
+      throws IOException {
     BackupExport export =
         new BackupExport(
             node, partitions.layout(), sources, files.map(FileService::store), wallMillis, out);
@@ -122,7 +153,6 @@ public final class NodeBackup {
   }
 
   private BackupExport.Source source(Partition partition) {
-    return new BackupExport.Source(
-        partition.database(), partition.replicas().level(), () -> isOpen(partition));
+    return BackupExport.Source.of(partition, partitions);
   }
 }

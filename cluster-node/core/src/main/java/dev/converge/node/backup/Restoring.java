@@ -3,6 +3,7 @@ package dev.converge.node.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.store.StoreDatabase;
@@ -13,16 +14,15 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.UnfinishedRestore;
 import dev.converge.pekko.membership.RestoredSet;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,9 +47,6 @@ public final class Restoring {
   private HybridTimestamp newest = HybridTimestamp.ZERO;
   private long events;
 
-  /** The place of the next row in the new journal of the present section. */
-  private long next = 1;
-
   /**
    * A summary of the restored data.
    *
@@ -59,11 +56,11 @@ public final class Restoring {
   public record Report(long events, HybridTimestamp newest) {}
 
   /**
-   * The destination of a section.
+   * A partition that is restored.
    *
    * @param isDone whether an interrupted attempt has completed it; such a journal takes no import
    */
-  private record Target(JournalDatabase journal, RestoredSet set, boolean isDone) {}
+  private record Target(RestoredJournal journal, RestoredSet set, boolean isDone) {}
 
   private Restoring(Path file, BackupContents backup, Cut cut, @Nullable Instant until) {
     this.file = file;
@@ -98,46 +95,54 @@ public final class Restoring {
    * Does it. A journal cannot be used before all is there. Journals are completed one after the
    * other, so with several the caller must keep the node from starting until this has returned.
    *
-   * @param journals one for each partition of the backup, in order
-   * @param store null if the node keeps none
-   * @param dataDir the data directory that receives the files; null to omit them
+   * @param layout the backup's, or one into which it can be {@linkplain Split split}
+   * @param journals one for each partition of the layout, in order
+   * @param dataDir the directory that receives the files; null to omit them
    * @throws BackupException if an interrupted restore of other data has completed a journal
    * @throws JournalException if a database does not take it
    */
   public Report into(
-      List<JournalDatabase> journals, @Nullable StoreDatabase store, @Nullable Path dataDir)
+      PartitionLayout layout,
+      List<JournalDatabase> journals,
+      RestoredStore store,
+      @Nullable Path dataDir)
       throws IOException {
+    Split split = new Split(backup.header().layout(), layout);
     Optional<FileImport> files = Optional.ofNullable(dataDir).map(FileImport::new);
+    // A token from before a split names replicas of all partitions, so each must know them all.
+    RestoredSet shared = new RestoredSet();
     List<Target> targets = new ArrayList<>();
     for (JournalDatabase journal : journals) {
-      targets.add(new Target(journal, new RestoredSet(), isDone(journal)));
+      RestoredSet set = split.divides() ? shared : new RestoredSet();
+      targets.add(new Target(new RestoredJournal(journal), set, isDone(journal)));
     }
     for (Target target : targets) {
       if (!target.isDone()) {
-        join(UnfinishedRestore.begin(target.journal()));
-        join(target.journal().importBegin());
+        begin(split, target.journal());
       }
     }
-    clear(store);
+    store.clear();
     BackupContents.visit(
         file,
         new BackupContents.Visitor() {
-          private Target target = targets.get(0);
+          private int source;
 
           @Override
           public void section(int partition) {
-            target = targets.get(partition);
-            next = 1;
+            source = partition;
           }
 
           @Override
           public void page(ExportedPage page) {
-            take(cut.of(page), target);
+            List<Target> parts = split.partsOf(source).stream().map(targets::get).toList();
+            ExportedPage kept = cut.of(page);
+            count(kept, parts.get(0).set());
+            add(split.divide(source, kept), parts);
           }
 
           @Override
           public void store(List<StoreRow> rows) {
-            add(rows, store);
+            store.add(rows);
           }
 
           @Override
@@ -152,16 +157,27 @@ public final class Restoring {
     }
     for (int partition = 0; partition < targets.size(); partition++) {
       if (!targets.get(partition).isDone()) {
-        complete(partition, targets.get(partition));
+        complete(split, partition, targets.get(partition));
       }
     }
     return new Report(events, newest);
   }
 
-  /** Restores the journals and the store, without files. */
+  /** Restores the backup's partitions and an undivided store, without files. */
   public Report into(List<JournalDatabase> journals, @Nullable StoreDatabase store)
       throws IOException {
-    return into(journals, store, null);
+    return into(backup.header().layout(), journals, new RestoredStore(1, whole -> store), null);
+  }
+
+  private void begin(Split split, RestoredJournal journal) {
+    join(UnfinishedRestore.begin(journal.database()));
+    join(journal.database().importBegin());
+    if (split.divides()) {
+      // The rows of other partitions are holes, like those that compaction leaves.
+      Map<ReplicaId, Long> fullFrom = new TreeMap<>();
+      cut.held().forEach((origin, lsn) -> fullFrom.put(origin, lsn + 1));
+      join(journal.add(new ExportedPage(List.of(), List.of(), fullFrom)));
+    }
   }
 
   private String source() {
@@ -183,11 +199,12 @@ public final class Restoring {
     return restored.isPresent();
   }
 
-  private void complete(int partition, Target target) {
-    JournalDatabase journal = target.journal();
-    BackupHeader.Settings settings = backup.header().partitions().get(partition);
-    BackupEnd.Logs logs = backup.end().partitions().get(partition);
-    VersionVector held = logs.held().meet(cut.held());
+  private void complete(Split split, int partition, Target target) {
+    JournalDatabase journal = target.journal().database();
+    int source = split.sourceOf(partition);
+    BackupHeader.Settings settings = backup.header().partitions().get(source);
+    BackupEnd.Logs logs = backup.end().partitions().get(source);
+    VersionVector held = split.divides() ? cut.held() : logs.held().meet(cut.held());
     if (until != null) {
       target.set().rollBack();
     }
@@ -200,7 +217,7 @@ public final class Restoring {
     if (!settings.documents().isEmpty()) {
       states.put(DocumentSettings.NAME, settings.documents().getBytes(UTF_8));
     }
-    if (backup.header().layout().isPartitioned()) {
+    if (split.to().isPartitioned()) {
       states.put(SOURCE, source().getBytes(UTF_8));
     }
     // Whatever the node's clock says, all that it writes comes after what is here. Each partition
@@ -209,79 +226,25 @@ public final class Restoring {
     join(journal.importEnd(held, states));
   }
 
-  private void take(ExportedPage page, Target target) {
+  private void count(ExportedPage page, RestoredSet set) {
     for (ExportedPage.Row row : page.rows()) {
-      target.set().see(row);
+      set.see(row);
       newest = newest.max(row.time());
       events += row.isEvent() ? 1 : 0;
     }
     for (ExportedPage.Checkpoint saved : page.checkpoints()) {
       newest = newest.max(CheckpointHeader.timeOf(saved.bytes()));
     }
-    if (target.isDone()) {
-      return;
-    }
-    if (underWay.size() >= UNDER_WAY) {
-      join(underWay.remove());
-    }
-    underWay.add(target.journal().importPage(moved(page)));
   }
 
-  /**
-   * Renumbers positions in arrival order, entity by entity. Rows in their old places would be
-   * written all over the file, which takes many times as long. An entity keeps its oldest
-   * checkpoint too, which writes from before the newest one need.
-   */
-  private ExportedPage moved(ExportedPage page) {
-    Map<String, List<ExportedPage.Checkpoint>> byEntity = new LinkedHashMap<>();
-    page.checkpoints()
-        .forEach(
-            saved ->
-                byEntity
-                    .computeIfAbsent(saved.persistenceId(), id -> new ArrayList<>())
-                    .add(saved));
-    List<ExportedPage.Checkpoint> checkpoints = new ArrayList<>();
-    for (List<ExportedPage.Checkpoint> oldestFirst : byEntity.values()) {
-      ExportedPage.Checkpoint oldest = oldestFirst.get(0);
-      ExportedPage.Checkpoint latest = oldestFirst.get(oldestFirst.size() - 1);
-      // The entity's rows begin in this page or later, so any earlier position is right.
-      if (CheckpointHeader.read(oldest.bytes()).size()
-          < CheckpointHeader.read(latest.bytes()).size()) {
-        // Two checkpoints need two positions; the rows between them follow this gap.
-        next = Math.max(next, 2);
-        checkpoints.add(movedTo(next - 2, oldest));
+  private void add(List<ExportedPage> pages, List<Target> parts) {
+    for (int i = 0; i < parts.size(); i++) {
+      if (!parts.get(i).isDone()) {
+        if (underWay.size() >= UNDER_WAY * parts.size()) {
+          join(underWay.remove());
+        }
+        underWay.add(parts.get(i).journal().add(pages.get(i)));
       }
-      checkpoints.add(movedTo(next - 1, latest));
-    }
-    List<ExportedPage.Row> rows = new ArrayList<>(page.rows().size());
-    for (ExportedPage.Row row : page.rows()) {
-      rows.add(row.movedTo(next++));
-    }
-    return new ExportedPage(rows, checkpoints, page.fullFrom());
-  }
-
-  private static ExportedPage.Checkpoint movedTo(long position, ExportedPage.Checkpoint saved) {
-    return new ExportedPage.Checkpoint(
-        saved.persistenceId(), position, CheckpointHeader.movedTo(position, saved.bytes()));
-  }
-
-  private static void clear(@Nullable StoreDatabase store) {
-    try {
-      if (store != null) {
-        store.clear();
-      }
-    } catch (SQLException e) {
-      throw new JournalException("store database error: " + e.getMessage(), e);
-    }
-  }
-
-  private static void add(List<StoreRow> rows, @Nullable StoreDatabase store) {
-    try {
-      if (store != null) {
-        store.add(rows);
-      }
-    } catch (SQLException e) {
-      throw new JournalException("store database error: " + e.getMessage(), e);
     }
   }
 

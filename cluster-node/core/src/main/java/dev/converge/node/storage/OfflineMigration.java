@@ -1,7 +1,7 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
@@ -31,6 +31,7 @@ public final class OfflineMigration {
    * Migrates all old entities whose persistence ids start with {@code prefix}.
    *
    * @param node whose database it is
+   * @param region present if the node is a worker
    * @param layout the node's; each entity goes to the partition of its new id
    * @param type what they become; {@code adapter} makes its events
    * @param progress is told after each page
@@ -42,6 +43,7 @@ public final class OfflineMigration {
    */
   public static <E, S> Migration.Report run(
       NodeConfig node,
+      Optional<RegionSettings> region,
       PartitionLayout layout,
       OldEvents from,
       EntityType<?, E, S> type,
@@ -49,8 +51,8 @@ public final class OfflineMigration {
       String prefix,
       Consumer<Migration.Report> progress)
       throws StartupException, InterruptedException {
-    DataFolderLock lock = DataFolderLock.acquire(node.dataDir());
-    try (OfflineJournals journals = open(node, layout)) {
+    try (OfflineAccess access = OfflineAccess.begin(node);
+        OfflineJournals journals = open(node, region, layout, access)) {
       MigrationTarget<E> target = target(journals, layout, type);
       return new Migration<>(from, mapping(adapter, prefix), target, PATIENCE)
           .all(
@@ -71,14 +73,21 @@ public final class OfflineMigration {
                   progress.accept(soFar);
                 }
               });
-    } finally {
-      lock.close();
     }
   }
 
-  private static OfflineJournals open(NodeConfig node, PartitionLayout layout)
+  private static OfflineJournals open(
+      NodeConfig node,
+      Optional<RegionSettings> region,
+      PartitionLayout layout,
+      OfflineAccess access)
       throws StartupException {
-    StoredLayout.require(node, layout);
+    if (region.isPresent()) {
+      access.place(region.get(), layout);
+      StoredLayout.requireOfRegion(node, layout);
+    } else {
+      StoredLayout.require(node, layout);
+    }
     try (JournalGroup group = new JournalGroup(layout)) {
       RestoreMark.requireAbsent(node, layout, group);
     }

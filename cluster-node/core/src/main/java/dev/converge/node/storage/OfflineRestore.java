@@ -1,13 +1,17 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.backup.BackupContents;
+import dev.converge.node.backup.RestoredStore;
 import dev.converge.node.backup.Restoring;
+import dev.converge.node.backup.Split;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.lifecycle.DataFolderLock;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.store.StoreDatabase;
+import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -53,16 +57,18 @@ public final class OfflineRestore {
   }
 
   /**
-   * Checks that the node is configured to look for entities in the partitions where the backup has
-   * them. A single partition has all of them, whatever its key.
+   * Checks that the backup can be restored with the configured layout. A single partition has all
+   * entities, whatever its key.
    *
-   * @param layout the configured layout
-   * @throws StartupException if it is not
+   * @param maySplit whether the operator has asked for more partitions than the backup has
+   * @throws StartupException if it cannot
    */
-  public static void requireLayout(NodeConfig node, PartitionLayout layout, BackupContents backup)
+  public static void requireLayout(
+      NodeConfig node, PartitionLayout layout, BackupContents backup, boolean maySplit)
       throws StartupException {
     PartitionLayout taken = backup.header().layout();
-    if (!taken.equals(layout) && (taken.isPartitioned() || layout.isPartitioned())) {
+    boolean isPossible = Split.isPossible(taken, layout);
+    if (!isPossible || (taken.count() != layout.count() && !maySplit)) {
       throw new StartupException(
           "The backup was taken with converge.partitions "
               + shown(taken)
@@ -70,8 +76,10 @@ public final class OfflineRestore {
               + node.name()
               + " is configured with "
               + shown(layout)
-              + ". A backup cannot be repartitioned: configure all nodes with the backup's values."
-              + " Nothing was changed.");
+              + (isPossible
+                  ? ". To split the backup, add --partitions " + layout.count() + "; otherwise"
+                  : ". Partitions cannot be merged, and their key cannot change:")
+              + " configure all nodes with the backup's values. Nothing was changed.");
     }
   }
 
@@ -97,22 +105,52 @@ public final class OfflineRestore {
   public static Restoring.Report run(
       NodeConfig node, Path file, BackupContents backup, @Nullable Instant until)
       throws StartupException, IOException {
+    return run(node, Optional.empty(), backup.header().layout(), file, backup, until);
+  }
+
+  /**
+   * Works like {@link #run(NodeConfig, Path, BackupContents, Instant)} for a node or a region.
+   *
+   * @param layout the backup's, or one with more partitions
+   */
+  public static Restoring.Report run(
+      NodeConfig node,
+      Optional<RegionSettings> region,
+      PartitionLayout layout,
+      Path file,
+      BackupContents backup,
+      @Nullable Instant until)
+      throws StartupException, IOException {
     Restoring restoring = Restoring.prepare(file, backup, until);
-    PartitionLayout layout = backup.header().layout();
-    DataFolderLock lock = DataFolderLock.acquire(node.dataDir());
-    try {
+    try (OfflineAccess access = OfflineAccess.begin(node)) {
       requireEmpty(node, layout);
+      if (region.isPresent()) {
+        access.place(region.get(), layout);
+      }
       RestoreMark.set(node, layout);
+      Path files =
+          Files.createDirectories(region.map(RegionSettings::sharedDir).orElse(node.dataDir()));
       Restoring.Report report;
       try (OfflineJournals journals =
               OfflineJournals.open(node, layout, NodeStorage::openUnfinished);
-          @Nullable StoreDatabase store = NodeStorage.openStore(node)) {
-        report = restoring.into(journals.databases(), store, node.dataDir());
+          RestoredStore store = region.isPresent() ? divided(node, layout) : whole(node)) {
+        report = restoring.into(layout, journals.databases(), store, files);
       }
       RestoreMark.clear(node, layout);
       return report;
-    } finally {
-      lock.close();
     }
+  }
+
+  private static RestoredStore whole(NodeConfig node) {
+    return new RestoredStore(1, whole -> NodeStorage.openStore(node));
+  }
+
+  private static RestoredStore divided(NodeConfig node, PartitionLayout layout) {
+    return new RestoredStore(
+        layout.count(),
+        number -> {
+          PartitionId partition = layout.id(number);
+          return StoreDatabase.at(RegionDatabases.serverOf(node, partition).ofPartition(partition));
+        });
   }
 }

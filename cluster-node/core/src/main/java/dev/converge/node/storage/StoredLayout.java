@@ -114,7 +114,10 @@ public final class StoredLayout {
             + " cannot start: converge.partitions.%s is %d, but".formatted(key, wanted)
             + " the data in %s was written with %d.".formatted(NodeStorage.shown(config), found)
             + " Existing data cannot be repartitioned: set it to %d, or use".formatted(found)
-            + " an empty directory or database. Nothing was changed.");
+            + " an empty directory or database. Nothing was changed."
+            + (isCount && wanted > found
+                ? " To split the data, see converge restore-from --partitions."
+                : ""));
   }
 
   private static byte[] encode(PartitionLayout layout, boolean isRestoring) {

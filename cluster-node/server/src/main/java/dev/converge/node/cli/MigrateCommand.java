@@ -5,6 +5,7 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.PartitionSettings;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.JsonMigration;
@@ -18,7 +19,6 @@ import dev.converge.pekko.migration.Migration;
 import dev.converge.pekko.migration.MigrationAdapter;
 import dev.converge.pekko.migration.MigrationException;
 import dev.converge.pekko.migration.OldPayload;
-import dev.converge.pekko.partition.PartitionLayout;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -102,7 +102,7 @@ final class MigrateCommand implements Callable<Integer> {
           InterruptedException {
     LoadedConfig loaded = ConfigLoader.load(config);
     NodeConfig node = loaded.node();
-    Migration.Report report = migrate(node, PartitionSettings.from(loaded.raw()), hosted(node));
+    Migration.Report report = migrate(loaded, hosted(node));
     PrintWriter out = spec.commandLine().getOut();
     out.println(line(report));
     if (report.entities() == 0) {
@@ -142,14 +142,20 @@ final class MigrateCommand implements Callable<Integer> {
             + ", or add custom types to the class path (CONVERGE_CLASSPATH).");
   }
 
-  private <C, E, S> Migration.Report migrate(
-      NodeConfig node, PartitionLayout layout, HostedType<C, E, S> hosted)
+  private <C, E, S> Migration.Report migrate(LoadedConfig loaded, HostedType<C, E, S> hosted)
       throws CommandFailedException, StartupException, InterruptedException {
     try {
       JdbcOldEvents old =
           new JdbcOldEvents(new PlainSource(from, user, password), OldPayload.reader(), table);
       return OfflineMigration.run(
-          node, layout, old, hosted.type(), adapter(hosted), prefix(), this::show);
+          loaded.node(),
+          RegionSettings.from(loaded.raw(), loaded.node()),
+          PartitionSettings.from(loaded.raw()),
+          old,
+          hosted.type(),
+          adapter(hosted),
+          prefix(),
+          this::show);
     } catch (MigrationException | JournalException | IllegalArgumentException e) {
       throw new CommandFailedException("Migration incomplete: " + e.getMessage());
     }

@@ -3,12 +3,14 @@ package dev.converge.node.cli;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
 import dev.converge.node.backup.Restoring;
+import dev.converge.node.backup.SplitPreview;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.PartitionSettings;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.journal.JournalException;
@@ -40,7 +42,8 @@ import picocli.CommandLine.Spec;
       "Restore a cluster from a backup file.",
       "Loads the backup into the empty data directory or database of a stopped node. That"
           + " node starts a new cluster, which the other nodes join with empty data. All nodes"
-          + " must have the backup's converge.partitions settings.",
+          + " must have the backup's converge.partitions settings, unless --partitions splits it."
+          + " For a region, pass the configuration of any worker.",
       "If only one node lost its data, no backup is needed: start it with an empty data"
           + " directory."
     },
@@ -68,6 +71,19 @@ final class RestoreFromCommand implements Callable<Integer> {
               + " has no history and is restored as of the backup.")
   private @Nullable String until;
 
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description =
+          "Split the backup into N partitions. N must equal converge.partitions.count, except"
+              + " with --dry-run.")
+  private @Nullable Integer partitions;
+
+  @Option(
+      names = "--dry-run",
+      description = "Show the size of each partition and the largest keys, and change nothing.")
+  private boolean isDryRun;
+
   @Option(names = "--yes", description = "Proceed even if a configured peer is running.")
   private boolean yes;
 
@@ -76,15 +92,26 @@ final class RestoreFromCommand implements Callable<Integer> {
     Instant moment = moment();
     LoadedConfig loaded = ConfigLoader.load(config);
     NodeConfig node = loaded.node();
-    PartitionLayout layout = PartitionSettings.from(loaded.raw());
+    PartitionLayout layout = layout(PartitionSettings.from(loaded.raw()));
     try {
-      OfflineRestore.requireEmpty(node, layout);
+      if (!isDryRun) {
+        OfflineRestore.requireEmpty(node, layout);
+      }
       BackupContents backup = BackupCommand.contents(file);
       say(file + " contains " + backup.shown() + ".");
-      OfflineRestore.requireLayout(node, layout, backup);
+      OfflineRestore.requireLayout(node, layout, backup, partitions != null);
+      if (isDryRun) {
+        show(SplitPreview.of(file, layout));
+        return 0;
+      }
+      if (layout.count() > backup.header().layout().count()) {
+        say("Splitting it into " + layout.count() + " partitions.");
+      }
       say(plan(node, moment));
       checkPeers(node);
-      Restoring.Report report = OfflineRestore.run(node, file, backup, moment);
+      Restoring.Report report =
+          OfflineRestore.run(
+              node, RegionSettings.from(loaded.raw(), node), layout, file, backup, moment);
       say(
           "Restored: "
               + report.events()
@@ -101,6 +128,46 @@ final class RestoreFromCommand implements Callable<Integer> {
     } catch (IOException | JournalException e) {
       throw new CommandFailedException("Restore failed: " + e.getMessage());
     }
+  }
+
+  private PartitionLayout layout(PartitionLayout configured) {
+    if (partitions == null || partitions == configured.count()) {
+      return configured;
+    }
+    PartitionLayout asked;
+    try {
+      asked = new PartitionLayout(partitions, Math.max(1, configured.keySegments()));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--partitions: " + e.getMessage());
+    }
+    if (!isDryRun) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--partitions is %d, but converge.partitions.count in %s is %d; make them equal"
+              .formatted(partitions, config, configured.count()));
+    }
+    return asked;
+  }
+
+  private void show(SplitPreview preview) {
+    String row = "%9s  %12s  %12s  %14s  %s";
+    say(row.formatted("PARTITION", "ENTITIES", "EVENTS", "BYTES", "").stripTrailing());
+    for (SplitPreview.Share share : preview.partitions()) {
+      say(line(row, share).stripTrailing());
+    }
+    say("The largest keys, none of which can be divided:");
+    say(row.formatted("PARTITION", "ENTITIES", "EVENTS", "BYTES", "KEY"));
+    preview.largestKeys().forEach(share -> say(line(row, share)));
+    say("Dry run; nothing was changed.");
+  }
+
+  private static String line(String row, SplitPreview.Share share) {
+    return row.formatted(
+        share.partition(),
+        share.entities(),
+        share.events(),
+        share.bytes(),
+        TerminalText.escape(share.key()));
   }
 
   private @Nullable Instant moment() {

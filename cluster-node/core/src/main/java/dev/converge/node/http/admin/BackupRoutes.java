@@ -60,6 +60,18 @@ final class BackupRoutes {
     if (backup.isUnderWay()) {
       throw Problem.tooMany("a backup of this node is already in progress");
     }
+    return (backup.isOfRegion()
+            ? backup.prepareRegion(isComplete, limit)
+            : prepareNode(isComplete, limit))
+        .thenApply(
+            prepared ->
+                HttpResponse.create()
+                    .withEntity(
+                        HttpEntities.createChunked(
+                            ContentTypes.APPLICATION_OCTET_STREAM, written(prepared))));
+  }
+
+  private CompletionStage<NodeBackup.Prepared> prepareNode(boolean isComplete, Duration limit) {
     // Selected first, so that the checks below are of these instances or fail.
     List<Partition> partitions = backup.select();
     return replicas
@@ -78,26 +90,23 @@ final class BackupRoutes {
         .thenApply(
             ready -> {
               backup.requireOpen(partitions);
-              return HttpResponse.create()
-                  .withEntity(
-                      HttpEntities.createChunked(
-                          ContentTypes.APPLICATION_OCTET_STREAM, written(partitions, isComplete)));
+              return out -> backup.write(partitions, isComplete, out);
             });
   }
 
-  private Source<ByteString, ?> written(List<Partition> partitions, boolean isComplete) {
+  private static Source<ByteString, ?> written(NodeBackup.Prepared prepared) {
     return StreamConverters.asOutputStream(SLOWEST)
         .addAttributes(Attributes.inputBuffer(PIECES, PIECES))
         .mapMaterializedValue(
             out -> {
-              Daemon.thread("backup", () -> write(partitions, isComplete, out)).start();
+              Daemon.thread("backup", () -> write(prepared, out)).start();
               return out;
             });
   }
 
-  private void write(List<Partition> partitions, boolean isComplete, OutputStream out) {
+  private static void write(NodeBackup.Prepared prepared, OutputStream out) {
     try (OutputStream pieces = new BufferedOutputStream(out, PIECE_BYTES)) {
-      backup.write(partitions, isComplete, pieces);
+      prepared.write(pieces);
     } catch (IOException e) {
       LOG.debug("the client stopped reading the backup", e);
     } catch (JournalException e) {

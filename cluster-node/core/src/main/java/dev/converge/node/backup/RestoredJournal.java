@@ -1,0 +1,68 @@
+package dev.converge.node.backup;
+
+import dev.converge.pekko.journal.ExportedPage;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.snapshot.CheckpointHeader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** A journal while pages of a backup are added to it. Not thread-safe. */
+final class RestoredJournal {
+  private final JournalDatabase journal;
+
+  /** The position of the next row. */
+  private long next = 1;
+
+  RestoredJournal(JournalDatabase journal) {
+    this.journal = journal;
+  }
+
+  JournalDatabase database() {
+    return journal;
+  }
+
+  CompletionStage<Void> add(ExportedPage page) {
+    return journal.importPage(moved(page));
+  }
+
+  /**
+   * Renumbers positions in arrival order, entity by entity. Rows in their old places would be
+   * written all over the file, which takes many times as long. An entity keeps its oldest
+   * checkpoint too, which writes from before the newest one need.
+   */
+  private ExportedPage moved(ExportedPage page) {
+    Map<String, List<ExportedPage.Checkpoint>> byEntity = new LinkedHashMap<>();
+    page.checkpoints()
+        .forEach(
+            saved ->
+                byEntity
+                    .computeIfAbsent(saved.persistenceId(), id -> new ArrayList<>())
+                    .add(saved));
+    List<ExportedPage.Checkpoint> checkpoints = new ArrayList<>();
+    for (List<ExportedPage.Checkpoint> oldestFirst : byEntity.values()) {
+      ExportedPage.Checkpoint oldest = oldestFirst.get(0);
+      ExportedPage.Checkpoint latest = oldestFirst.get(oldestFirst.size() - 1);
+      // The entity's rows begin in this page or later, so any earlier position is right.
+      if (CheckpointHeader.read(oldest.bytes()).size()
+          < CheckpointHeader.read(latest.bytes()).size()) {
+        // Two checkpoints need two positions; the rows between them follow this gap.
+        next = Math.max(next, 2);
+        checkpoints.add(movedTo(next - 2, oldest));
+      }
+      checkpoints.add(movedTo(next - 1, latest));
+    }
+    List<ExportedPage.Row> rows = new ArrayList<>(page.rows().size());
+    for (ExportedPage.Row row : page.rows()) {
+      rows.add(row.movedTo(next++));
+    }
+    return new ExportedPage(rows, checkpoints, page.fullFrom());
+  }
+
+  private static ExportedPage.Checkpoint movedTo(long position, ExportedPage.Checkpoint saved) {
+    return new ExportedPage.Checkpoint(
+        saved.persistenceId(), position, CheckpointHeader.movedTo(position, saved.bytes()));
+  }
+}
