@@ -118,7 +118,8 @@ class LayeringTest {
     "com.networknt.., node.rules.DocumentSchema",
     "com.google.re2j.., node.rules.DocumentSchema",
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
-    "org.apache.pekko.cluster.., node.(actors.ActorCluster|extension.Members|store.StoreActor)",
+    "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.StoreActor)"
+        + "|sharding.(ClusterSeat|Directory|Exchange|PartitionActor))",
     "org.apache.pekko.remote.., node.security.RemotingTls"
   })
   void an_optional_library_is_used_only_by_the_classes_of_its_feature(
@@ -153,6 +154,7 @@ class LayeringTest {
             "CommitPace",
             "Connections",
             "DrainCommand",
+            "Attendance",
             "FeedCommand",
             "LastRows",
             "NodeWiring",
