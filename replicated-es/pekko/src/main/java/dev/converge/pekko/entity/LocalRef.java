@@ -24,7 +24,6 @@ import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionReplicas;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.wire.EventRecord;
@@ -154,7 +153,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     Deadline deadline = new Deadline(options.limit());
     SessionToken token = options.seen();
     VersionVector sent =
-        token == null ? null : PartitionReplicas.withoutOthers(partition, token.positions());
+        token == null ? null : partition.own(token.positions(), hosting.log().held());
     if (sent != null && hosting.parts().replicas().isGivenUp(sent)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }

@@ -5,7 +5,6 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.HistoryGivenUpException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.partition.PartitionReplicas;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +21,7 @@ public final class SessionWait {
    */
   public static CompletionStage<Void> reach(
       EntityRuntime hosting, PartitionId partition, SessionToken token, @Nullable Duration limit) {
-    VersionVector seen = PartitionReplicas.withoutOthers(partition, token.positions());
+    VersionVector seen = partition.own(token.positions(), hosting.log().held());
     if (hosting.parts().replicas().isGivenUp(seen)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }

@@ -27,12 +27,18 @@ public record FeedScope(long partitions, long partition) {
   /**
    * Checks that a cursor is the start, or was issued by this feed.
    *
+   * @throws FeedGoneException if it is from before a split
    * @throws IllegalArgumentException if it belongs to another feed
    */
   public void require(FeedCursor cursor) {
     VersionVector entries = cursor.whole();
     FeedScope issuer =
         new FeedScope(Math.max(1, entries.get(PARTITIONS)), entries.get(PARTITION) - 1);
+    if (cursor.last() != null && issuer.partitions < partitions) {
+      throw new FeedGoneException(
+          "the cursor belongs to %s, but the data is now split into %d partitions; rebuild the read model from 'states'"
+              .formatted(issuer, partitions));
+    }
     if (cursor.last() != null && !issuer.equals(this)) {
       throw new IllegalArgumentException(
           "the cursor belongs to "

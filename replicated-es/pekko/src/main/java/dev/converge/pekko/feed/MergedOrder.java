@@ -1,7 +1,6 @@
 package dev.converge.pekko.feed;
 
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.EventIndex.Log;
 import dev.converge.pekko.wire.LogRow;
 import java.util.Comparator;
@@ -12,7 +11,6 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +24,13 @@ final class MergedOrder {
   /** The unscanned part of a log, and a lower bound on its times. */
   private record Rest(Log log, long after, HybridTimestamp earliest) {}
 
-  private final Map<ReplicaId, Log> logs = new HashMap<>();
-  private final TreeSet<FeedPlace> chosen = new TreeSet<>();
-  private final Map<ReplicaId, Integer> chosenPerLog = new HashMap<>();
+  /** With the log of each, since all partitions have a share of the logs from before a split. */
+  private final TreeMap<FeedPlace, Log> chosen = new TreeMap<>();
+
+  private final Map<Log, Integer> chosenPerLog = new HashMap<>();
 
   /** The rows of the latest read of each log, by LSN. */
-  private final Map<ReplicaId, Map<Long, LogRow>> fetched = new HashMap<>();
+  private final Map<Log, Map<Long, LogRow>> fetched = new HashMap<>();
 
   private final long bytesPerRead;
 
@@ -43,20 +42,20 @@ final class MergedOrder {
   MergedOrder(List<Log> all, FeedPlace from, HybridTimestamp finalTime, int limit, long maxBytes) {
     Queue<Rest> rests = new PriorityQueue<>(Comparator.comparing(Rest::earliest));
     for (Log log : all) {
-      logs.put(log.origin(), log);
       offer(rests, log, log.seek(from));
     }
     HybridTimestamp latest = finalTime;
     Rest rest = rests.poll();
     while (rest != null && rest.earliest().compareTo(latest) <= 0) {
-      offer(rests, rest.log(), rest.log().scan(rest.after(), from, latest.packed(), chosen::add));
+      Log log = rest.log();
+      offer(rests, log, log.scan(rest.after(), from, latest.packed(), it -> chosen.put(it, log)));
       while (chosen.size() > limit) {
-        chosen.pollLast();
+        chosen.pollLastEntry();
       }
-      latest = chosen.size() == limit ? chosen.last().time() : finalTime;
+      latest = chosen.size() == limit ? chosen.lastKey().time() : finalTime;
       rest = rests.poll();
     }
-    chosen.forEach(place -> chosenPerLog.merge(place.origin(), 1, Integer::sum));
+    chosen.values().forEach(log -> chosenPerLog.merge(log, 1, Integer::sum));
     this.bytesPerRead = maxBytes / Math.max(1, chosenPerLog.size());
   }
 
@@ -69,18 +68,17 @@ final class MergedOrder {
 
   /** Returns the chosen events, in order. */
   List<FeedPlace> places() {
-    return List.copyOf(chosen);
+    return List.copyOf(chosen.keySet());
   }
 
   /** Reads the row of a chosen event; null if compaction has removed it. */
   @Nullable LogRow row(FeedPlace place) {
-    Map<Long, LogRow> rows = fetched.computeIfAbsent(place.origin(), origin -> new TreeMap<>());
+    Log log = Objects.requireNonNull(chosen.get(place));
+    Map<Long, LogRow> rows = fetched.computeIfAbsent(log, first -> new TreeMap<>());
     if (!rows.containsKey(place.lsn())) {
-      int count = Math.min(chosenPerLog.getOrDefault(place.origin(), 1), MAX_ROWS_PER_READ);
+      int count = Math.min(chosenPerLog.getOrDefault(log, 1), MAX_ROWS_PER_READ);
       rows.clear();
-      Objects.requireNonNull(logs.get(place.origin()))
-          .rows(place.lsn() - 1, count, bytesPerRead)
-          .forEach(row -> rows.put(row.lsn(), row));
+      log.rows(place.lsn() - 1, count, bytesPerRead).forEach(row -> rows.put(row.lsn(), row));
     }
     return rows.get(place.lsn());
   }
