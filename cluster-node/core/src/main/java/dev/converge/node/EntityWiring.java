@@ -4,6 +4,7 @@ import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.TimerSettings;
 import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.index.IndexService;
+import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.timer.TimerIndexes;
 import dev.converge.node.timer.Timers;
@@ -20,7 +21,7 @@ final class EntityWiring {
   private final Optional<Entities> routed;
 
   /** Starts what must exist before the first partition opens. */
-  EntityWiring(NodeBase node) {
+  EntityWiring(NodeBase node) throws StartupException {
     this.node = node;
     definitions =
         new ArrayList<>(
@@ -30,13 +31,29 @@ final class EntityWiring {
                 node.hosted()));
     timers = new TimerIndexes(node.types());
     definitions.addAll(timers.definitions());
-    routed =
-        node.partitions().layout().isPartitioned() || node.partitions().region().isPresent()
-            ? Optional.of(Entities.across(node.partitions(), node.types()))
-            : Optional.empty();
-    routed.ifPresent(all -> node.shared().entities().routeBy(all::get));
+    routed = routed(node);
+    routed.ifPresent(all -> node.shared().entities().routeBy(all::get, node.partitions().layout()));
     routed.ifPresent(
         all -> node.parts().add("entity routing", () -> StartedParts.await(all.stop())));
+  }
+
+  private static Optional<Entities> routed(NodeBase node) throws StartupException {
+    if (node.partitions().region().isEmpty()) {
+      return node.partitions().layout().isPartitioned()
+          ? Optional.of(Entities.across(node.partitions(), node.types()))
+          : Optional.empty();
+    }
+    try {
+      return Optional.of(
+          Entities.ofRegion(
+              node.partitions(),
+              node.types(),
+              node.config().entities().askTimeout(),
+              node.setup().wallMillis(),
+              node.system().executionContext()));
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(node.config().name() + " cannot start: " + e.getMessage(), e);
+    }
   }
 
   /** Returns the entities. Except on a worker, the partitions must have started. */

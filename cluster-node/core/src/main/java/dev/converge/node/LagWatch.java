@@ -3,11 +3,14 @@ package dev.converge.node;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LagWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LagWatch.class);
-  private static final Duration TICK = Duration.ofMillis(100);
+  static final Duration TICK = Duration.ofMillis(100);
   private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -47,6 +50,23 @@ final class LagWatch {
     this.nanoTime = nanoTime;
   }
 
+  /** Starts watching the partitions of a node or worker, and returns whether it lags. */
+  static BooleanSupplier over(
+      Partitions partitions,
+      Duration maxLag,
+      LongSupplier wallMillis,
+      StartedParts parts,
+      CompletableFuture<Throwable> ended) {
+    if (partitions.region().isPresent()) {
+      WorkerLag lag = new WorkerLag(partitions, maxLag, wallMillis);
+      parts.add("access lag", lag.start(ended)::run);
+      return lag::isLagging;
+    }
+    LagWatch watch = new LagWatch(maxLag, () -> catchUp(partitions.open()), System::nanoTime);
+    parts.add("access lag", watch.start(ended)::run);
+    return watch::isLagging;
+  }
+
   /** Runs one round in the open partitions; the closed ones serve nobody. */
   static CompletionStage<?> catchUp(List<Partition> open) {
     if (open.isEmpty()) {
@@ -69,6 +89,16 @@ final class LagWatch {
     Worker worker = new Worker("access-lag", 1, ended);
     worker.repeat(Duration.ZERO, TICK, this::tick);
     return worker::shutdown;
+  }
+
+  /** Takes over the result of a round that began so long ago, before any round of its own. */
+  void assume(Duration age) {
+    confirmed = nanoTime.getAsLong() - age.toNanos();
+  }
+
+  /** Returns how long ago the last successful round began; empty before the first. */
+  Optional<Duration> age() {
+    return Optional.ofNullable(confirmed).map(at -> Duration.ofNanos(nanoTime.getAsLong() - at));
   }
 
   boolean isLagging() {

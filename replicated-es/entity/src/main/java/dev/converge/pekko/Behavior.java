@@ -2,11 +2,15 @@ package dev.converge.pekko;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The reactions and the internal commands of an entity type. */
-record Behavior<E, S>(List<NamedReaction<E, S>> reactions, List<Class<?>> internal) {
+record Behavior<E, S>(
+    List<NamedReaction<E, S>> reactions,
+    List<Class<?>> internal,
+    @Nullable EventCodec<?> commands) {
   static <E, S> Behavior<E, S> none() {
-    return new Behavior<E, S>(List.of(), List.of());
+    return new Behavior<E, S>(List.of(), List.of(), null);
   }
 
   Behavior<E, S> withReaction(String type, NamedReaction<E, S> reaction) {
@@ -20,13 +24,17 @@ record Behavior<E, S>(List<NamedReaction<E, S>> reactions, List<Class<?>> intern
     }
     List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
     more.add(reaction);
-    return new Behavior<>(List.copyOf(more), internal);
+    return new Behavior<>(List.copyOf(more), internal, commands);
   }
 
   Behavior<E, S> withInternal(Class<?> command) {
     List<Class<?>> more = new ArrayList<>(internal);
     more.add(command);
-    return new Behavior<>(reactions, List.copyOf(more));
+    return new Behavior<>(reactions, List.copyOf(more), commands);
+  }
+
+  Behavior<E, S> withCommands(EventCodec<?> codec) {
+    return new Behavior<>(reactions, internal, codec);
   }
 
   boolean isInternal(Class<?> command) {

@@ -96,6 +96,10 @@ final class CborStates<S> implements StateCodec<S> {
     return graph.hasUnorderedKeys() ? StateTrees.withSortedKeys(bytes) : bytes;
   }
 
+  byte[] encodeInOrder(S state) {
+    return write(inOrder, state);
+  }
+
   String fingerprint() {
     return graph.fingerprint();
   }

@@ -11,4 +11,8 @@ public final class CommandTooLateException extends RuntimeException {
   public CommandTooLateException(long millis) {
     super("the command missed its deadline by " + millis + " ms", null, false, false);
   }
+
+  CommandTooLateException(String message) {
+    super(message, null, false, false);
+  }
 }

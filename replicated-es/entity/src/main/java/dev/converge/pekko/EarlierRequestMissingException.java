@@ -19,4 +19,8 @@ public final class EarlierRequestMissingException extends RuntimeException {
         false,
         false);
   }
+
+  EarlierRequestMissingException(String message) {
+    super(message, null, false, false);
+  }
 }

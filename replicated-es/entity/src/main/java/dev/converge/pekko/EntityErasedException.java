@@ -45,4 +45,20 @@ public final class EntityErasedException extends RuntimeException {
   public Optional<Erasure> erasure() {
     return Optional.ofNullable(erasure);
   }
+
+  private EntityErasedException(@Nullable Erasure erasure, String node, String message) {
+    super(message, null, false, false);
+    this.erasure = erasure;
+    this.node = node;
+  }
+
+  /**
+   * Returns the exception that another worker has reported.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public static EntityErasedException relayed(
+      String message, @Nullable Erasure erasure, String node) {
+    return new EntityErasedException(erasure, node, message);
+  }
 }

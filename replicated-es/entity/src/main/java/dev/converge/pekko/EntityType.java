@@ -306,6 +306,16 @@ public record EntityType<C, E, S>(
     return !behavior().internal().isEmpty();
   }
 
+  /**
+   * Returns a copy whose commands travel between the workers of a region in the format of {@code
+   * codec}. By default, they are encoded like {@linkplain EventCodec#cbor events}, and a worker
+   * does not start if that is impossible. Commands are never stored.
+   */
+  public EntityType<C, E, S> withCommands(EventCodec<C> codec) {
+    Objects.requireNonNull(codec, "codec");
+    return with(Revision.of(factory).withBehavior(behavior().withCommands(codec)));
+  }
+
   private Behavior<E, S> behavior() {
     return Revision.of(factory).behavior();
   }

@@ -16,4 +16,8 @@ public final class PreconditionFailedException extends RuntimeException {
         false,
         false);
   }
+
+  PreconditionFailedException(String message) {
+    super(message, null, false, false);
+  }
 }

@@ -19,4 +19,8 @@ public final class RequestReusedException extends RuntimeException {
         false,
         false);
   }
+
+  RequestReusedException(String message) {
+    super(message, null, false, false);
+  }
 }

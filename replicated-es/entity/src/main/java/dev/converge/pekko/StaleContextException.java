@@ -19,4 +19,8 @@ public final class StaleContextException extends CommandRefusedException {
             + " not applied; read the entity again, and resend the command if it is"
             + " still needed");
   }
+
+  StaleContextException(String message) {
+    super(message);
+  }
 }

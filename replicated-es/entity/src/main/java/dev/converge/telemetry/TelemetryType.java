@@ -31,7 +31,8 @@ public class TelemetryType implements HostedType<TelemetryCommand, TelemetryEven
   public static final EntityType<TelemetryCommand, TelemetryEvent, TelemetryState> TYPE =
       new EntityType<TelemetryCommand, TelemetryEvent, TelemetryState>(
               NAME, new TelemetryEventCodec(), TelemetryEntity::new)
-          .withStates(TelemetryState.CODEC);
+          .withStates(TelemetryState.CODEC)
+          .withCommands(new TelemetryCommandCodec());
 
   private final ReadingSchemas schemas;
 

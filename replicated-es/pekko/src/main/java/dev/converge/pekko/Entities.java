@@ -6,8 +6,6 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityMaintenance;
 import dev.converge.pekko.entity.EntityRuntime;
-import dev.converge.pekko.entity.LocalRef;
-import dev.converge.pekko.entity.SessionWait;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -19,14 +17,16 @@ import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +40,11 @@ import org.jspecify.annotations.Nullable;
  * calls combine the partitions. A call that needs a closed partition throws {@link
  * PartitionUnavailableException}, or fails with it if it returns a stage; it never returns a part
  * of a list.
+ *
+ * <p>On a worker, these are the entities of the whole region, and "this node" means the region. A
+ * call waits for a partition that is moving. Methods that return no stage may block on a call to
+ * another worker, except {@link #status}, {@link #types}, {@link #reload} and {@link #compareNext},
+ * which cover only the partitions that the worker hosts.
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class Entities {
@@ -130,8 +135,8 @@ public final class Entities {
       Settings settings,
       PartitionId partition,
       SharedResources shared) {
-    if (partition.isWhole()) {
-      // Persistent actors cannot use one of several partitions, which may close under them.
+    if (partition.isWhole() && !shared.isWorker()) {
+      // Persistent actors cannot use a partition that may close or move under them.
       JournalBinding.of(system.classicSystem()).bind(database);
     }
     database.useBudget(shared.budget());
@@ -159,6 +164,25 @@ public final class Entities {
         named ->
             RoutedEntities.over(
                 partitions, FinalFeed.across(partitions), RoutedEntities.REOPENING_LIMIT));
+  }
+
+  /**
+   * Returns the entities of a worker's region, and serves those of the hosted partitions to the
+   * other workers.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   *
+   * @param executor runs subscribers and codecs
+   * @throws IllegalArgumentException if the commands or states of a type cannot be sent
+   */
+  public static Entities ofRegion(
+      Partitions partitions,
+      Collection<? extends EntityType<?, ?, ?>> types,
+      Duration askTimeout,
+      LongSupplier wallMillis,
+      Executor executor) {
+    return new Entities(
+        types, named -> new RegionEntities(partitions, named, askTimeout, wallMillis, executor));
   }
 
   /**
@@ -227,10 +251,13 @@ public final class Entities {
    * command sent after this call sees those events. Does not access the database.
    */
   public HybridTimestamp finalTime() {
-    return placement.covering("").stream()
-        .map(entities -> entities.hosting().frontier().finalTime())
-        .min(Comparator.naturalOrder())
-        .orElseThrow();
+    return Collections.min(PartitionView.await(all("", PartitionView::finalTime)));
+  }
+
+  private <T> CompletionStage<List<T>> all(
+      String prefix, Function<PartitionView, CompletionStage<T>> call) {
+    return EntityPlacement.staged(
+        () -> PartitionView.all(placement.spanning(prefix).stream().map(call)));
   }
 
   /**
@@ -240,6 +267,18 @@ public final class Entities {
    */
   public Optional<Partitions> partitions() {
     return placement.partitions();
+  }
+
+  /**
+   * Returns the entities of the partitions that are open in this process. Code that runs at a
+   * partition's host uses them, because those of a region would wait for a handover that is itself
+   * waiting for that code.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public Entities hostedHere() {
+    EntityPlacement here = placement.hostedHere();
+    return here == placement ? this : new Entities(types.values(), named -> here);
   }
 
   /** Returns the display names of replicas. */
@@ -282,8 +321,19 @@ public final class Entities {
   private List<String> ids(
       EntityType<?, ?, ?> type, String prefix, String after, int limit, boolean withErased) {
     List<IdMerge.Source> sources = new ArrayList<>();
-    for (PartitionEntities entities : placement.covering(prefix)) {
-      sources.add((last, wanted) -> entities.ids(type, prefix, last, wanted, withErased));
+    for (PartitionView partition : placement.spanning(prefix)) {
+      sources.add(
+          new IdMerge.Source() {
+            @Override
+            public List<String> page(String last, int wanted) {
+              return later(last, wanted).get();
+            }
+
+            @Override
+            public Supplier<List<String>> later(String last, int wanted) {
+              return partition.ids(type, prefix, last, wanted, withErased);
+            }
+          });
     }
     return IdMerge.first(sources, after, limit);
   }
@@ -297,16 +347,7 @@ public final class Entities {
    */
   public CompletionStage<Void> awaitSession(
       SessionToken token, String prefix, @Nullable Duration limit) {
-    return EntityPlacement.staged(
-        () -> {
-          List<CompletableFuture<Void>> waits = new ArrayList<>();
-          for (PartitionEntities entities : placement.covering(prefix)) {
-            waits.add(
-                SessionWait.reach(entities.hosting(), entities.partition(), token, limit)
-                    .toCompletableFuture());
-          }
-          return CompletableFuture.allOf(waits.toArray(new CompletableFuture<?>[0]));
-        });
+    return all(prefix, partition -> partition.awaitSession(token, limit)).thenRun(() -> {});
   }
 
   /**
@@ -331,7 +372,7 @@ public final class Entities {
   public CompletionStage<Erasure> erase(
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options) {
     requireHosted(type);
-    return EntityPlacement.staged(() -> placement.of(id).get(type, id).erase(reason, options));
+    return EntityPlacement.staged(() -> placement.at(id).erase(type, id, reason, options));
   }
 
   /**
@@ -341,12 +382,18 @@ public final class Entities {
    * @return empty if the entity is erased or has no events
    */
   public <C, E, S> Optional<S> peek(EntityType<C, E, S> type, String id) {
+    return peekLater(type, id).get();
+  }
+
+  /**
+   * Works like {@link #peek}, but blocks only in the result. A call to another worker begins at
+   * once, so that several can overlap.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public <S> Supplier<Optional<S>> peekLater(EntityType<?, ?, S> type, String id) {
     requireHosted(type);
-    PartitionEntities entities = placement.of(id);
-    LocalRef.requireConfirmed(entities.log());
-    StateReader states = entities.hosting().stateReader();
-    StateReader.Reading<S> reading = entities.read(() -> states.read(type, id, () -> true));
-    return Optional.ofNullable(reading.state());
+    return placement.at(id).peek(type, id);
   }
 
   /**
@@ -362,13 +409,21 @@ public final class Entities {
 
   /** Returns whether this node knows the entity to be erased. Does not access the database. */
   public boolean isErased(EntityType<?, ?, ?> type, String id) {
-    return placement.of(id).log().isErased(type.key(id));
+    return PartitionView.await(isErasedAsync(type, id));
+  }
+
+  /**
+   * Works like {@link #isErased}, but does not block on a worker.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public CompletionStage<Boolean> isErasedAsync(EntityType<?, ?, ?> type, String id) {
+    return EntityPlacement.staged(() -> placement.at(id).isErased(type, id));
   }
 
   /** Returns the entity's erasure record, or empty if this node has none. */
   public Optional<Erasure> erasure(EntityType<?, ?, ?> type, String id) {
-    PartitionEntities entities = placement.of(id);
-    return entities.read(() -> entities.log().erasure(type.key(id))).map(Erasure::of);
+    return placement.at(id).erasure(type, id).get();
   }
 
   /**
@@ -378,11 +433,23 @@ public final class Entities {
    * been in memory. {@link EntityRef#conflicts} returns the details.
    */
   public List<EntityKey> conflicted() {
-    return placement.covering("").stream()
-        .flatMap(entities -> entities.hosting().conflicted().stream())
-        .map(key -> new EntityKey(Keys.typeOf(key), Keys.idOf(key)))
-        .sorted()
-        .toList();
+    return PartitionView.await(conflictedAsync());
+  }
+
+  /**
+   * Works like {@link #conflicted}, but does not block on a worker.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public CompletionStage<List<EntityKey>> conflictedAsync() {
+    return all("", PartitionView::conflicted)
+        .thenApply(
+            all ->
+                all.stream()
+                    .flatMap(List::stream)
+                    .map(key -> new EntityKey(Keys.typeOf(key), Keys.idOf(key)))
+                    .sorted()
+                    .toList());
   }
 
   /** Returns the feed of all final events of all entities, in one total order. */
@@ -409,7 +476,8 @@ public final class Entities {
    * @return the report. Fails with {@link EntityUnavailableException} if the journal is unavailable
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
-    return EntityPlacement.staged(() -> repair(type, id, placement.of(id).node()));
+    requireHosted(type);
+    return EntityPlacement.staged(() -> placement.at(id).repair(type, id, null));
   }
 
   /**
@@ -423,7 +491,7 @@ public final class Entities {
    */
   public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String node) {
     requireHosted(type);
-    return EntityPlacement.staged(() -> placement.of(id).repair(type, id, node));
+    return EntityPlacement.staged(() -> placement.at(id).repair(type, id, node));
   }
 
   /**
@@ -466,7 +534,7 @@ public final class Entities {
    */
   public CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, ?> type, String id) {
     requireHosted(type);
-    return EntityPlacement.staged(() -> placement.of(id).care().stateHash(type, id));
+    return EntityPlacement.staged(() -> placement.at(id).stateHash(type, id));
   }
 
   /**

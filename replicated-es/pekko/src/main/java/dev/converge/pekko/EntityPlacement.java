@@ -19,14 +19,14 @@ interface EntityPlacement {
    *
    * @throws PartitionUnavailableException if it is not open
    */
-  PartitionEntities of(String id);
+  PartitionView at(String id);
 
   /**
    * Returns the partitions that can hold ids with this prefix.
    *
    * @throws PartitionUnavailableException if one of them is not open
    */
-  List<PartitionEntities> covering(String prefix);
+  List<PartitionView> spanning(String prefix);
 
   /** Returns the partitions that are open now. */
   List<PartitionEntities> open();
@@ -35,6 +35,10 @@ interface EntityPlacement {
 
   default Optional<Partitions> partitions() {
     return Optional.empty();
+  }
+
+  default EntityPlacement hostedHere() {
+    return this;
   }
 
   ReplicaId self();

@@ -4,13 +4,14 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.feed.EventIndex;
-import dev.converge.pekko.feed.LowestFinalTime;
+import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.membership.ReplicasStatus;
+import dev.converge.pekko.partition.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** An open partition, as the feed across partitions uses it. Thread-safe; nothing blocks. */
-final class FeedMember implements LowestFinalTime.Member {
+final class FeedMember implements FeedPartition {
   private final Partition partition;
   private final ReplicaFeed feed;
   private final EventIndex index;
@@ -24,6 +25,15 @@ final class FeedMember implements LowestFinalTime.Member {
     this.partition = partition;
     this.feed = partition.entities().feed().replica();
     this.index = feed.newIndex();
+  }
+
+  PartitionId id() {
+    return partition.id();
+  }
+
+  /** Judges a cursor of the merged feed. It names one log, which only its own partition knows. */
+  boolean hasGivenUp(FeedCursor cursor) {
+    return !partition.id().own(cursor.rows()).isEmpty() && feed.isGivenUp(cursor);
   }
 
   ReplicaFeed feed() {
@@ -69,13 +79,13 @@ final class FeedMember implements LowestFinalTime.Member {
             });
   }
 
-  /** Returns the nodes that delay this partition's own events. */
-  CompletionStage<List<ReplicaId>> heldBackBy() {
+  @Override
+  public CompletionStage<List<ReplicaId>> heldBackBy() {
     return feed.heldBackBy().thenApply(all -> all.stream().map(this::nodeOf).toList());
   }
 
-  /** Returns the nodes of the members that cannot be reached. */
-  CompletionStage<List<ReplicaId>> unreachable() {
+  @Override
+  public CompletionStage<List<ReplicaId>> unreachable() {
     return partition
         .replicas()
         .status()

@@ -16,7 +16,7 @@ interface FeedSource {
    * @param replicaOf returns, for an entity id, the replica from which its rows were read. One that
    *     has opened since may not have them
    */
-  record Batch(FinalRows.Page page, Function<String, ReplicaFeed> replicaOf) {}
+  record Batch(FinalRows.Page page, Function<String, FeedReplica> replicaOf) {}
 
   FeedScope scope();
 
@@ -31,7 +31,7 @@ interface FeedSource {
   CompletionStage<FeedCursor> countedEnd();
 
   /** Runs a task with the replicas that this feed covers, in the order of their partitions. */
-  <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task);
+  <T> CompletionStage<T> withReplicas(Function<List<FeedReplica>, CompletionStage<T>> task);
 
   CompletionStage<Void> moved();
 

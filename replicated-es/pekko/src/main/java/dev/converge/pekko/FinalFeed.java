@@ -3,7 +3,6 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.FeedPageBuilder.Failed;
-import dev.converge.pekko.FeedPageBuilder.Gone;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.FeedPageBuilder.NotHosted;
 import dev.converge.pekko.FeedPageBuilder.Wanted;
@@ -154,6 +153,11 @@ public final class FinalFeed {
         : partitions.get(0).entities().feed();
   }
 
+  /** Creates the feed of a worker's region. Call it once for a worker. */
+  static FinalFeed ofRegion(PartitionCalls calls) {
+    return new FinalFeed(RegionFeed.of(calls));
+  }
+
   /** Returns the source of a feed that a partition's own entities have created. */
   ReplicaFeed replica() {
     return (ReplicaFeed) source;
@@ -293,7 +297,7 @@ public final class FinalFeed {
 
   /** Looks at each entity once. The results never fail. */
   private static Map<EntityKey, CompletableFuture<Lookup>> lookUp(
-      List<Wanted> wanted, Function<String, ReplicaFeed> replicaOf, boolean needsStates) {
+      List<Wanted> wanted, Function<String, FeedReplica> replicaOf, boolean needsStates) {
     Map<EntityKey, List<Dot>> dots = new LinkedHashMap<>();
     for (Wanted one : wanted) {
       dots.computeIfAbsent(one.entity(), entity -> new ArrayList<>()).add(one.record().dot());
@@ -305,7 +309,7 @@ public final class FinalFeed {
     dots.forEach(
         (entity, events) -> {
           String key = Keys.key(entity.type(), entity.id());
-          ReplicaFeed replica = replicaOf.apply(entity.id());
+          FeedReplica replica = replicaOf.apply(entity.id());
           int chain = lookups.size() % LOOKUPS_AT_ONCE;
           CompletionStage<Lookup> lookup =
               !replica.isHosted(entity.type())
@@ -318,7 +322,8 @@ public final class FinalFeed {
           CompletableFuture<Lookup> result =
               lookup
                   .exceptionally(error -> new Failed(Failures.cause(error)))
-                  .thenApply(found -> replica.isErased(key) ? new Gone() : found)
+                  .thenCompose(found -> replica.unlessErased(key, found))
+                  .exceptionally(error -> new Failed(Failures.cause(error)))
                   .toCompletableFuture();
           lookups.put(entity, result);
           chains.set(chain, result);
@@ -326,7 +331,7 @@ public final class FinalFeed {
     return lookups;
   }
 
-  private static CompletionStage<Boolean> mayBeElsewhere(ReplicaFeed replica, String type) {
+  private static CompletionStage<Boolean> mayBeElsewhere(FeedReplica replica, String type) {
     return replica
         .differingTypes()
         .thenApply(all -> all.contains(type) || all.contains(Difference.ALL));

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Manages the {@linkplain FinalHook hooks} and {@linkplain Reaction reactions} that one node calls:
  * those for its own events, and those that it has taken over from retired replicas. Thread-safe and
  * non-blocking. A call that needs a closed partition fails with {@link
- * PartitionUnavailableException}.
+ * PartitionUnavailableException}. On a worker, the hooks are those of the whole region, and the
+ * methods that return no stage block on calls to the other workers.
  */
 public interface FinalHooks {
   /**

@@ -66,9 +66,9 @@ final class FirstStatesReader {
             probe -> source.<FirstStates>withReplicas(all -> read(all, from)));
   }
 
-  private CompletionStage<FirstStates> read(List<ReplicaFeed> all, StatesCursor from) {
-    ReplicaFeed replica = all.get(from.replica());
-    if (replica.frontier().finalTime().compareTo(from.time()) < 0) {
+  private CompletionStage<FirstStates> read(List<FeedReplica> all, StatesCursor from) {
+    FeedReplica replica = all.get(from.replica());
+    if (replica.finalTime().compareTo(from.time()) < 0) {
       return waitingAt(from.text());
     }
     String afterAll =
@@ -90,7 +90,7 @@ final class FirstStatesReader {
    * Returns the next wanted keys; fewer than the limit only at the end. The search does not stop
    * among unwanted keys, because a cursor would disclose one to a caller that may not see it.
    */
-  private List<String> keys(ReplicaFeed replica, StatesCursor from) {
+  private List<String> keys(FeedReplica replica, StatesCursor from) {
     String after = from.hash().isEmpty() ? from.key() : completed(replica, from);
     List<String> keys = new ArrayList<>();
     while (true) {
@@ -107,7 +107,7 @@ final class FirstStatesReader {
   }
 
   /** Finds the key of which a cursor has only the beginning. */
-  private String completed(ReplicaFeed replica, StatesCursor from) {
+  private String completed(FeedReplica replica, StatesCursor from) {
     List<String> page = replica.keys(from.key(), from.key(), MAX_ENTITIES);
     while (!page.isEmpty()) {
       for (String key : page) {
@@ -126,14 +126,14 @@ final class FirstStatesReader {
   }
 
   private static CompletionStage<List<String>> typesElsewhere(
-      ReplicaFeed replica, List<String> keys) {
+      FeedReplica replica, List<String> keys) {
     return keys.stream().allMatch(key -> replica.isHosted(Keys.typeOf(key)))
         ? CompletableFuture.<List<String>>completedFuture(List.of())
         : replica.differingTypes();
   }
 
   private FirstStates fold(
-      ReplicaFeed replica,
+      FeedReplica replica,
       StatesCursor from,
       List<String> keys,
       List<String> elsewhere,

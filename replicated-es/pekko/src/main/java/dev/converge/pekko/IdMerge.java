@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Supplier;
 
 /**
  * Merges disjoint lists of ids that are sorted in {@link IdOrder}. Each source is read in pages
@@ -21,6 +22,11 @@ final class IdMerge {
   interface Source {
     /** Returns {@code limit} ids after {@code after}, or fewer at the end of the list. */
     List<String> page(String after, int limit);
+
+    /** Works like {@link #page}, but may begin at once, so that sources are read in parallel. */
+    default Supplier<List<String>> later(String after, int limit) {
+      return () -> page(after, limit);
+    }
   }
 
   /** Returns the first {@code limit} ids after {@code after} of all sources together. */
@@ -35,9 +41,11 @@ final class IdMerge {
     int share = (int) Math.min(limit, 5L * limit / (4L * sources.size()) + SLACK);
     PriorityQueue<Cursor> cursors =
         new PriorityQueue<>(Comparator.comparing(Cursor::id, IdOrder.BY_CODE_POINT));
-    for (Source source : sources) {
-      Cursor cursor = new Cursor(source);
-      if (cursor.read(after, share)) {
+    List<Supplier<List<String>>> pages =
+        sources.stream().map(it -> it.later(after, share)).toList();
+    for (int i = 0; i < sources.size(); i++) {
+      Cursor cursor = new Cursor(sources.get(i));
+      if (cursor.begin(pages.get(i).get(), share)) {
         cursors.add(cursor);
       }
     }
@@ -66,9 +74,13 @@ final class IdMerge {
       return page.get(index);
     }
 
-    /** Reads a page; returns false if it is empty. */
-    boolean read(String after, int limit) {
-      page = source.page(after, limit);
+    private boolean read(String after, int limit) {
+      return begin(source.page(after, limit), limit);
+    }
+
+    /** Moves to the start of a page; returns false if it is empty. */
+    boolean begin(List<String> next, int limit) {
+      page = next;
       requested = limit;
       index = 0;
       return !page.isEmpty();

@@ -29,7 +29,7 @@ final class MergedFeed implements FeedSource {
     members.start(finalTime::changed);
   }
 
-  private static void later(Duration delay, Runnable task) {
+  static void later(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
         .execute(task);
   }
@@ -45,12 +45,8 @@ final class MergedFeed implements FeedSource {
   }
 
   private CompletionStage<Batch> page(List<FeedMember> all, FeedCursor from, int limit) {
-    // The cursor names one log, which only its own partition can judge.
-    for (int number = 0; number < all.size(); number++) {
-      if (!members.layout().id(number).own(from.rows()).isEmpty()
-          && all.get(number).feed().isGivenUp(from)) {
-        return CompletableFuture.failedFuture(new HistoryGivenUpException());
-      }
+    if (all.stream().anyMatch(member -> member.hasGivenUp(from))) {
+      return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
     MergedRows.View view = view(all);
     return CompletableFuture.supplyAsync(
@@ -72,8 +68,9 @@ final class MergedFeed implements FeedSource {
   }
 
   @Override
-  public <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task) {
-    return members.<T>withAll(all -> task.apply(all.stream().map(FeedMember::feed).toList()));
+  public <T> CompletionStage<T> withReplicas(Function<List<FeedReplica>, CompletionStage<T>> task) {
+    return members.<T>withAll(
+        all -> task.apply(all.stream().<FeedReplica>map(FeedMember::feed).toList()));
   }
 
   /** Reads from all partitions, and fails unless this process still owns their journals. */
@@ -113,10 +110,10 @@ final class MergedFeed implements FeedSource {
     return members.withAll(MergedFeed::awaitedNodes);
   }
 
-  private static CompletionStage<List<ReplicaId>> awaitedNodes(List<FeedMember> all) {
+  static CompletionStage<List<ReplicaId>> awaitedNodes(List<? extends FeedPartition> all) {
     HybridTimestamp newest = LowestFinalTime.newest(all);
     CompletionStage<List<ReplicaId>> nodes = CompletableFuture.completedFuture(List.of());
-    for (FeedMember member : all) {
+    for (FeedPartition member : all) {
       nodes = nodes.thenCombine(member.heldBackBy(), MergedFeed::union);
       // An idle partition reports no delay, although it holds back the events of the others.
       if (!LowestFinalTime.isCurrent(member.finalTime(), newest)) {

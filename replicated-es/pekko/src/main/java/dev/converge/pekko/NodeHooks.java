@@ -1,89 +1,72 @@
 package dev.converge.pekko;
 
-import dev.converge.crdt.clock.Dot;
-import dev.converge.pekko.entity.HookControl;
-import dev.converge.pekko.entity.HookProgress;
 import dev.converge.pekko.peer.Keys;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Presents the {@link HookControl} of each partition in the types of the public API. */
+/** Combines the hooks of all partitions. */
 final class NodeHooks implements FinalHooks {
   private final EntityPlacement placement;
-  private final UnaryOperator<HookControl> selection;
+  private final List<String> selection;
 
   NodeHooks(EntityPlacement placement) {
-    this(placement, UnaryOperator.identity());
+    this(placement, List.of());
   }
 
-  private NodeHooks(EntityPlacement placement, UnaryOperator<HookControl> selection) {
+  private NodeHooks(EntityPlacement placement, List<String> selection) {
     this.placement = placement;
     this.selection = selection;
   }
 
-  private Stream<HookControl> all() {
-    return placement.covering("").stream().map(this::selected);
+  private <T> Stream<T> all(Function<PartitionView.Hooks, CompletionStage<T>> query) {
+    Stream<CompletionStage<T>> results =
+        placement.spanning("").stream().map(view -> query.apply(view.hooks(selection)));
+    return PartitionView.await(PartitionView.all(results)).stream();
   }
 
-  private HookControl control(EntityKey entity) {
-    return selected(placement.of(entity.id()));
-  }
-
-  private HookControl selected(PartitionEntities entities) {
-    return selection.apply(new HookControl(entities.hosting()));
+  private PartitionView.Hooks of(EntityKey entity) {
+    return placement.at(entity.id()).hooks(selection);
   }
 
   @Override
   public List<String> names() {
-    return all().flatMap(control -> control.names().stream()).distinct().sorted().toList();
+    return all(PartitionView.Hooks::names).flatMap(List::stream).distinct().sorted().toList();
   }
 
   @Override
   public FinalHooks named(String name) {
-    return new NodeHooks(placement, control -> selection.apply(control).named(name));
+    return new NodeHooks(placement, Stream.concat(selection.stream(), Stream.of(name)).toList());
   }
 
   @Override
   public long waiting() {
-    return all().mapToLong(HookControl::waiting).sum();
+    return all(PartitionView.Hooks::waiting).mapToLong(Long::longValue).sum();
   }
 
   @Override
   public List<Failure> failures() {
-    return all()
-        .flatMap(control -> control.failing().stream())
-        .map(NodeHooks::failure)
+    return all(PartitionView.Hooks::failures)
+        .flatMap(List::stream)
         .sorted(Comparator.comparing(Failure::entity))
         .toList();
   }
 
-  private static Failure failure(HookProgress.Failing one) {
-    String event = one.event();
-    return new Failure(
-        new EntityKey(Keys.typeOf(one.key()), Keys.idOf(one.key())),
-        event == null ? null : Dot.parse(event),
-        one.waiting(),
-        Instant.ofEpochMilli(one.since()),
-        String.valueOf(one.error()));
-  }
-
   @Override
   public boolean retry(EntityKey entity) {
-    return control(entity).retry(key(entity));
+    return PartitionView.await(of(entity).retry(key(entity)));
   }
 
   @Override
   public CompletionStage<Long> skip(EntityKey entity) {
-    return EntityPlacement.staged(() -> control(entity).skip(key(entity)));
+    return EntityPlacement.staged(() -> of(entity).skip(key(entity), false));
   }
 
   @Override
   public CompletionStage<Long> skipAll(EntityKey entity) {
-    return EntityPlacement.staged(() -> control(entity).skipAll(key(entity)));
+    return EntityPlacement.staged(() -> of(entity).skip(key(entity), true));
   }
 
   private static String key(EntityKey entity) {

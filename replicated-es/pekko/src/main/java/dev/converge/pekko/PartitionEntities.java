@@ -200,13 +200,13 @@ final class PartitionEntities implements EntityPlacement {
   }
 
   @Override
-  public PartitionEntities of(String id) {
-    return this;
+  public PartitionView at(String id) {
+    return new LocalView(this);
   }
 
   @Override
-  public List<PartitionEntities> covering(String prefix) {
-    return List.of(this);
+  public List<PartitionView> spanning(String prefix) {
+    return List.of(new LocalView(this));
   }
 
   @Override

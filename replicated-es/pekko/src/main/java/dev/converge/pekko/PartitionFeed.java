@@ -46,7 +46,7 @@ final class PartitionFeed implements FeedSource {
   }
 
   @Override
-  public <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task) {
+  public <T> CompletionStage<T> withReplicas(Function<List<FeedReplica>, CompletionStage<T>> task) {
     return members.<T>withOne(number, member -> task.apply(List.of(member.feed())));
   }
 

@@ -14,6 +14,11 @@ public final class PartitionUnavailableException extends EntityUnavailableExcept
     this.partition = partition;
   }
 
+  PartitionUnavailableException(String message, int partition) {
+    super(message, null);
+    this.partition = partition;
+  }
+
   /** Returns the number of the partition. */
   public int partition() {
     return partition;

@@ -29,7 +29,7 @@ import java.util.function.Function;
 
 /** The feed of one replica: its final rows, and the outcomes of their events. Thread-safe. */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
-final class ReplicaFeed implements FeedSource {
+final class ReplicaFeed implements FeedSource, FeedReplica {
   private final NodeParts parts;
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityRuntime hosting;
@@ -135,15 +135,12 @@ final class ReplicaFeed implements FeedSource {
   }
 
   @Override
-  public <T> CompletionStage<T> withReplicas(Function<List<ReplicaFeed>, CompletionStage<T>> task) {
+  public <T> CompletionStage<T> withReplicas(Function<List<FeedReplica>, CompletionStage<T>> task) {
     return task.apply(List.of(this));
   }
 
-  /**
-   * Refuses what was read if another process may own the journal. That one may have erased or
-   * compacted entities, and has made further events final.
-   */
-  void requireConfirmed() {
+  @Override
+  public void requireConfirmed() {
     LocalRef.requireConfirmed(hosting.log());
   }
 
@@ -173,8 +170,9 @@ final class ReplicaFeed implements FeedSource {
     return this;
   }
 
-  /** Folds an entity of a hosted type, and returns the outcomes of these events. */
-  CompletionStage<Lookup> lookUp(String type, String key, List<Dot> events, boolean needsStates) {
+  @Override
+  public CompletionStage<Lookup> lookUp(
+      String type, String key, List<Dot> events, boolean needsStates) {
     EntityType<?, ?, ?> hosted = Objects.requireNonNull(types.get(type));
     return known(hosted, key, events, needsStates)
         .<Lookup>thenApply(
@@ -194,13 +192,23 @@ final class ReplicaFeed implements FeedSource {
     return outcomes.of(type, key, events).thenApply(found -> new Known(found, Map.of()));
   }
 
-  /** Lists the keys in the journal; those of persistent actors are among them. Blocks. */
-  List<String> keys(String prefix, String after, int limit) {
+  @Override
+  public CompletionStage<Lookup> unlessErased(String key, Lookup found) {
+    return CompletableFuture.completedFuture(isErased(key) ? new FeedPageBuilder.Gone() : found);
+  }
+
+  @Override
+  public HybridTimestamp finalTime() {
+    return frontier().finalTime();
+  }
+
+  @Override
+  public List<String> keys(String prefix, String after, int limit) {
     return parts.rows().keys(prefix, after, limit);
   }
 
-  /** See {@link FinalStates#at}. Blocks. */
-  FinalStates.Result stateAt(String key, HybridTimestamp time) {
+  @Override
+  public FinalStates.Result stateAt(String key, HybridTimestamp time) {
     return new FinalStates(hosting).at(types.get(Keys.typeOf(key)), key, time);
   }
 
@@ -224,7 +232,8 @@ final class ReplicaFeed implements FeedSource {
     return parts.clock();
   }
 
-  Executor blocking() {
+  @Override
+  public Executor blocking() {
     return blocking;
   }
 

@@ -38,6 +38,11 @@ public final class ReplicaNames {
     }
   }
 
+  /** Returns the registered replicas, in order. */
+  List<ReplicaId> known() {
+    return List.copyOf(known);
+  }
+
   /** Registers all present and future replicas with {@code follower} as well. */
   void shareWith(ReplicaNames follower) {
     followers.add(follower);

@@ -45,9 +45,10 @@ final class RoutedEntities implements EntityPlacement {
   /** What all partitions of a node have in common, taken from the first one that opens. */
   private record Common(ReplicaId self, NodeClock clock) {}
 
-  private RoutedEntities(Partitions partitions, FinalFeed feed, Duration reopeningLimit) {
+  private RoutedEntities(
+      Partitions partitions, FinalFeed feed, Duration reopeningLimit, ReplicaNames names) {
     this.partitions = partitions;
-    this.names = new ReplicaNames(List.of(), partitions.layout().count());
+    this.names = names;
     this.feed = feed;
     for (int i = 0; i < partitions.layout().count(); i++) {
       int number = i;
@@ -60,13 +61,23 @@ final class RoutedEntities implements EntityPlacement {
   }
 
   static RoutedEntities over(Partitions partitions, FinalFeed feed, Duration reopeningLimit) {
-    RoutedEntities entities = new RoutedEntities(partitions, feed, reopeningLimit);
+    return over(
+        partitions, feed, reopeningLimit, new ReplicaNames(List.of(), partitions.layout().count()));
+  }
+
+  static RoutedEntities over(
+      Partitions partitions, FinalFeed feed, Duration reopeningLimit, ReplicaNames names) {
+    RoutedEntities entities = new RoutedEntities(partitions, feed, reopeningLimit, names);
     partitions.onOpen(entities::opened);
     return entities;
   }
 
   private static PartitionEntities own(Partition partition) {
     return partition.entities().own();
+  }
+
+  private static PartitionView view(Partition partition) {
+    return new LocalView(own(partition));
   }
 
   private void opened(Partition partition) {
@@ -110,13 +121,13 @@ final class RoutedEntities implements EntityPlacement {
   }
 
   @Override
-  public PartitionEntities of(String id) {
-    return own(partitions.of(id));
+  public PartitionView at(String id) {
+    return view(partitions.of(id));
   }
 
   @Override
-  public List<PartitionEntities> covering(String prefix) {
-    return partitions.covering(prefix).stream().map(RoutedEntities::own).toList();
+  public List<PartitionView> spanning(String prefix) {
+    return partitions.covering(prefix).stream().map(RoutedEntities::view).toList();
   }
 
   @Override
@@ -180,6 +191,9 @@ final class RoutedEntities implements EntityPlacement {
     if (partition.isEmpty()) {
       // Move on, so that a closed partition does not stop the comparison of the others.
       comparing.compareAndSet(number, next);
+      if (partitions.region().isPresent()) { // its host compares it
+        return next == 0 ? CompletableFuture.completedFuture(Optional.empty()) : compareNext();
+      }
       return CompletableFuture.failedFuture(
           new PartitionUnavailableException(number, partitions.closedBecause(number)));
     }

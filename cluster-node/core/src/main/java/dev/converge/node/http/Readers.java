@@ -73,9 +73,13 @@ public final class Readers {
 
   /** Returns whether a user may read the present state of an entity. */
   public CompletionStage<Boolean> mayRead(Principal who, EntityType<?, ?, ?> type, String id) {
-    if (entities.isErased(type, id)) {
-      return user(who).thenApply(user -> false);
-    }
+    return entities
+        .isErasedAsync(type, id)
+        .thenCompose(
+            isErased -> isErased ? user(who).thenApply(user -> false) : isReader(who, type, id));
+  }
+
+  private CompletionStage<Boolean> isReader(Principal who, EntityType<?, ?, ?> type, String id) {
     return rules
         .readersOf(type.name(), id, entities::get)
         .exceptionallyCompose(

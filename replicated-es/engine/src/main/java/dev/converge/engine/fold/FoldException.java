@@ -27,6 +27,20 @@ public final class FoldException extends RuntimeException {
     this.dot = dot;
   }
 
+  private FoldException(String message, Dot dot, @Nullable Throwable cause) {
+    super(message, cause);
+    this.dot = dot;
+  }
+
+  /**
+   * Returns the exception that another worker has reported.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public static FoldException relayed(String message, Dot dot, @Nullable Throwable cause) {
+    return new FoldException(message, dot, cause);
+  }
+
   static FoldException threw(FoldOptions options, Dot dot, String who, Throwable cause) {
     return new FoldException(
         options,

@@ -5,6 +5,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.memory.SharedAccount;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.TaskGroup;
 import dev.converge.pekko.threads.Ticker;
@@ -48,6 +49,7 @@ public final class EntityResources implements AutoCloseable {
   private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
   private final AtomicLong openings = new AtomicLong();
   private volatile @Nullable Router router;
+  private volatile PartitionLayout layout = PartitionLayout.SINGLE;
 
   /** The entities of all partitions of a node. */
   public interface Router {
@@ -71,7 +73,8 @@ public final class EntityResources implements AutoCloseable {
   }
 
   /** Sets how reactions reach other partitions. Call it before a partition opens. */
-  public void routeBy(Router all) {
+  public void routeBy(Router all, PartitionLayout placement) {
+    layout = placement;
     router = all;
   }
 
@@ -153,7 +156,9 @@ public final class EntityResources implements AutoCloseable {
 
     /** Returns the target of a command from a reaction of {@code own}. */
     <C, E, S> EntityRef<C, E, S> target(EntityRuntime own, EntityType<C, E, S> type, String id) {
-      if (partition.isWhole()) {
+      // A closing partition waits for its reactions, and is no longer found by the router.
+      if (partition.isWhole()
+          || (layout.isPartitioned() && layout.partitionOf(id) == partition.number())) {
         return new LocalRef<>(own, partition, type, id);
       }
       return Objects.requireNonNull(router, "commands are not routed").get(type, id);

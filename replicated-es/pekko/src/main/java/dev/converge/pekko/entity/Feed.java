@@ -59,8 +59,8 @@ public final class Feed<S> implements Flow.Subscription {
     return ended;
   }
 
-  /** Publishes the entity if it has changed. Called on the entity's thread. */
-  void offer(EntityAnswer<S> answer) {
+  /** Publishes the entity if it has changed. For one thread at a time. */
+  public void offer(EntityAnswer<S> answer) {
     EntityAnswer<S> before = last;
     last = answer;
     if (before == null

@@ -1,6 +1,7 @@
 package dev.converge.pekko.feed;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.EventIndex.Log;
 import dev.converge.pekko.wire.LogRow;
 import java.util.Comparator;
@@ -55,6 +56,15 @@ final class MergedOrder {
       latest = chosen.size() == limit ? chosen.lastKey().time() : finalTime;
       rest = rests.poll();
     }
+    chosen.values().forEach(log -> chosenPerLog.merge(log, 1, Integer::sum));
+    this.bytesPerRead = maxBytes / Math.max(1, chosenPerLog.size());
+  }
+
+  /** Prepares to read the rows of one partition's events that were chosen elsewhere. */
+  MergedOrder(List<Log> all, List<FeedPlace> places, long maxBytes) {
+    Map<ReplicaId, Log> logs = new HashMap<>();
+    all.forEach(log -> logs.put(log.origin(), log));
+    places.forEach(place -> chosen.put(place, Objects.requireNonNull(logs.get(place.origin()))));
     chosen.values().forEach(log -> chosenPerLog.merge(log, 1, Integer::sum));
     this.bytesPerRead = maxBytes / Math.max(1, chosenPerLog.size());
   }

@@ -8,18 +8,24 @@ import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pages of the final events of all partitions, in one order. Thread-safe; one page at a time;
  * blocks on the databases. The first page after a partition opens reads the times of all its rows.
  */
 public final class MergedRows {
-  private static final long PAGE_BYTES = 4L << 20;
+  /** The size of the rows of a page. */
+  public static final long PAGE_BYTES = 4L << 20;
 
   /**
    * The state of all partitions at one moment.
    *
-   * @param indexes one for each partition
+   * @param indexes one for each partition; none if the page is made from a {@link FeedSlice}
    * @param finalTime the lowest final time
    * @param isCurrent whether that time is recent, so that no later event can have been compacted
    * @param hasFloor whether a partition has a floor, up to which other nodes may have compacted
@@ -53,39 +59,79 @@ public final class MergedRows {
    */
   public synchronized FinalRows.Page page(View view, FeedCursor from, int limit) {
     MergedCursor cursor = MergedCursor.of(from);
-    if (isBehind(view, cursor.last())) {
-      return new FinalRows.Page(List.of(), from, true, false, VersionVector.empty());
+    if (isBehind(view.finalTime(), cursor.last())) {
+      return waitingAt(from);
     }
     List<Log> logs = logs(view);
     MergedOrder order = new MergedOrder(logs, cursor.last(), view.finalTime(), limit, pageBytes);
     // After the choice, so that a compaction during it is noticed.
     boolean truncated = cursor.isAccepting() && isCompacted(logs);
+    cursor = checked(view, from, truncated, position -> countUpTo(logs, position));
+    List<FeedPlace> places = order.places();
+    return read(places, order::row, cursor, view.finalTime(), places.size() < limit, truncated);
+  }
+
+  /**
+   * Works like {@link #page(View, FeedCursor, int)} with what other processes have read. Does not
+   * block.
+   *
+   * @param rows see {@link FeedSlice#rows}; the page ends at the first event that is not in it
+   */
+  public FinalRows.Page page(
+      View view,
+      FeedCursor from,
+      int limit,
+      FeedSlice slice,
+      Map<FeedPlace, Optional<LogRow>> rows) {
+    MergedCursor cursor = MergedCursor.of(from);
+    if (isBehind(view.finalTime(), cursor.last())) {
+      return waitingAt(from);
+    }
+    boolean truncated = cursor.isAccepting() && slice.isCompacted();
+    List<FeedPlace> places = slice.places().stream().takeWhile(rows::containsKey).toList();
+    return read(
+        places,
+        place -> rows.getOrDefault(place, Optional.empty()).orElse(null),
+        checked(view, from, truncated, position -> slice.count()),
+        view.finalTime(),
+        places.size() == slice.places().size() && places.size() < limit,
+        truncated);
+  }
+
+  private static FinalRows.Page waitingAt(FeedCursor from) {
+    return new FinalRows.Page(List.of(), from, true, false, VersionVector.empty());
+  }
+
+  /** Checks a cursor's count, or gives it one. */
+  private static MergedCursor checked(
+      View view, FeedCursor from, boolean truncated, ToLongFunction<FeedPlace> countUpTo) {
+    MergedCursor cursor = MergedCursor.of(from);
     if (cursor.isCounted()) {
-      check(view, logs, cursor);
+      check(view, countUpTo, cursor);
     } else if (from.last() == null && !truncated && !view.hasFloor()) {
       cursor = new MergedCursor(cursor.last(), HybridTimestamp.ZERO, 0);
     } else if (view.isCurrent() || !truncated) {
-      long count = countUpTo(logs, MergedCursor.endOf(view.finalTime()));
+      long count = countUpTo.applyAsLong(MergedCursor.endOf(view.finalTime()));
       cursor = new MergedCursor(cursor.last(), view.finalTime(), count);
     }
-    return read(order, cursor, view.finalTime(), limit, truncated);
+    return cursor;
   }
 
   private FinalRows.Page read(
-      MergedOrder order,
+      List<FeedPlace> places,
+      Function<FeedPlace, @Nullable LogRow> rowAt,
       MergedCursor from,
       HybridTimestamp finalTime,
-      int limit,
+      boolean isLast,
       boolean isCompacted) {
-    List<FeedPlace> places = order.places();
     List<FinalRow> rows = new ArrayList<>();
     MergedCursor cursor = from;
     VersionVector accepted = VersionVector.empty();
     boolean truncated = isCompacted;
-    boolean atEnd = places.size() < limit;
+    boolean atEnd = isLast;
     long bytes = 0;
     for (FeedPlace place : places) {
-      LogRow row = order.row(place);
+      LogRow row = rowAt.apply(place);
       if (row == null && !cursor.accepts(place)) {
         throw FinalRows.compacted();
       }
@@ -111,7 +157,7 @@ public final class MergedRows {
   /** Returns the cursor after all final events. */
   public synchronized FeedCursor end(View view) {
     FeedPlace end = MergedCursor.endOf(view.finalTime());
-    if (isBehind(view, end)) {
+    if (isBehind(view.finalTime(), end)) {
       return FeedCursor.START;
     }
     List<Log> logs = logs(view);
@@ -119,20 +165,26 @@ public final class MergedRows {
     return new MergedCursor(end, HybridTimestamp.ZERO, count).encode(scope);
   }
 
+  /** Works like {@link #end(View)} with what other processes have read. Does not block. */
+  public FeedCursor end(View view, FeedSlice slice) {
+    long count = view.isCurrent() || !slice.isCompacted() ? slice.count() : -1;
+    return new MergedCursor(MergedCursor.endOf(view.finalTime()), HybridTimestamp.ZERO, count)
+        .encode(scope);
+  }
+
   /**
    * Returns whether this node may lack events before a position. A partition without a final time
    * may still be importing its journal, which must not be indexed yet.
    */
-  private static boolean isBehind(View view, FeedPlace position) {
-    return view.finalTime().equals(HybridTimestamp.ZERO)
-        || view.finalTime().compareTo(position.time()) < 0;
+  static boolean isBehind(HybridTimestamp finalTime, FeedPlace position) {
+    return finalTime.equals(HybridTimestamp.ZERO) || finalTime.compareTo(position.time()) < 0;
   }
 
-  private static void check(View view, List<Log> logs, MergedCursor cursor) {
-    if (isBehind(view, cursor.anchor())) {
+  private static void check(View view, ToLongFunction<FeedPlace> countUpTo, MergedCursor cursor) {
+    if (isBehind(view.finalTime(), cursor.anchor())) {
       return; // all that is final here is accepted
     }
-    long count = countUpTo(logs, cursor.anchor());
+    long count = countUpTo.applyAsLong(cursor.anchor());
     if (count > cursor.count()) {
       throw FinalRows.compacted();
     }
@@ -149,11 +201,11 @@ public final class MergedRows {
     return logs;
   }
 
-  private static boolean isCompacted(List<Log> logs) {
+  static boolean isCompacted(List<Log> logs) {
     return logs.stream().anyMatch(Log::isCompacted);
   }
 
-  private static long countUpTo(List<Log> logs, FeedPlace position) {
+  static long countUpTo(List<Log> logs, FeedPlace position) {
     return logs.stream().mapToLong(log -> log.countUpTo(position)).sum();
   }
 }

@@ -91,13 +91,15 @@ public final class ConflictRoutes {
     int limit = call.number("limit", 100, 1, MAX_PAGE);
     EntityKey after = EntityKey.of(call.query("after", ""));
     return EntityLevels.awaitList(call, entities, List.of(""))
-        .thenCompose(here -> keys(call, after, limit))
+        .thenCompose(here -> entities.conflictedAsync())
+        .thenCompose(all -> keys(call, all, after, limit))
         .thenCompose(keys -> page(call, keys, limit));
   }
 
-  private CompletionStage<List<EntityKey>> keys(Call call, EntityKey after, int limit) {
+  private CompletionStage<List<EntityKey>> keys(
+      Call call, List<EntityKey> all, EntityKey after, int limit) {
     Stream<EntityKey> inScope =
-        entities.conflicted().stream()
+        all.stream()
             .filter(key -> key.compareTo(after) > 0)
             .filter(key -> types.find(key.type()).isPresent())
             .filter(key -> call.who().scopes().hasEntity(key.type(), key.id()));
@@ -182,9 +184,13 @@ public final class ConflictRoutes {
             })
         .exceptionallyCompose(
             error ->
-                entities.isErased(type.type(), id)
-                    ? CompletableFuture.completedFuture(Json.array())
-                    : CompletableFuture.failedFuture(error));
+                entities
+                    .isErasedAsync(type.type(), id)
+                    .thenCompose(
+                        isErased ->
+                            isErased
+                                ? CompletableFuture.completedFuture(Json.array())
+                                : CompletableFuture.failedFuture(error)));
   }
 
   private CompletionStage<HttpResponse> decide(Call call) {

@@ -40,7 +40,8 @@ public final class EntityApi implements RouteGroup {
     new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())
         .addTo(router);
     new ConflictRoutes(host, types, rules).addTo(router, partitions.layout());
-    new HookRoutes(entities.hooks(), entities.names()).addTo(router);
+    new HookRoutes(entities.hooks(), entities.names())
+        .addTo(router, context.forwarding().isEnabled() ? context.blocking() : Runnable::run);
     new FeedRoutes(FeedHost.of(entities), types, entities.names()).addTo(router);
     new TypeRoutes(types, rules.rules()).addTo(router);
   }

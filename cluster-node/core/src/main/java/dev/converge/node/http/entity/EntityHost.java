@@ -14,6 +14,7 @@ import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,16 @@ public interface EntityHost extends EntitySource {
   /** Returns whether an entity is erased, without accessing the database. */
   boolean isErased(EntityType<?, ?, ?> type, String id);
 
+  /** Works like {@link #isErased}, but does not block on a worker. */
+  default CompletionStage<Boolean> isErasedAsync(EntityType<?, ?, ?> type, String id) {
+    return CompletableFuture.completedFuture(isErased(type, id));
+  }
+
+  /** Works like {@link #conflicted}, but does not block on a worker. */
+  default CompletionStage<List<EntityKey>> conflictedAsync() {
+    return CompletableFuture.completedFuture(conflicted());
+  }
+
   /** Returns the node's unfinished work. */
   Backlog backlog();
 
@@ -69,6 +80,21 @@ public interface EntityHost extends EntitySource {
       public CompletionStage<Void> awaitSession(
           SessionToken token, String prefix, @Nullable Duration limit) {
         return entities.awaitSession(token, prefix, limit);
+      }
+
+      @Override
+      public EntityHost hostedHere() {
+        return of(entities.hostedHere());
+      }
+
+      @Override
+      public CompletionStage<Boolean> isErasedAsync(EntityType<?, ?, ?> type, String id) {
+        return entities.isErasedAsync(type, id);
+      }
+
+      @Override
+      public CompletionStage<List<EntityKey>> conflictedAsync() {
+        return entities.conflictedAsync();
       }
 
       @Override

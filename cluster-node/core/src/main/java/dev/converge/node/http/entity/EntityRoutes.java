@@ -224,16 +224,20 @@ public final class EntityRoutes {
     call.onlyQuery("timeout");
     EntityRef<C, E, S> ref = ref(type, call.key("id"));
     Optional<SessionToken> session = EntityLevels.session(call);
-    CompletionStage<?> seen =
-        session.isPresent() || RuleCheck.applies(call) || entities.isErased(type.type(), ref.id())
-            ? rules.state(
-                call,
-                type.type(),
-                ref.id(),
-                ref.get(
-                    session.map(ReadLevel::session).orElseGet(ReadLevel::local),
-                    EntityLevels.limit(call)))
-            : CompletableFuture.completedFuture(null);
+    ReadLevel level = session.map(ReadLevel::session).orElseGet(ReadLevel::local);
+    CompletionStage<Boolean> mustRead =
+        session.isPresent() || RuleCheck.applies(call)
+            ? CompletableFuture.completedFuture(true)
+            : entities.isErasedAsync(type.type(), ref.id());
+    CompletionStage<Void> seen =
+        mustRead.thenCompose(
+            must ->
+                must
+                    ? rules
+                        .state(
+                            call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
+                        .thenRun(() -> {})
+                    : CompletableFuture.allOf());
     return seen.thenApply(
         here ->
             EventStream.of(

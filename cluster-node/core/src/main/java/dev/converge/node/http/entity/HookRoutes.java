@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/hooks}: lists, retries and skips the failing hooks and reactions of this node. */
@@ -36,12 +38,19 @@ public final class HookRoutes {
     this.json = new EntityJson(names);
   }
 
+  /** Adds the routes of a node that is not a worker, whose hooks never block. */
   public void addTo(Router router) {
+    addTo(router, Runnable::run);
+  }
+
+  void addTo(Router router, Executor blocking) {
+    UnaryOperator<Router.Handler> offloaded =
+        handler -> call -> completedFuture(call).thenComposeAsync(handler::handle, blocking);
     router
-        .add("GET", "/v1/hooks", Access.OPERATE, this::list)
-        .add("POST", "/v1/hooks/retry", Access.OPERATE, this::retryAll)
-        .add("POST", "/v1/hooks/{type}/{id}/retry", Access.OPERATE, this::retry)
-        .add("POST", "/v1/hooks/{type}/{id}/skip", Access.OPERATE, this::skip);
+        .add("GET", "/v1/hooks", Access.OPERATE, offloaded.apply(this::list))
+        .add("POST", "/v1/hooks/retry", Access.OPERATE, offloaded.apply(this::retryAll))
+        .add("POST", "/v1/hooks/{type}/{id}/retry", Access.OPERATE, offloaded.apply(this::retry))
+        .add("POST", "/v1/hooks/{type}/{id}/skip", Access.OPERATE, offloaded.apply(this::skip));
   }
 
   private CompletionStage<HttpResponse> list(Call call) {

@@ -12,11 +12,17 @@ import dev.converge.pekko.EntityType;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The source of the states and index entries that lists return. */
 public interface ListHost {
   /** See {@link Entities#peek}. Blocks on the database. */
   <S> Optional<S> peek(EntityType<?, ?, S> type, String id);
+
+  /** See {@link Entities#peekLater}. */
+  default <S> Supplier<Optional<S>> peekLater(EntityType<?, ?, S> type, String id) {
+    return () -> peek(type, id);
+  }
 
   /** See {@link Indexes#find}; {@code among} confines the query, if it is present. */
   CompletionStage<IndexPage> find(
@@ -34,6 +40,11 @@ public interface ListHost {
       @Override
       public <S> Optional<S> peek(EntityType<?, ?, S> type, String id) {
         return entities.peek(type, id);
+      }
+
+      @Override
+      public <S> Supplier<Optional<S>> peekLater(EntityType<?, ?, S> type, String id) {
+        return entities.peekLater(type, id);
       }
 
       @Override

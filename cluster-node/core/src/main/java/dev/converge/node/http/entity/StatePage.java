@@ -13,14 +13,19 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Supplier;
 
 /** A page of a list with states. For one thread at a time. */
 final class StatePage {
   /** Ends a page of slow folds, so that a request holds a shared thread only briefly. */
   static final Duration MAX_TIME = Duration.ofSeconds(1);
+
+  /** The number of states that a worker fetches from the others at a time. */
+  private static final int READ_AHEAD = 8;
 
   private final ObjectNode body = Json.object();
   private final PageBudget budget = new PageBudget();
@@ -41,8 +46,12 @@ final class StatePage {
       ListHost host, HostedType<?, ?, S> type, List<String> ids, boolean hasMore) {
     StatePage page = new StatePage();
     int count = 0;
+    Queue<Supplier<Optional<S>>> ahead = new ArrayDeque<>();
     for (String id : ids) {
-      page.load(type, id, () -> host.peek(type.type(), id));
+      while (ahead.size() < READ_AHEAD && count + ahead.size() < ids.size()) {
+        ahead.add(host.peekLater(type.type(), ids.get(count + ahead.size())));
+      }
+      page.load(type, id, ahead.remove());
       count++;
       if (page.isFull()) {
         break;

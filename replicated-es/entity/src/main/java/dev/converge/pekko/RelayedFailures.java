@@ -1,0 +1,40 @@
+package dev.converge.pekko;
+
+import java.util.function.Function;
+
+/**
+ * The exceptions of entities that consist of a message, so that a worker can throw what another has
+ * reported. Subclasses come first, and the names are sent between workers.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the functions are constructors
+public enum RelayedFailures {
+  STALE_CONTEXT(StaleContextException.class, StaleContextException::new),
+  REFUSED(CommandRefusedException.class, CommandRefusedException::new),
+  TOO_LATE(CommandTooLateException.class, CommandTooLateException::new),
+  EARLIER_MISSING(EarlierRequestMissingException.class, EarlierRequestMissingException::new),
+  PRECONDITION(PreconditionFailedException.class, PreconditionFailedException::new),
+  REUSED(RequestReusedException.class, RequestReusedException::new),
+  DAMAGED(EntityDamagedException.class, EntityDamagedException::new),
+  GIVEN_UP(HistoryGivenUpException.class, message -> new HistoryGivenUpException()),
+  ILLEGAL_ARGUMENT(IllegalArgumentException.class, IllegalArgumentException::new),
+  ILLEGAL_STATE(IllegalStateException.class, IllegalStateException::new),
+  UNSUPPORTED(UnsupportedOperationException.class, UnsupportedOperationException::new);
+
+  private final Class<?> type;
+  private final Function<String, RuntimeException> constructor;
+
+  RelayedFailures(Class<?> type, Function<String, RuntimeException> constructor) {
+    this.type = type;
+    this.constructor = constructor;
+  }
+
+  public boolean includes(Throwable error) {
+    return type.isInstance(error);
+  }
+
+  public RuntimeException with(String message) {
+    return constructor.apply(message);
+  }
+}

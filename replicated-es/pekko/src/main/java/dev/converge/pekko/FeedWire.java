@@ -1,0 +1,145 @@
+package dev.converge.pekko;
+
+import static dev.converge.pekko.remote.Wire.DOT;
+import static dev.converge.pekko.remote.Wire.REPLICA;
+import static dev.converge.pekko.remote.Wire.TIME;
+import static dev.converge.pekko.remote.Wire.VECTOR;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.FeedPageBuilder.Known;
+import dev.converge.pekko.entity.FinalStates;
+import dev.converge.pekko.entity.Outcomes;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPlace;
+import dev.converge.pekko.feed.FeedSlice;
+import dev.converge.pekko.feed.FinalRows;
+import dev.converge.pekko.feed.FinalRows.FinalRow;
+import dev.converge.pekko.remote.TypeWire;
+import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The formats of the feed's values between workers. */
+final class FeedWire {
+  static final Wire<Status> STATUS =
+      new Wire<>(
+          (out, it) ->
+              TIME.write(TIME.write(out, it.finalTime()), it.newest()).writeBoolean(it.hasFloor()),
+          in -> new Status(TIME.read(in), TIME.read(in), in.readBoolean()));
+
+  static final Wire<FeedPlace> PLACE =
+      new Wire<>(
+          (out, it) -> REPLICA.write(TIME.write(out, it.time()), it.origin()).writeVarint(it.lsn()),
+          in -> new FeedPlace(TIME.read(in), REPLICA.read(in), in.readNatural()));
+
+  static final Wire<FeedCursor> CURSOR =
+      new Wire<>(
+          (out, it) -> VECTOR.write(PLACE.writeNullable(out, it.last()), it.whole()),
+          in -> new FeedCursor(PLACE.readNullable(in), VECTOR.read(in)));
+
+  static final Wire<FeedSlice> SLICE =
+      new Wire<>(
+          (out, it) ->
+              PLACE
+                  .list()
+                  .write(out, it.places())
+                  .writeBoolean(it.isCompacted())
+                  .writeZigZag(it.count()),
+          in -> new FeedSlice(PLACE.list().read(in), in.readBoolean(), in.readZigZag()));
+
+  /** The row of an event, without the dependencies and the position, which no reader uses. */
+  static final Wire<LogRow> ROW =
+      new Wire<>(
+          (out, it) -> {
+            LogEntry.Event event = (LogEntry.Event) it.entry();
+            REPLICA.write(out, it.origin()).writeVarint(it.lsn());
+            out.writeString(event.key()).writeBytes(event.encoded());
+          },
+          in ->
+              new LogRow(
+                  REPLICA.read(in),
+                  in.readNatural(),
+                  VersionVector.empty(),
+                  new LogEntry.Event(in.readString(), in.readBytes()),
+                  0));
+
+  private static final Wire<List<FinalRow>> ROWS =
+      new Wire<FinalRow>(
+              (out, it) ->
+                  CURSOR.write(ROW.write(PLACE.write(out, it.place()), it.row()), it.cursor()),
+              in -> new FinalRow(PLACE.read(in), ROW.read(in), CURSOR.read(in)))
+          .list();
+
+  static final Wire<FinalRows.Page> PAGE =
+      new Wire<>(
+          (out, it) -> {
+            CURSOR.write(ROWS.write(out, it.rows()), it.next());
+            VECTOR.write(out.writeBoolean(it.atEnd()).writeBoolean(it.truncated()), it.accepted());
+          },
+          in ->
+              new FinalRows.Page(
+                  ROWS.read(in),
+                  CURSOR.read(in),
+                  in.readBoolean(),
+                  in.readBoolean(),
+                  VECTOR.read(in)));
+
+  private static final List<FinalStates.Result> WITHOUT_STATE =
+      List.of(
+          new FinalStates.Absent(), new FinalStates.UnknownType(), new FinalStates.NeedsUpgrade());
+
+  /** The progress of one partition; see {@link LowestFinalTime.Member}. */
+  record Status(HybridTimestamp finalTime, HybridTimestamp newest, boolean hasFloor) {
+    static final Status UNKNOWN = new Status(HybridTimestamp.ZERO, HybridTimestamp.ZERO, false);
+
+    /** Responses can overtake each other, and a new host can begin with earlier times. */
+    Status merge(Status other) {
+      return new Status(
+          finalTime.max(other.finalTime), newest.max(other.newest), hasFloor || other.hasFloor);
+    }
+  }
+
+  private FeedWire() {}
+
+  @SuppressWarnings("unchecked") // the events and states are of the wire's type
+  static Wire<Known> known(TypeWire<Object, Object, Object> type) {
+    Wire<Map<Dot, Folded<Object>>> outcomes = DOT.mapTo(type.outcomes());
+    Wire<Map<Dot, Object>> states = DOT.mapTo(type.states());
+    return new Wire<>(
+        (out, it) -> {
+          outcomes.write(out, ((Outcomes.Found<Object>) it.found()).outcomes());
+          DOT.list().write(out, List.copyOf(it.found().parked()));
+          states.write(out, (Map<Dot, Object>) it.states());
+        },
+        in ->
+            new Known(
+                new Outcomes.Found<>(outcomes.read(in), Set.copyOf(DOT.list().read(in))),
+                states.read(in)));
+  }
+
+  /** Returns the format of a state at a cut; {@code type} is asked only if there is a state. */
+  static Wire<FinalStates.Result> state(Supplier<TypeWire<Object, Object, Object>> type) {
+    return new Wire<>(
+        (out, it) -> {
+          Wire.INT.write(out, WITHOUT_STATE.indexOf(it));
+          if (it instanceof FinalStates.Present present) {
+            VECTOR.write(type.get().states().write(out, present.state()), present.version());
+            TIME.write(out, present.time()).writeVarint(present.bytes());
+          }
+        },
+        in -> {
+          int kind = Wire.INT.read(in);
+          return kind >= 0
+              ? WITHOUT_STATE.get(kind)
+              : new FinalStates.Present(
+                  type.get().states().read(in), VECTOR.read(in), TIME.read(in), in.readNatural());
+        });
+  }
+}

@@ -1,0 +1,64 @@
+package dev.converge.pekko;
+
+import dev.converge.pekko.region.Region;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A worker's way to one partition: directly while it is hosted here, and otherwise by a call.
+ * Thread-safe; nothing blocks.
+ */
+record PartitionRoute(PartitionCalls calls, int number) {
+  /** Runs a read or an idempotent request, which follows a partition that leaves meanwhile. */
+  <T> CompletionStage<T> read(
+      Function<PartitionEntities, CompletionStage<T>> local, Supplier<CompletionStage<T>> remote) {
+    Partition open = calls.partitions().find(number).orElse(null);
+    if (open == null) {
+      return PartitionCalls.attempt(remote);
+    }
+    return PartitionCalls.attempt(() -> local.apply(open.entities().own()))
+        .exceptionallyCompose(
+            error -> calls.hasClosed(open) ? remote.get() : CompletableFuture.failedFuture(error));
+  }
+
+  /** Works like {@link #read} for a query that blocks; a call begins at once. */
+  <T> Supplier<T> query(
+      Function<PartitionEntities, Supplier<T>> local, Supplier<CompletionStage<T>> remote) {
+    Partition open = calls.partitions().find(number).orElse(null);
+    if (open == null) {
+      CompletionStage<T> begun = PartitionCalls.attempt(remote);
+      return () -> PartitionView.await(begun);
+    }
+    return () -> {
+      try {
+        if (!calls.hasClosed(open)) {
+          return local.apply(open.entities().own()).get();
+        }
+      } catch (RuntimeException e) {
+        if (!calls.hasClosed(open)) {
+          throw e;
+        }
+      }
+      return PartitionView.await(remote.get());
+    };
+  }
+
+  /** Runs a write. Here, it delays a handover; if one has begun, the write awaits the new host. */
+  <T> CompletionStage<T> write(
+      Function<PartitionEntities, CompletionStage<T>> local, Supplier<CompletionStage<T>> remote) {
+    Region.Hold hold = calls.region().hold(number).orElse(null);
+    if (hold == null) {
+      return PartitionCalls.attempt(remote);
+    }
+    Optional<Partition> open = calls.partitions().find(number);
+    if (open.isEmpty()) {
+      hold.close();
+      return PartitionCalls.attempt(remote);
+    }
+    return PartitionCalls.attempt(() -> local.apply(open.get().entities().own()))
+        .whenComplete((result, error) -> hold.close());
+  }
+}

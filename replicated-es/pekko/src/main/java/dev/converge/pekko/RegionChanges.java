@@ -1,0 +1,126 @@
+package dev.converge.pekko;
+
+import dev.converge.pekko.entity.Feed;
+import dev.converge.pekko.threads.Failures;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker's subscriptions to entities. All subscribers to one entity share one long poll, which
+ * names the last state, so a host keeps nothing that a move could lose. Thread-safe; nothing
+ * blocks.
+ */
+final class RegionChanges {
+  private final Executor executor;
+
+  /** Guarded by this, like all state of the watches. */
+  private final Map<String, Watch<?>> watches = new HashMap<>();
+
+  private boolean isStopped;
+
+  /** Creates the subscriptions, whose subscribers run on {@code executor}. */
+  RegionChanges(Executor executor) {
+    this.executor = executor;
+  }
+
+  <S> void subscribe(RegionRef<?, ?, S> ref, Flow.Subscriber<? super EntityAnswer<S>> subscriber) {
+    Feed<S> feed = new Feed<>(subscriber, executor);
+    feed.begin();
+    // The shared state can lack a write that this subscriber has just made.
+    ref.get()
+        .whenComplete(
+            (present, error) -> {
+              if (error == null) {
+                join(ref, feed, present);
+              } else {
+                feed.ended().completeExceptionally(Failures.cause(error));
+              }
+            });
+  }
+
+  @SuppressWarnings("unchecked") // a key identifies the entity's type
+  private <S> void join(RegionRef<?, ?, S> ref, Feed<S> feed, EntityAnswer<S> present) {
+    Watch<S> created = new Watch<>(ref, present);
+    Watch<S> watch;
+    synchronized (this) {
+      if (isStopped) {
+        feed.ended().complete(Done.getInstance());
+        return;
+      }
+      watch = (Watch<S>) watches.computeIfAbsent(ref.key(), key -> created);
+      watch.advance(present);
+      watch.feeds.add(feed);
+      feed.offer(watch.latest);
+    }
+    feed.ended().whenComplete((done, error) -> leave(watch, feed));
+    if (watch == created) {
+      watch.poll(present);
+    }
+  }
+
+  private synchronized void leave(Watch<?> watch, Feed<?> feed) {
+    watch.feeds.remove(feed);
+  }
+
+  /** Completes the subscriptions, because the worker is stopping. */
+  synchronized void stop() {
+    isStopped = true;
+    List.copyOf(watches.values()).forEach(watch -> watch.end(null));
+  }
+
+  /** The subscribers to one entity. It stays until its poll returns, even without any. */
+  private final class Watch<S> {
+    private final RegionRef<?, ?, S> ref;
+    private final Set<Feed<S>> feeds = new HashSet<>();
+    private EntityAnswer<S> latest;
+
+    Watch(RegionRef<?, ?, S> ref, EntityAnswer<S> first) {
+      this.ref = ref;
+      this.latest = first;
+    }
+
+    void advance(EntityAnswer<S> answer) {
+      if (EntityVersion.of(answer).follows(EntityVersion.of(latest))) {
+        latest = answer;
+        feeds.forEach(feed -> feed.offer(answer));
+      }
+    }
+
+    void poll(EntityAnswer<S> known) {
+      PartitionCalls.attempt(() -> ref.changeAfter(EntityVersion.of(known)))
+          .whenComplete(this::polled);
+    }
+
+    private void polled(Optional<EntityAnswer<S>> news, @Nullable Throwable error) {
+      EntityAnswer<S> known;
+      synchronized (RegionChanges.this) {
+        if (error != null || feeds.isEmpty()) {
+          end(error);
+          return;
+        }
+        news.ifPresent(this::advance);
+        known = latest;
+      }
+      poll(known);
+    }
+
+    void end(@Nullable Throwable error) {
+      watches.remove(ref.key(), this);
+      for (Feed<S> feed : List.copyOf(feeds)) {
+        if (error == null) {
+          feed.ended().complete(Done.getInstance());
+        } else {
+          feed.ended().completeExceptionally(Failures.cause(error));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package dev.converge.pekko;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.threads.Backlog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+
+/**
+ * The entities of a whole region, as one of its workers reaches them. What concerns a process, such
+ * as its backlog and status, covers the partitions that are hosted here. Thread-safe.
+ */
+final class RegionEntities implements EntityPlacement {
+  private final Partitions partitions;
+  private final RoutedEntities here;
+  private final List<PartitionRoute> routes;
+  private final List<PartitionView> views;
+  private final RegionChanges changes;
+  private final ReplicaId self;
+  private final NodeClock clock;
+
+  /**
+   * Registers the services with which this worker responds as a host.
+   *
+   * @throws IllegalArgumentException if the commands or states of a type cannot travel
+   */
+  RegionEntities(
+      Partitions partitions,
+      Map<String, EntityType<?, ?, ?>> types,
+      Duration askTimeout,
+      LongSupplier wallMillis,
+      Executor executor) {
+    int count = partitions.layout().count();
+    ReplicaNames names = new ReplicaNames(List.of(), count);
+    PartitionCalls calls = new PartitionCalls(partitions, types, askTimeout, names, executor);
+    this.partitions = partitions;
+    this.here =
+        RoutedEntities.over(
+            partitions, FinalFeed.ofRegion(calls), RoutedEntities.REOPENING_LIMIT, names);
+    this.routes = IntStream.range(0, count).mapToObj(n -> new PartitionRoute(calls, n)).toList();
+    this.views = routes.stream().<PartitionView>map(RegionView::new).toList();
+    this.changes = new RegionChanges(executor);
+    this.self = ReplicaId.of(calls.region().name());
+    this.clock = new NodeClock(wallMillis);
+    RefServices.serve(calls);
+    RegionView.serve(calls);
+    RegionHooks.serve(calls);
+  }
+
+  RegionChanges changes() {
+    return changes;
+  }
+
+  /** Keeps {@link #clock} ahead of an event that another worker has written for this one. */
+  void observe(HybridTimestamp time) {
+    clock.observe(time);
+  }
+
+  @Override
+  public EntityPlacement hostedHere() {
+    return here;
+  }
+
+  @Override
+  public PartitionView at(String id) {
+    return views.get(partitions.layout().partitionOf(id));
+  }
+
+  @Override
+  public List<PartitionView> spanning(String prefix) {
+    return partitions.layout().partitionsOf(prefix).stream().map(views::get).toList();
+  }
+
+  @Override
+  public List<PartitionEntities> open() {
+    return here.open();
+  }
+
+  @Override
+  public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
+    return new RegionRef<>(this, routes.get(partitions.layout().partitionOf(id)), type, id);
+  }
+
+  @Override
+  public Optional<Partitions> partitions() {
+    return Optional.of(partitions);
+  }
+
+  @Override
+  public ReplicaId self() {
+    return self;
+  }
+
+  @Override
+  public NodeClock clock() {
+    open().forEach(entities -> clock.observe(entities.clock().now()));
+    return clock;
+  }
+
+  @Override
+  public ReplicaNames names() {
+    return here.names();
+  }
+
+  @Override
+  public FinalFeed feed() {
+    return here.feed();
+  }
+
+  @Override
+  public Backlog backlog() {
+    return here.backlog();
+  }
+
+  @Override
+  public void declareSettings(String type, String settings) {
+    here.declareSettings(type, settings);
+  }
+
+  @Override
+  public void reload() {
+    here.reload();
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> compareNext() {
+    return here.compareNext();
+  }
+
+  @Override
+  public CompletionStage<Done> stop() {
+    changes.stop();
+    return here.stop();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.converge.pekko;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.region.CallException;
+import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.WireException;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/**
+ * The format of failures between workers. The exceptions that {@link EntityRef} and {@link
+ * FinalFeed} document keep their classes, except {@link WriteLevelNotReachedException}, whose state
+ * needs the entity's type. A subclass arrives as the documented class, and any other exception as a
+ * {@link CallException}.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class WireFailures {
+  private static final int MAX_CAUSES = 3;
+
+  private WireFailures() {}
+
+  public static void write(BinaryWriter out, Throwable error) {
+    write(out, Failures.cause(error), MAX_CAUSES);
+  }
+
+  private static void write(BinaryWriter out, Throwable error, int causes) {
+    String kind = kind(error);
+    String message = kind.isEmpty() ? error.toString() : String.valueOf(error.getMessage());
+    // A message can quote malformed input, which writeString would reject.
+    out.writeString(kind).writeBytes(message.getBytes(UTF_8));
+    Throwable cause = causes == 0 ? null : error.getCause();
+    out.writeBoolean(cause != null);
+    if (cause != null) {
+      write(out, cause, causes - 1);
+    }
+    if (error instanceof PartitionUnavailableException closed) {
+      Wire.INT.write(out, closed.partition());
+    } else if (error instanceof FoldException fold) {
+      Wire.DOT.write(out, fold.dot());
+    } else if (error instanceof EntityErasedException erased) {
+      Wire.ERASURE.optional().write(out, erased.erasure()).writeString(erased.node());
+    }
+  }
+
+  private static String kind(Throwable error) {
+    if (error instanceof PartitionUnavailableException) {
+      return "partition";
+    } else if (error instanceof IncompatibleDataException) {
+      return "incompatible";
+    } else if (error instanceof EntityUnavailableException) {
+      return "unavailable";
+    } else if (error instanceof EntityErasedException) {
+      return "erased";
+    } else if (error instanceof FoldException) {
+      return "fold";
+    } else if (error instanceof UserCodeException) {
+      return "code";
+    } else if (error instanceof FeedGoneException) {
+      return "gone";
+    } else if (error instanceof JournalException) {
+      return "journal";
+    } else if (error instanceof WireException) {
+      return "wire";
+    } else if (error instanceof TimeoutException) {
+      return "timeout";
+    }
+    return Stream.of(RelayedFailures.values())
+        .filter(kind -> kind.includes(error))
+        .map(Enum::name)
+        .findFirst()
+        .orElse("");
+  }
+
+  public static RuntimeException read(BinaryReader in) {
+    String kind = in.readString();
+    String message = new String(in.readBytes(), UTF_8);
+    Throwable cause = in.readBoolean() ? read(in) : null;
+    return switch (kind) {
+      case "partition" -> new PartitionUnavailableException(message, Wire.INT.read(in));
+      case "incompatible" -> new IncompatibleDataException(message, cause);
+      case "unavailable", "timeout" -> new EntityUnavailableException(message, cause);
+      case "erased" ->
+          EntityErasedException.relayed(message, Wire.ERASURE.readNullable(in), in.readString());
+      case "fold" -> FoldException.relayed(message, Wire.DOT.read(in), cause);
+      case "code" ->
+          new UserCodeException(message, cause == null ? CallException.failed(message) : cause);
+      case "gone" -> new FeedGoneException(message);
+      case "journal" -> new JournalException(message, cause);
+      case "wire" -> new WireException(message, cause);
+      default ->
+          Stream.of(RelayedFailures.values())
+              .filter(known -> known.name().equals(kind))
+              .map(known -> known.with(message))
+              .findFirst()
+              .orElseGet(() -> CallException.failed(message));
+    };
+  }
+}

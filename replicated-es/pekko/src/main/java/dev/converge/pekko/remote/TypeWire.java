@@ -1,0 +1,230 @@
+package dev.converge.pekko.remote;
+
+import static dev.converge.pekko.remote.Wire.BYTES;
+import static dev.converge.pekko.remote.Wire.DOT;
+import static dev.converge.pekko.remote.Wire.STRING;
+import static dev.converge.pekko.remote.Wire.TIME;
+import static dev.converge.pekko.remote.Wire.TOKEN;
+import static dev.converge.pekko.remote.Wire.VECTOR;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.conflict.Escalation;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
+import dev.converge.engine.fold.Judged;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.TypeCodecs;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.WireException;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The formats of one entity type's values between workers. Creating one inspects the type's
+ * classes, so keep it. Thread-safe.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class TypeWire<C, E, S> {
+  private static final Wire<SortedSet<Dot>> DOTS =
+      DOT.list().as(dots -> Collections.unmodifiableSortedSet(new TreeSet<>(dots)), List::copyOf);
+
+  private final EntityType<C, E, S> type;
+  private final TypeCodecs<C, S> codecs;
+  private final Wire<E> payloads;
+
+  private TypeWire(EntityType<C, E, S> type) {
+    this.type = type;
+    this.codecs = new TypeCodecs<>(type);
+    this.payloads = BYTES.as(type.events()::decode, type.events()::encode);
+  }
+
+  /**
+   * Returns the formats of a type.
+   *
+   * @throws IllegalArgumentException if its commands or states cannot travel
+   */
+  public static <C, E, S> TypeWire<C, E, S> of(EntityType<C, E, S> type) {
+    return new TypeWire<>(type);
+  }
+
+  public EntityType<C, E, S> type() {
+    return type;
+  }
+
+  /** Encodes a state with its revision, which can differ during a rolling upgrade. */
+  public byte[] state(S state) {
+    return states().write(new BinaryWriter(), state).toByteArray();
+  }
+
+  public S readState(byte[] bytes) {
+    return states().read(new BinaryReader(bytes, DecodingLimits.INPUT_SIZE));
+  }
+
+  public Wire<S> states() {
+    return new Wire<>(
+        (out, state) -> out.writeVarint(codecs.states().version()).writeBytes(codecs.encode(state)),
+        in -> {
+          int version = in.readInt(Integer.MAX_VALUE);
+          return version == codecs.states().version()
+              ? codecs.states().decode(in.readBytes())
+              : codecs.states().decode(in.readBytes(), version);
+        });
+  }
+
+  public Wire<C> commands() {
+    return BYTES.as(
+        bytes -> codecs.commands().decode(bytes, this::refuseUnknown), codecs.commands()::encode);
+  }
+
+  /** A command without one of its properties would do something that its sender did not ask for. */
+  private void refuseUnknown(String property) {
+    throw new WireException(
+        "a command of entity type '%s' has the property %s, which its host does not know; upgrade all workers"
+            .formatted(type.name(), property),
+        null);
+  }
+
+  public Wire<Choice<C>> choices() {
+    return new Wire<>(
+        (out, choice) -> {
+          DOT.writeNullable(out, choice instanceof Choice.Side<C> one ? one.side() : null);
+          commands()
+              .writeNullable(out, choice instanceof Choice.Instead<C> one ? one.command() : null);
+        },
+        in -> {
+          Dot side = DOT.readNullable(in);
+          C command = commands().readNullable(in);
+          if (side != null) {
+            return new Choice.Side<>(side);
+          }
+          return command == null ? new Choice.AsItIs<>() : new Choice.Instead<>(command);
+        });
+  }
+
+  public Wire<EntityAnswer<S>> answers() {
+    return new Wire<>(this::write, this::readAnswer);
+  }
+
+  public void write(BinaryWriter out, EntityAnswer<S> answer) {
+    states().write(out.writeString(answer.id()), answer.state());
+    VECTOR.write(out, answer.version()).writeBoolean(answer.isFinal());
+    TOKEN.write(out, answer.token());
+    DOT.list().write(out, answer.written()).writeVarint(answer.parked());
+    TOKEN.write(out, answer.place());
+    TIME.write(out, answer.time());
+    STRING.writeNullable(out, answer.lost());
+  }
+
+  public EntityAnswer<S> readAnswer(BinaryReader in) {
+    return new EntityAnswer<>(
+        in.readString(),
+        states().read(in),
+        VECTOR.read(in),
+        in.readBoolean(),
+        TOKEN.read(in),
+        DOT.list().read(in),
+        in.readNatural(),
+        TOKEN.read(in),
+        TIME.read(in),
+        STRING.readNullable(in));
+  }
+
+  public Wire<Folded<E>> outcomes() {
+    return new Wire<>(
+        (out, it) -> {
+          writeJudged(out, new Judged<>(it.event(), it.decision(), it.duplicateOf()));
+          DOT.list().write(out, it.concurrentWith()).writeBoolean(it.isFinal());
+        },
+        in -> {
+          Judged<E> it = readJudged(in);
+          return new Folded<>(
+              it.event(), it.decision(), DOT.list().read(in), it.duplicateOf(), in.readBoolean());
+        });
+  }
+
+  public Wire<HistoryPage<E>> histories() {
+    return new Wire<>(
+        (out, it) ->
+            outcomes()
+                .list()
+                .write(out, it.events())
+                .writeZigZag(it.from())
+                .writeZigZag(it.total()),
+        in -> new HistoryPage<>(outcomes().list().read(in), Wire.INT.read(in), Wire.INT.read(in)));
+  }
+
+  public Wire<OpenConflict<E>> conflicts() {
+    Wire<List<Judged<E>>> sides = new Wire<>(this::writeJudged, this::readJudged).list();
+    return new Wire<>(
+        (out, it) -> {
+          writeEscalation(out.writeString(it.id()), it.escalation());
+          TOKEN.write(sides.write(out, it.sides()), it.token());
+        },
+        in ->
+            new OpenConflict<>(
+                type.name(), in.readString(), readEscalation(in), sides.read(in), TOKEN.read(in)));
+  }
+
+  private static void writeEscalation(BinaryWriter out, Escalation it) {
+    DOT.write(out, it.id()).writeString(it.reason()).writeBoolean(it.applied());
+    DOTS.write(out, it.sides());
+    DOTS.write(out, it.open());
+    DOT.list().write(out, it.decidedBy());
+  }
+
+  private static Escalation readEscalation(BinaryReader in) {
+    return new Escalation(
+        DOT.read(in),
+        in.readString(),
+        in.readBoolean(),
+        DOTS.read(in),
+        DOTS.read(in),
+        DOT.list().read(in));
+  }
+
+  private void writeJudged(BinaryWriter out, Judged<E> it) {
+    // The payload follows separately: after an upcast, it is not the one that the hash covers.
+    out.writeBytes(EventRecordCodec.encode(EventRecord.of(it.event(), new byte[0])));
+    payloads.write(out, it.event().payload());
+    Decision<E> decision = it.decision();
+    STRING.writeNullable(out, decision.why().orElse(null));
+    payloads.writeNullable(out, decision instanceof Decision.Replace<E> one ? one.event() : null);
+    out.writeBoolean(decision instanceof Decision.Escalate<E>);
+    out.writeBoolean(decision.effectOf(it.event().payload()).isPresent());
+    DOT.writeNullable(out, it.duplicateOf());
+  }
+
+  private Judged<E> readJudged(BinaryReader in) {
+    ReplicatedEvent<E> event = EventRecordCodec.decode(in.readBytes()).event(payloads.read(in));
+    return new Judged<>(event, readDecision(in), DOT.readNullable(in));
+  }
+
+  private Decision<E> readDecision(BinaryReader in) {
+    String reason = STRING.readNullable(in);
+    E replacement = payloads.readNullable(in);
+    boolean isEscalated = in.readBoolean();
+    boolean hasEffect = in.readBoolean();
+    if (reason == null) {
+      return Decision.apply();
+    }
+    if (replacement != null) {
+      return Decision.replace(replacement, reason);
+    }
+    if (isEscalated) {
+      return new Decision.Escalate<>(reason, hasEffect);
+    }
+    return hasEffect ? Decision.apply(reason) : Decision.discard(reason);
+  }
+}

@@ -1,0 +1,194 @@
+package dev.converge.pekko.remote;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.WriteLevel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The binary format of one kind of value between workers. Thread-safe.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader, T> reader) {
+  public static final Wire<Boolean> BOOLEAN =
+      new Wire<>(BinaryWriter::writeBoolean, BinaryReader::readBoolean);
+
+  public static final Wire<Long> LONG =
+      new Wire<>(BinaryWriter::writeZigZag, BinaryReader::readZigZag);
+
+  public static final Wire<Integer> INT = LONG.as(Math::toIntExact, Integer::longValue);
+
+  public static final Wire<String> STRING =
+      new Wire<>(BinaryWriter::writeString, BinaryReader::readString);
+
+  public static final Wire<byte[]> BYTES =
+      new Wire<>(BinaryWriter::writeBytes, BinaryReader::readBytes);
+
+  public static final Wire<Duration> DURATION = LONG.as(Duration::ofNanos, Duration::toNanos);
+
+  public static final Wire<HybridTimestamp> TIME =
+      LONG.as(HybridTimestamp::ofPacked, HybridTimestamp::packed);
+
+  public static final Wire<ReplicaId> REPLICA =
+      new Wire<>(
+          (out, replica) -> out.writeString(replica.name()).writeVarint(replica.incarnation()),
+          in -> new ReplicaId(in.readString(), in.readNatural()));
+
+  public static final Wire<Dot> DOT =
+      new Wire<>(
+          (out, dot) -> REPLICA.write(out, dot.replica()).writeVarint(dot.sequence()),
+          in -> Dot.of(REPLICA.read(in), in.readNatural()));
+
+  public static final Wire<VersionVector> VECTOR =
+      REPLICA.mapTo(LONG).as(VersionVector::of, VersionVector::entries);
+
+  public static final Wire<SessionToken> TOKEN =
+      VECTOR.as(SessionToken::of, SessionToken::positions);
+
+  public static final Wire<Erasure> ERASURE =
+      new Wire<>(
+          (out, it) -> TIME.write(DOT.write(out, it.dot()), it.time()).writeString(it.reason()),
+          in -> new Erasure(DOT.read(in), TIME.read(in), in.readString()));
+
+  private static final Wire<OriginId> ORIGIN = STRING.as(OriginId::new, OriginId::value);
+
+  private static final Wire<WriteLevel> WRITE_LEVEL = INT.as(Wire::writeLevel, Wire::replicas);
+
+  public static final Wire<RunOptions> OPTIONS = new Wire<>(Wire::writeOptions, Wire::readOptions);
+
+  public static final Wire<ReadLevel> READ_LEVEL = new Wire<>(Wire::writeRead, Wire::readLevel);
+
+  /** Writes a value, and returns {@code out}. */
+  public BinaryWriter write(BinaryWriter out, T value) {
+    writer.accept(out, value);
+    return out;
+  }
+
+  public T read(BinaryReader in) {
+    return reader.apply(in);
+  }
+
+  public BinaryWriter writeNullable(BinaryWriter out, @Nullable T value) {
+    out.writeBoolean(value != null);
+    return value == null ? out : write(out, value);
+  }
+
+  public @Nullable T readNullable(BinaryReader in) {
+    return in.readBoolean() ? read(in) : null;
+  }
+
+  /** Returns the action that writes a value. */
+  public Consumer<BinaryWriter> writing(T value) {
+    return out -> writer.accept(out, value);
+  }
+
+  /** Returns the format of values that are converted to and from those of this one. */
+  public <U> Wire<U> as(Function<T, U> from, Function<U, T> to) {
+    return new Wire<>((out, value) -> writer.accept(out, to.apply(value)), reader.andThen(from));
+  }
+
+  public Wire<Optional<T>> optional() {
+    return new Wire<>(
+        (out, value) -> writeNullable(out, value.orElse(null)),
+        in -> Optional.ofNullable(readNullable(in)));
+  }
+
+  public Wire<List<T>> list() {
+    return new Wire<>(
+        (out, values) -> {
+          out.writeVarint(values.size());
+          values.forEach(value -> writer.accept(out, value));
+        },
+        in -> {
+          List<T> values = new ArrayList<>();
+          for (int left = in.readCount(1); left > 0; left--) {
+            values.add(read(in));
+          }
+          return Collections.unmodifiableList(values);
+        });
+  }
+
+  /** Returns the format of maps with these keys. */
+  public <V> Wire<Map<T, V>> mapTo(Wire<V> values) {
+    return new Wire<>(
+        (out, map) -> {
+          out.writeVarint(map.size());
+          map.forEach((key, value) -> values.write(write(out, key), value));
+        },
+        in -> {
+          Map<T, V> map = new HashMap<>();
+          for (int left = in.readCount(2); left > 0; left--) {
+            map.put(read(in), values.read(in));
+          }
+          return map;
+        });
+  }
+
+  private static int replicas(WriteLevel level) {
+    if (level instanceof WriteLevel.Replicas some) {
+      return some.count();
+    }
+    return level instanceof WriteLevel.Local ? 0 : -1;
+  }
+
+  private static WriteLevel writeLevel(int replicas) {
+    if (replicas > 0) {
+      return WriteLevel.replicas(replicas);
+    }
+    return replicas == 0 ? WriteLevel.local() : WriteLevel.majority();
+  }
+
+  private static void writeRead(BinaryWriter out, ReadLevel level) {
+    out.writeBoolean(level instanceof ReadLevel.Majority);
+    TOKEN.writeNullable(out, level instanceof ReadLevel.Session session ? session.token() : null);
+  }
+
+  private static ReadLevel readLevel(BinaryReader in) {
+    ReadLevel otherwise = in.readBoolean() ? ReadLevel.majority() : ReadLevel.local();
+    SessionToken token = TOKEN.readNullable(in);
+    return token == null ? otherwise : ReadLevel.session(token);
+  }
+
+  private static void writeOptions(BinaryWriter out, RunOptions options) {
+    ORIGIN.writeNullable(out, options.request());
+    TOKEN.writeNullable(out, options.seen());
+    WRITE_LEVEL.write(out, options.level());
+    DURATION.writeNullable(out, options.limit());
+    LONG.writeNullable(out, options.commandHash());
+    ORIGIN.list().write(out, options.own());
+    LONG.writeNullable(out, options.notAfter());
+    STRING.writeNullable(out, options.author());
+  }
+
+  private static RunOptions readOptions(BinaryReader in) {
+    return new RunOptions(
+        ORIGIN.readNullable(in),
+        TOKEN.readNullable(in),
+        WRITE_LEVEL.read(in),
+        DURATION.readNullable(in),
+        LONG.readNullable(in),
+        ORIGIN.list().read(in),
+        LONG.readNullable(in),
+        STRING.readNullable(in));
+  }
+}
