@@ -98,7 +98,7 @@ function report(node, bursts, calls) {
   const collections = [...node.gcLog().matchAll(/Pause (\w+).* ([\d.]+)ms/g)];
   const full = collections.filter((match) => match[1] === 'Full').length;
   const longest = Math.round(Math.max(...collections.map((match) => match[2])));
-  const errors = node.log().match(/^.* ERROR .*$/gm) ?? [];
+  const errors = node.log().match(/^.* ERROR .*$(?:\n(?!\d{4}-).+$)*/gm) ?? []; // with their stack traces
   console.log(
     `${bursts} bursts: ${[...outcomes]
       .sort()

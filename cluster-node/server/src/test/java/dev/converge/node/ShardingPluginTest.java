@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A plugin that brings Pekko's sharding jars, which are not on the node's class path. */
+/**
+ * A plugin that brings Pekko's sharding jars, of which the node's class path lacks the typed API.
+ */
 @Tag("integration")
 public class ShardingPluginTest {
   /** The build copies the jars here. */
