@@ -494,6 +494,8 @@ final class LinkMachine {
   }
 
   private void plan(long now) {
+    // A request for imported rows would be reported as an error if the peer has compacted them.
+    receiver.refresh();
     Map<String, Fetches.Source> sources = new TreeMap<>();
     for (Peer peer : peers.values()) {
       ReplicaId replica = peer.peering.replica();

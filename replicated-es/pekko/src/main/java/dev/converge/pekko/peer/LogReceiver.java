@@ -299,6 +299,14 @@ final class LogReceiver {
     drain();
   }
 
+  /** Accounts for rows that reached the journal otherwise, as the import of a joining replica. */
+  void refresh() {
+    VersionVector held = log.held();
+    if (!given.covers(held)) {
+      given = given.merge(held);
+    }
+  }
+
   /** Rechecks waiting rows after a commit or a change in what may be stored. */
   void changed() {
     given = given.merge(log.held());
