@@ -89,10 +89,11 @@ class RegionDataTest {
         await("a write").untilAsserted(() -> api.increment(id, "second").expect(200));
       }
       assertData(api, 2);
-      assertThat(replicaOf(region, 1)).as("a move is no failover").isEqualTo(replica);
+      assertThat(replicaOf(region, 1)).isEqualTo(replica);
 
       assertThat(run(0, "backup", "--url", region.http(2), "--out", ofRegion, "--complete"))
           .contains("48 events of 24 entities in 4 partitions", "taken from eu");
+      region.stop(2);
     }
     return ofRegion;
   }

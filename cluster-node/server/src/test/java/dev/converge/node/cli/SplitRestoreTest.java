@@ -1,0 +1,232 @@
+package dev.converge.node.cli;
+
+import static dev.converge.node.cli.TestCli.run;
+import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.lifecycle.ClockedCluster;
+import dev.converge.node.lifecycle.ClockedCluster.Deployment;
+import dev.converge.node.lifecycle.TestClock;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The backup of a node with one partition, split through the command line. */
+@Tag("integration")
+class SplitRestoreTest {
+  private static final List<String> IDS = IntStream.range(0, 24).mapToObj(i -> "c" + i).toList();
+  private static final String NOTE = "/v1/entities/contract/";
+
+  /** Enough events for an entity to write a snapshot when its node stops. */
+  private static final int BURST = 110;
+
+  @TempDir static Path shared;
+  private static Path backup = Path.of("");
+  private static String keptToken = "";
+  private static String lostToken = "";
+  private static String feedCursor = "";
+
+  @TempDir Path folder;
+
+  private final List<ConvergeNode> running = new ArrayList<>();
+  private final int port = FreePorts.row(4, new Random());
+
+  @BeforeAll
+  static void backUpANode() throws Exception {
+    Deployment single = new Deployment(NodeConfig.Resolver.FIELD_MERGE, node -> node);
+    try (ClockedCluster cluster =
+        new ClockedCluster(shared, 1, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
+      cluster.start(single, 0);
+      cluster.writeAll(
+          0, "counter/old", Collections.nCopies(BURST, json("{'command':'increment'}")));
+      cluster.settle();
+      cluster.read(0, "counter/old").expect(200);
+      cluster.awaitRelease(0);
+      cluster.stop(0);
+      cluster.start(single, 0);
+      cluster.pass(Duration.ofHours(4));
+      cluster.pass(Duration.ofDays(7));
+      cluster.awaitCompaction("counter/old");
+      TestApi api = new TestApi(cluster.uri(0, ""));
+      for (String id : IDS) {
+        keptToken = api.increment(id, "first").expect(200).token();
+      }
+      for (String id : List.of("acme%2F1", "acme%2F2", "secret")) {
+        api.increment(id, "first").expect(200);
+      }
+      api.post("/v1/entities/counter/secret/erase", "{'reason':'request'}").expect(200);
+      api.post("/v1/data/color", "{'type':'lwwregister','op':'set','value':'red'}").expect(200);
+      cluster.settle();
+      feedCursor = api.get("/v1/feed?from=start&limit=3").json().path("next").asText();
+      backup = shared.resolve("one.backup");
+      run(0, "backup", "--url", api.base(), "--out", backup);
+      lostToken = api.increment("c0", "lost").expect(200).token();
+    }
+  }
+
+  @AfterEach
+  void stopNodes() {
+    running.forEach(ConvergeNode::stop);
+    running.clear();
+  }
+
+  @Test
+  void statesTokensAndIdempotencyKeysSurviveAlsoOnANodeThatJoins() throws Exception {
+    Path north = config("north", 0, 4, peer("south", 2));
+    run(0, "restore-from", backup, "--config", north, "--partitions", 4);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    log.start();
+    root.addAppender(log);
+    try {
+      for (TestApi api :
+          List.of(start(north, 0), start(config("south", 2, 4, peer("north", 0)), 2))) {
+        await("the restored data").untilAsserted(() -> assertRestored(api));
+        await("the feed").untilAsserted(() -> assertThat(fedIds(api)).containsSubsequence(IDS));
+        assertThat(api.get("/v1/feed?from=" + feedCursor).expect(410).text()).contains("split");
+      }
+    } finally {
+      root.detachAppender(log);
+    }
+    assertThat(log.list)
+        .filteredOn(event -> event.getLevel() == Level.ERROR)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .isEmpty();
+    for (String id : IDS) {
+      api(2).increment(id, "second").expect(200);
+    }
+    for (String id : IDS) {
+      await("replication").untilAsserted(() -> assertThat(api(0).value(id)).isEqualTo(2));
+    }
+  }
+
+  @Test
+  void aSplitBackupIsSplitAgainAndOldTokensStillSayWhatAWriterHasSeen() throws Exception {
+    Path two = config("two", 0, 2, "");
+    run(0, "restore-from", backup, "--config", two, "--partitions", 2);
+    TestApi before = start(two, 0);
+    await("the restored data").untilAsserted(() -> assertRestored(before));
+    List<String> tokens = new ArrayList<>();
+    for (String id : IDS) {
+      tokens.add(before.post(NOTE + id, patch("draft")).expect(200).token());
+    }
+    Path second = folder.resolve("two.backup");
+    run(0, "backup", "--url", before.base(), "--out", second);
+    stopNodes();
+    Files.move(folder.resolve("two"), folder.resolve("aside"));
+
+    Path eight = config("two", 0, 8, "");
+    run(0, "restore-from", second, "--config", eight, "--partitions", 8);
+    TestApi after = start(eight, 0);
+
+    await("the restored data").untilAsserted(() -> assertRestored(after));
+    for (int i = 0; i < IDS.size(); i++) {
+      String path = NOTE + IDS.get(i);
+      after.post(path, patch("signed"), "Converge-Context", tokens.get(i)).expect(200);
+      assertThat(after.get(path).json().at("/state/fields/status").asText()).isEqualTo("signed");
+    }
+  }
+
+  @Test
+  void aDryRunShowsTheLargestKeysAndOnlyAnExplicitCountSplits() throws Exception {
+    Path config = config("north", 0, 4, "");
+
+    String shown =
+        run(0, "restore-from", backup, "--config", config, "--partitions", 16, "--dry-run");
+
+    assertThat(shown.lines().filter(line -> line.matches("[ \\d]+"))).hasSize(16);
+    assertThat(shown)
+        .containsPattern(" 1 +0 +\\d+  old\\n")
+        .containsPattern(" 2 +2 +\\d+  acme\\n");
+    assertThat(run(1, "restore-from", backup, "--config", config)).contains("add --partitions 4");
+    assertThat(run(2, "restore-from", backup, "--config", config, "--partitions", 8))
+        .contains("make them equal");
+    assertThat(run(2, "restore-from", backup, "--config", config, "--partitions", 3, "--dry-run"))
+        .contains("power of two");
+    assertThat(folder.resolve("north")).doesNotExist();
+  }
+
+  private static String patch(String status) {
+    return "{'command':'patch','fields':{'status':'" + status + "'}}";
+  }
+
+  private static void assertRestored(TestApi api) throws Exception {
+    assertThat(api.value("old")).isEqualTo(BURST);
+    api.get("/v1/entities/counter/secret").expect(410);
+    assertThat(api.get("/v1/data/color").json().path("value").asText()).isEqualTo("red");
+    for (String id : IDS) {
+      String inSession = "/v1/entities/counter/" + id + "?read=session";
+      api.get(inSession, "Converge-Context", keptToken).expect(200);
+      api.get(inSession, "Converge-Context", lostToken).expect(410);
+      api.increment(id, "first").expect(200);
+      assertThat(api.value(id)).isEqualTo(1);
+    }
+  }
+
+  private static List<String> fedIds(TestApi api) throws Exception {
+    List<String> ids = new ArrayList<>();
+    JsonNode page = api.get("/v1/feed?from=start&limit=10").json();
+    while (!page.path("events").isEmpty()) {
+      page.path("events").forEach(event -> ids.add(event.path("id").asText()));
+      page = api.get("/v1/feed?limit=10&from=" + page.path("next").asText()).json();
+    }
+    return ids;
+  }
+
+  private Path config(String name, int offset, int partitions, String more) throws IOException {
+    String text =
+        """
+        converge {
+          node { name = %s, data-dir = "%s", drain-time = 0s }
+          http.port = %d
+          remote.port = %d
+          partitions.count = %d
+          documents.contract.resolver = manual
+          %s
+        }
+        """
+            .formatted(
+                name, folder.resolve(name), port + offset, port + offset + 1, partitions, more);
+    return Files.writeString(folder.resolve(name + ".conf"), text);
+  }
+
+  private String peer(String name, int offset) {
+    return "peers = [{ name = %s, http { host = 127.0.0.1, port = %d }, remote { host = 127.0.0.1, port = %d } }]"
+        .formatted(name, port + offset, port + offset + 1);
+  }
+
+  private TestApi start(Path config, int offset) throws Exception {
+    LoadedConfig loaded = ConfigLoader.load(config);
+    running.add(ConvergeNode.start(loaded.node(), loaded.raw()));
+    return api(offset);
+  }
+
+  private TestApi api(int offset) {
+    return new TestApi(URI.create("http://127.0.0.1:" + (port + offset)));
+  }
+}
