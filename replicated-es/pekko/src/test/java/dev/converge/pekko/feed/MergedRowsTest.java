@@ -8,9 +8,14 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.feed.FinalRows.FinalRow;
 import dev.converge.pekko.feed.FinalRows.Page;
+import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +61,25 @@ class MergedRowsTest {
 
     Page page(long finalMillis, FeedCursor from, int limit) {
       return rows.page(view(finalMillis), FeedCursor.parse(from.text()), limit);
+    }
+
+    /** Reads a page as a worker does, whose partitions are in other processes. */
+    Page sliced(long finalMillis, FeedCursor from, int limit) {
+      MergedRows.View view = view(finalMillis);
+      List<FeedSlice> slices =
+          indexes.stream().map(it -> FeedSlice.of(it, from, view.finalTime(), limit)).toList();
+      FeedSlice merged = FeedSlice.merge(slices, limit);
+      Set<FeedPlace> chosen = Set.copyOf(merged.places());
+      Map<FeedPlace, Optional<LogRow>> fetched = new HashMap<>();
+      for (int number = 0; number < slices.size(); number++) {
+        List<FeedPlace> own =
+            slices.get(number).places().stream().filter(chosen::contains).toList();
+        List<Optional<LogRow>> read = FeedSlice.rows(indexes.get(number), own, 2_000);
+        for (int i = 0; i < read.size(); i++) {
+          fetched.put(own.get(i), read.get(i));
+        }
+      }
+      return rows.page(view, from, limit, merged, fetched);
     }
   }
 
@@ -137,7 +161,7 @@ class MergedRowsTest {
       boolean isLost = node.compacted.stream().anyMatch(unread::contains);
       Page page;
       try {
-        page = node.page(upTo, cursor, limit);
+        page = limit % 2 == 0 ? node.page(upTo, cursor, limit) : node.sliced(upTo, cursor, limit);
       } catch (FeedGoneException e) {
         assertThat(isLost).as("410 needs a compacted event that is unread; " + seed).isTrue();
         gone++;
@@ -303,7 +327,11 @@ class MergedRowsTest {
       issuer.require(FeedCursor.START);
       issuer.require(FeedCursor.parse(cursor.text()));
       for (FeedScope other : scopes) {
-        if (!other.equals(issuer)) {
+        if (issuer.partitions() < other.partitions()) {
+          assertThatThrownBy(() -> other.require(cursor))
+              .isInstanceOf(FeedGoneException.class)
+              .hasMessageContaining("split into " + other.partitions());
+        } else if (!other.equals(issuer)) {
           assertThatThrownBy(() -> other.require(cursor))
               .isInstanceOf(IllegalArgumentException.class)
               .hasMessageContaining("belongs to " + issuer + ", but this is " + other);

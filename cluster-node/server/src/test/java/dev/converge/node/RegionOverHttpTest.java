@@ -1,0 +1,299 @@
+package dev.converge.node;
+
+import static dev.converge.node.RuledNode.LIMIT;
+import static dev.converge.node.RuledNode.OPERATOR;
+import static dev.converge.node.RuledNode.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.region.TestRegion;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.Token;
+import dev.converge.node.security.jwt.Issuer;
+import dev.converge.pekko.SessionToken;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Requests to the first worker of a region, mostly about entities that the second one hosts. */
+@Tag("integration")
+class RegionOverHttpTest {
+  private static final String SCOPED = "token-of-scoped";
+  private static final String ADD = "{'command':'increment','by':1}";
+
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  @TempDir static Path directory;
+  private static Issuer issuer;
+  private static TestRegion region;
+
+  @BeforeAll
+  static void start() throws Exception {
+    issuer = new Issuer();
+    Scopes own = new Scopes(List.of(), List.of("counter:own"));
+    Files.write(
+        directory.resolve("tokens"),
+        List.of(
+            Token.of(new Principal("ops", Role.OPERATE, Scopes.ALL, Optional.empty()), OPERATOR)
+                .line(),
+            Token.of(new Principal("scoped", Role.WRITE, own, Optional.empty()), SCOPED).line()));
+    region =
+        new TestRegion(directory, "eu", 4)
+            .settings(
+                """
+                converge {
+                  security { tokens-file = "%s", jwt { issuer = "%s", audience = converge } }
+                  documents { note.resolver = field-merge, report.resolver = manual }
+                  access.note {
+                    readers = "['user:' + doc.owner]"
+                    create = "doc.owner == user.id"
+                    update = "old.owner == user.id"
+                  }
+                }
+                """
+                    .formatted(directory.resolve("tokens"), issuer.url()));
+    region.start(1, 2);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (region != null) {
+      region.close();
+    }
+    issuer.close();
+  }
+
+  private static HttpRequest.Builder request(int worker, String token, String path) {
+    return HttpRequest.newBuilder(region.http(worker).resolve(path))
+        .timeout(LIMIT)
+        .header("Authorization", "Bearer " + token);
+  }
+
+  /** Sends a GET, or a POST if there is a body; JSON has single quotes. */
+  private static HttpResponse<String> send(
+      int worker, String token, String path, String body, String... headers) {
+    HttpRequest.Builder request = request(worker, token, path);
+    if (!body.isEmpty()) {
+      request
+          .header("Content-Type", "application/json")
+          .POST(BodyPublishers.ofString(body.replace('\'', '"')));
+    }
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    return HTTP.sendAsync(request.build(), BodyHandlers.ofString()).join();
+  }
+
+  private static HttpResponse<String> ok(String path, String body, String... headers) {
+    HttpResponse<String> response = send(1, OPERATOR, path, body, headers);
+    assertThat(response.statusCode()).as("%s: %s", path, response.body()).isEqualTo(200);
+    return response;
+  }
+
+  private static String remote(String type, String prefix) {
+    return "/v1/entities/" + type + "/" + region.idAt(2, prefix);
+  }
+
+  private static String patch(String fields) {
+    return "{'command':'patch','fields':{" + fields + "}}";
+  }
+
+  private static String header(HttpResponse<String> response, String name) {
+    return response.headers().firstValue(name).orElseThrow();
+  }
+
+  private static StreamMessages events(String path) {
+    StreamMessages lines = new StreamMessages();
+    HttpRequest request = request(1, OPERATOR, path).header("Accept", "text/event-stream").build();
+    HTTP.sendAsync(request, BodyHandlers.fromLineSubscriber(lines));
+    return lines;
+  }
+
+  @Test
+  void aForwardedRequestGetsTheResponseOfTheHost() {
+    String counter = remote("counter", "same");
+    String context = header(ok(counter, ADD, "Idempotency-Key", "a"), "Converge-Context");
+    ok(counter, ADD, "Idempotency-Key", "a");
+    await().atMost(LIMIT).until(() -> json(ok(counter, "")).path("final").asBoolean());
+
+    for (String rest :
+        List.of("", "?numbers=text", "?read=session", "/history", "/export", "?x=1")) {
+      HttpResponse<String> here =
+          send(1, OPERATOR, counter + rest, "", "Converge-Context", context);
+      HttpResponse<String> host =
+          send(2, OPERATOR, counter + rest, "", "Converge-Context", context);
+      assertThat(here.statusCode()).as(rest).isEqualTo(rest.equals("?x=1") ? 400 : 200);
+      assertThat(here.body()).isEqualTo(host.body());
+      for (String name : List.of("Content-Type", "ETag", "Converge-Context", "Converge-Session")) {
+        assertThat(here.headers().allValues(name)).isEqualTo(host.headers().allValues(name));
+      }
+    }
+    String tag = header(ok(counter, ""), "ETag");
+    assertThat(send(1, OPERATOR, counter, "", "If-None-Match", tag).statusCode()).isEqualTo(304);
+    assertThat(json(ok(counter, ADD, "If-Match", tag)).at("/state/value").asInt()).isEqualTo(2);
+    assertThat(send(1, OPERATOR, counter, ADD, "If-Match", tag).statusCode()).isEqualTo(412);
+    assertThat(json(ok(counter + "/repair", "{}")).path("checked").asInt()).isEqualTo(2);
+
+    try (LogCapture log = new LogCapture()) {
+      ok(counter + "/erase", "{'reason':'asked'}");
+      await().atMost(LIMIT).until(() -> !log.containing("/erase").isEmpty());
+      assertThat(send(1, OPERATOR, counter, "").statusCode()).isEqualTo(410);
+      assertThat(send(1, OPERATOR, counter + "/changes", "").statusCode()).isEqualTo(410);
+      assertThat(log.containing("/erase")).as("audit entries").hasSize(1);
+    }
+  }
+
+  @Test
+  void aBatchSpansTheWorkersAndKeepsItsOrderAndTheCallersScopes() {
+    String here = region.idAt(1, "own");
+    String there = region.idAt(2, "own");
+    String commands =
+        Stream.of(there, here, region.idAt(2, "foreign"), there)
+            .map(id -> "{'id':'%s','body':%s}".formatted(id, ADD))
+            .collect(Collectors.joining(","));
+    String batch = "{'commands':[%s,null,{'id':'%s'}]}".formatted(commands, there);
+
+    HttpResponse<String> response = send(1, SCOPED, "/v1/entities/counter", batch);
+
+    JsonNode results = json(response).path("results");
+    assertThat(Stream.of(0, 1, 3).map(i -> results.get(i).at("/state/value").asInt()))
+        .containsExactly(1, 1, 2);
+    assertThat(results.at("/2/status").asInt()).isEqualTo(403);
+    assertThat(results.at("/4/detail").asText()).contains("command 4");
+    assertThat(results.at("/5/detail").asText()).contains("command 5");
+    String context = header(response, "Converge-Context");
+    assertThat(SessionToken.parse(context).positions().entries()).hasSize(2);
+    String list = "/v1/entities/counter?read=session&states=true";
+    assertThat(json(send(1, SCOPED, list, "", "Converge-Context", context)).findValuesAsText("id"))
+        .containsExactlyInAnyOrder(here, there);
+    assertThat(json(ok("/v1/entities/counter/" + there + "/history", "")).findValuesAsText("by"))
+        .contains("scoped");
+  }
+
+  @Test
+  void accessRulesApplyAtTheHost() throws Exception {
+    String note = remote("note", "ruled");
+    String ann = issuer.token("ann", "write");
+    String bob = issuer.token("bob", "write");
+    await().atMost(LIMIT).until(() -> send(1, ann, note, "").statusCode() == 404);
+
+    assertThat(send(1, ann, note, patch("'owner':'ann'")).statusCode()).isEqualTo(200);
+    assertThat(send(1, ann, note, "").statusCode()).isEqualTo(200);
+    assertThat(send(1, bob, note, patch("'owner':'bob'")).statusCode()).isEqualTo(403);
+    for (String rest : List.of("", "/history", "/conflicts", "/changes")) {
+      assertThat(send(1, bob, note + rest, "").statusCode()).as(rest).isEqualTo(404);
+    }
+    String batch =
+        "{'commands':[{'id':'%s','body':%s}]}".formatted(region.idAt(2, "ruled"), patch("'a':1"));
+    assertThat(json(send(1, bob, "/v1/entities/note", batch)).at("/results/0/status").asInt())
+        .isEqualTo(403);
+  }
+
+  @Test
+  void aConflictIsListedAndDecidedThroughAnotherWorker() {
+    String report = remote("report", "disputed");
+    String context = header(ok(report, patch("'title':'none'")), "Converge-Context");
+    ok(report, patch("'title':'first'"));
+    ok(report + "?seen=context", patch("'title':'second'"), "Converge-Context", context);
+    await().atMost(LIMIT).until(() -> !json(ok("/v1/conflicts", "")).path("conflicts").isEmpty());
+
+    JsonNode listed = json(ok("/v1/conflicts", "")).at("/conflicts/0");
+    JsonNode hosted = json(ok(report + "/conflicts", "")).at("/conflicts/0");
+    assertThat(listed).isEqualTo(hosted);
+    ok("/v1/conflicts/" + listed.path("id").asText(), "{'choose':'as-it-is'}");
+    assertThat(json(ok("/v1/conflicts", "")).path("conflicts")).isEmpty();
+    assertThat(json(ok("/v1/hooks", "")).path("failing")).isEmpty();
+  }
+
+  @Test
+  void largeBodiesAndStreamedResponsesPassAHop() {
+    String note = remote("note", "large");
+    for (String letter : List.of("a", "b", "c")) {
+      String text = letter.repeat(900_000);
+      assertThat(json(ok(note, patch("'text':'" + text + "'"))).at("/state/fields/text").asText())
+          .isEqualTo(text);
+    }
+
+    String export = ok(note + "/export", "").body();
+    assertThat(export.length()).isGreaterThan(2_700_000);
+    assertThat(export.equals(send(2, OPERATOR, note + "/export", "").body())).isTrue();
+  }
+
+  @Test
+  void aHandoverFailsNoRequestAndEndsNoStream() throws Exception {
+    List<String> ids = IntStream.range(0, 4).mapToObj(n -> region.idIn(n, "moving")).toList();
+    String watched = region.idAt(2, "watched");
+    String batch =
+        ids.stream()
+            .map(id -> "{'id':'%s','body':%s}".formatted(id, ADD))
+            .collect(Collectors.joining(",", "{'commands':[", "]}"));
+    try (StreamMessages changes = events("/v1/entities/counter/" + watched + "/changes");
+        StreamMessages feed = events("/v1/feed?from=end&type=counter");
+        StreamMessages socket = new StreamMessages()) {
+      socket.opened(
+          HTTP.newWebSocketBuilder()
+              .header("Authorization", "Bearer " + OPERATOR)
+              .buildAsync(
+                  URI.create("ws://" + region.http(1).getAuthority() + "/v1/stream"), socket)
+              .join());
+      socket.send("{'subscribe':'a','type':'counter','id':'%s'}".formatted(watched)).until(watched);
+      changes.until(watched);
+      feed.until("id:");
+      AtomicBoolean isOver = new AtomicBoolean();
+      CompletableFuture<Void> writer =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int count = 1; !isOver.get(); count += 2) {
+                  for (String id : ids) {
+                    JsonNode state = json(ok("/v1/entities/counter/" + id, ADD)).path("state");
+                    assertThat(state.path("value").asInt()).isEqualTo(count);
+                  }
+                  JsonNode results = json(ok("/v1/entities/counter", batch));
+                  assertThat(results.findValuesAsText("value"))
+                      .as("%s", results)
+                      .isEqualTo(Collections.nCopies(4, Integer.toString(count + 1)));
+                  assertThat(
+                          json(ok("/v1/entities/counter?prefix=moving&states=true", ""))
+                              .path("ids"))
+                      .hasSize(4);
+                }
+              },
+              task -> new Thread(task).start());
+      try {
+        region.stop(2);
+        region.start(2);
+      } finally {
+        isOver.set(true);
+      }
+      writer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+
+      ok("/v1/entities/counter/" + watched, "{'command':'increment','by':4711}");
+      for (StreamMessages stream : List.of(changes, feed, socket)) {
+        assertThat(stream.until(":4711")).doesNotContain("problems/");
+      }
+    }
+  }
+}

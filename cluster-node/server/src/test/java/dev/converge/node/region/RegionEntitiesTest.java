@@ -1,0 +1,293 @@
+package dev.converge.node.region;
+
+import static dev.converge.node.region.Tallies.TYPE;
+import static dev.converge.node.region.Tallies.add;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.converge.engine.event.OriginId;
+import dev.converge.node.region.Tallies.Add;
+import dev.converge.node.region.Tallies.Command;
+import dev.converge.node.region.Tallies.State;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.FinalFeed;
+import dev.converge.pekko.FinalFeed.FeedEvent;
+import dev.converge.pekko.FirstStates;
+import dev.converge.pekko.PreconditionFailedException;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.RequestReusedException;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.feed.FeedCursor;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Java API of a worker, for entities that another worker hosts. */
+@Tag("integration")
+class RegionEntitiesTest {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  @TempDir static Path directory;
+  private static TestRegion region;
+
+  @BeforeAll
+  static void start() throws Exception {
+    region = new TestRegion(directory, "eu", 4).building(node -> node.host(TYPE));
+    region.start(1, 2);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (region != null) {
+      region.close();
+    }
+  }
+
+  private static Entities at(int worker) {
+    return region.node(worker).entities();
+  }
+
+  /** Returns the first worker's reference to an entity that the second one hosts. */
+  private static EntityRef<Command, Add, State> remote(String prefix) {
+    return at(1).get(TYPE, region.idAt(2, prefix));
+  }
+
+  private static <T> T get(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  private static RunOptions named(String request) {
+    return RunOptions.DEFAULT.withRequest(new OriginId(request));
+  }
+
+  @Test
+  void aReferenceReturnsWhatTheHostReturns() {
+    EntityRef<Command, Add, State> ref = remote("same");
+    EntityRef<Command, Add, State> hosted = at(2).get(TYPE, ref.id());
+    get(ref.run(add(2), named("first").by("ann")));
+    EntityAnswer<State> second =
+        get(ref.run(add(3), RunOptions.DEFAULT.withLevel(WriteLevel.majority())));
+
+    assertThat(get(ref.run(add(2), named("first"))).state()).isEqualTo(new State(5));
+    assertThat(get(ref.awaitFinal(second.written().get(0), LIMIT)).orElseThrow().effect())
+        .contains(add(3));
+    assertThat(get(ref.awaitFinal(second.version(), LIMIT))).isEqualTo(get(hosted.get()));
+    assertThat(get(ref.get(ReadLevel.session(second.token()), null))).isEqualTo(get(hosted.get()));
+    assertThat(get(ref.history(0, 10))).isEqualTo(get(hosted.history(0, 10)));
+    assertThat(get(ref.history(0, 10)).events().get(0).event().by()).isEqualTo("ann");
+    assertThat(at(1).peek(TYPE, ref.id())).contains(new State(5));
+    assertThat(get(at(1).repair(TYPE, ref.id())).checked()).isEqualTo(2);
+    assertThat(at(1).clock().now()).isGreaterThan(second.time());
+  }
+
+  @Test
+  void failuresKeepTheirClasses() {
+    EntityRef<Command, Add, State> ref = remote("failing");
+    OriginId request = new OriginId("reused");
+    get(ref.run(add(1), RunOptions.DEFAULT.withRequest(request, new byte[] {1})));
+    RunOptions twice =
+        RunOptions.DEFAULT.withLevel(WriteLevel.replicas(2)).withLimit(Duration.ofSeconds(1));
+
+    assertThatThrownBy(() -> get(ref.run(new Tallies.Refuse("no"))))
+        .hasCauseExactlyInstanceOf(CommandRefusedException.class)
+        .hasRootCauseMessage("no");
+    assertThatThrownBy(() -> get(ref.run(new Tallies.Crash())))
+        .hasCauseExactlyInstanceOf(IllegalStateException.class)
+        .hasRootCauseMessage("crashed on purpose");
+    assertThatThrownBy(
+            () -> get(ref.run(add(2), RunOptions.DEFAULT.withRequest(request, new byte[] {2}))))
+        .hasCauseExactlyInstanceOf(RequestReusedException.class);
+    assertThatThrownBy(() -> get(ref.run(add(4), twice)))
+        .cause()
+        .isInstanceOfSatisfying(
+            WriteLevelNotReachedException.class,
+            late -> assertThat(late.answer().state()).isEqualTo(new State(5)));
+
+    Erasure erasure = get(at(1).erase(TYPE, ref.id(), "asked", RunOptions.DEFAULT));
+    assertThat(at(1).isErased(TYPE, ref.id())).isTrue();
+    assertThat(at(1).erasure(TYPE, ref.id())).contains(erasure);
+    assertThatThrownBy(() -> get(ref.get()))
+        .cause()
+        .isInstanceOfSatisfying(
+            EntityErasedException.class, erased -> assertThat(erased.node()).isEqualTo("eu"));
+  }
+
+  @Test
+  void aConditionAndItsCommandAreAtomicAndADuplicateSkipsTheCondition() {
+    EntityRef<Command, Add, State> ref = remote("bounded");
+    RunOptions patient = RunOptions.DEFAULT.withLimit(LIMIT);
+    List<CompletableFuture<Boolean>> attempts =
+        IntStream.range(0, 12)
+            .mapToObj(i -> ref.runIf(now -> now.state().sum() < 5, add(1), patient))
+            .map(run -> run.handle((answer, error) -> error == null).toCompletableFuture())
+            .toList();
+
+    assertThat(attempts.stream().filter(RegionEntitiesTest::get).count()).isEqualTo(5);
+    assertThat(get(ref.runIf(now -> true, add(1), named("once"))).state().sum()).isEqualTo(6);
+    assertThat(get(ref.runIf(now -> false, add(1), named("once"))).state().sum()).isEqualTo(6);
+    assertThatThrownBy(() -> get(ref.runIf(now -> false, add(1), named("other"))))
+        .hasCauseExactlyInstanceOf(PreconditionFailedException.class);
+  }
+
+  @Test
+  void aReactionCommandsAnEntityOnAnotherWorkerAndAnyWorkerManagesItsFailures() {
+    EntityRef<Command, Add, State> source = remote("source");
+    EntityRef<Command, Add, State> target = at(1).get(TYPE, region.idAt(1, "target"));
+    get(source.run(new Add(1, Tallies.BROKEN)));
+    get(source.run(new Add(7, target.id())));
+    EntityKey key = new EntityKey("tally", source.id());
+
+    await().atMost(LIMIT).until(() -> !at(1).hooks().named("copy").failures().isEmpty());
+    assertThat(at(1).hooks().names()).containsExactly("copy");
+    assertThat(at(1).hooks().failures().get(0).entity()).isEqualTo(key);
+    assertThat(get(at(1).hooks().skip(key))).isEqualTo(1);
+    await().atMost(LIMIT).until(() -> get(target.get()).state().sum() == 7);
+  }
+
+  @Test
+  void listsAndFeedsCoverAllPartitionsInTheSameOrderOnEachWorker() {
+    FeedCursor before = get(at(1).feed().end());
+    List<String> ids = IntStream.range(10, 40).mapToObj(i -> "listed-" + i).toList();
+    ids.forEach(id -> get(at(1).get(TYPE, id).run(add(1))));
+    Predicate<EntityKey> listed = key -> key.id().startsWith("listed-");
+
+    assertThat(at(1).ids(TYPE, "listed-", "listed-14", 20)).isEqualTo(ids.subList(5, 25));
+    List<FeedEvent> merged = follow(at(1).feed(), before, listed, ids.size());
+    assertThat(merged.stream().map(it -> it.event().id())).containsExactlyInAnyOrderElementsOf(ids);
+    assertThat(merged.stream().map(it -> it.cursor().last())).isSorted();
+    assertThat(follow(at(2).feed(), before, listed, ids.size())).isEqualTo(merged);
+
+    List<String> own = ids.stream().filter(id -> region.layout().partitionOf(id) == 3).toList();
+    FinalFeed third = at(3 - region.hostOf(3)).feed().partition(3);
+    assertThat(
+            follow(third, FeedCursor.START, listed, own.size()).stream().map(it -> it.event().id()))
+        .isEqualTo(own);
+
+    Map<String, Object> states = new TreeMap<>();
+    String cursor = FirstStates.START;
+    while (FirstStates.isCursor(cursor)) {
+      FirstStates page = get(at(1).feed().firstStates(cursor, 4, "tally", listed));
+      page.entries().forEach(entry -> states.put(entry.entity().id(), entry.state()));
+      cursor = page.next();
+    }
+    assertThat(states.keySet()).containsExactlyElementsOf(ids);
+    assertThat(states.values()).containsOnly(new State(1));
+    get(at(1).get(TYPE, "listed-10").run(add(1)));
+    FeedCursor cut = at(2).feed().cursor(cursor);
+    assertThat(follow(at(2).feed(), cut, listed, 1)).hasSize(1);
+    assertThat(get(at(1).feed().readWithStates(cut, 100, listed)).states())
+        .containsExactly(new State(2));
+  }
+
+  /** Reads small pages, and waits for the feed to move, until it has so many events. */
+  private static List<FeedEvent> follow(
+      FinalFeed feed, FeedCursor from, Predicate<EntityKey> wanted, int count) {
+    List<FeedEvent> events = new ArrayList<>();
+    FeedCursor cursor = from;
+    while (events.size() < count) {
+      CompletionStage<Void> moved = feed.moved();
+      FinalFeed.Page page = get(feed.read(cursor, 7, wanted)).page();
+      events.addAll(page.events());
+      cursor = page.next();
+      if (page.atEnd() && events.size() < count) {
+        get(moved);
+      }
+    }
+    return events;
+  }
+
+  @Test
+  void writesSubscriptionsAndTheFeedContinueWhilePartitionsMove() throws Exception {
+    FeedCursor before = get(at(1).feed().end());
+    List<EntityRef<Command, Add, State>> refs =
+        IntStream.range(0, 4).mapToObj(n -> at(1).get(TYPE, region.idIn(n, "moving"))).toList();
+    List<Sums> subscribers = refs.stream().map(Sums::new).toList();
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Long> rounds =
+        CompletableFuture.supplyAsync(
+            () -> {
+              long count = 0;
+              while (!isOver.get()) {
+                count++;
+                for (EntityRef<Command, Add, State> ref : refs) {
+                  assertThat(get(ref.run(add(1))).state().sum()).isEqualTo(count);
+                  assertThat(get(ref.get()).state().sum()).isEqualTo(count);
+                }
+                assertThat(at(1).ids(TYPE, "moving", "", 10)).hasSize(4);
+                get(at(1).feed().read(before, 1, key -> true));
+              }
+              return count;
+            },
+            task -> new Thread(task).start());
+    try {
+      region.stop(2);
+      region.start(2);
+    } finally {
+      isOver.set(true);
+    }
+    long count = get(rounds);
+
+    for (Sums sums : subscribers) {
+      await().atMost(LIMIT).until(() -> sums.ended.isDone() || sums.seen.contains(count));
+      assertThat(sums.ended).isNotDone();
+      assertThat(sums.seen).isSorted();
+    }
+    assertThat(follow(at(2).feed(), before, key -> key.id().startsWith("moving"), 4 * (int) count))
+        .hasSize(4 * (int) count)
+        .doesNotHaveDuplicates();
+  }
+
+  private static final class Sums implements Flow.Subscriber<EntityAnswer<State>> {
+    final List<Long> seen = new CopyOnWriteArrayList<>();
+    final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    Sums(EntityRef<Command, Add, State> ref) {
+      ref.changes().subscribe(this);
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscription.request(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void onNext(EntityAnswer<State> answer) {
+      seen.add(answer.state().sum());
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      ended.completeExceptionally(error);
+    }
+
+    @Override
+    public void onComplete() {
+      ended.complete(true);
+    }
+  }
+}
