@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,6 +68,7 @@ class RegionOverHttpTest {
                 converge {
                   security { tokens-file = "%s", jwt { issuer = "%s", audience = converge } }
                   documents { note.resolver = field-merge, report.resolver = manual }
+                  access.max-lag = 1m
                   access.note {
                     readers = "['user:' + doc.owner]"
                     create = "doc.owner == user.id"
@@ -194,6 +196,27 @@ class RegionOverHttpTest {
   }
 
   @Test
+  void aBrowsersSessionBeginsAndEndsOnAllWorkers() {
+    String issued =
+        header(send(2, SCOPED, "/v1/session", "{'token':'" + SCOPED + "'}"), "Set-Cookie");
+    String value = issued.substring(issued.indexOf('='), issued.indexOf(';'));
+    BiFunction<Integer, String, HttpResponse<String>> browser =
+        (worker, method) ->
+            HTTP.sendAsync(
+                    HttpRequest.newBuilder(region.http(worker).resolve("/v1/session"))
+                        .header("Cookie", "converge-" + region.http(worker).getPort() + value)
+                        .method(method, BodyPublishers.noBody())
+                        .build(),
+                    BodyHandlers.ofString())
+                .join();
+
+    assertThat(json(browser.apply(1, "GET")).path("name").asText()).isEqualTo("scoped");
+    assertThat(browser.apply(1, "DELETE").statusCode()).isEqualTo(204);
+    assertThat(browser.apply(1, "GET").statusCode()).isEqualTo(401);
+    assertThat(browser.apply(2, "GET").statusCode()).isEqualTo(401);
+  }
+
+  @Test
   void accessRulesApplyAtTheHost() throws Exception {
     String note = remote("note", "ruled");
     String ann = issuer.token("ann", "write");
@@ -262,6 +285,9 @@ class RegionOverHttpTest {
       socket.send("{'subscribe':'a','type':'counter','id':'%s'}".formatted(watched)).until(watched);
       changes.until(watched);
       feed.until("id:");
+      String cem = issuer.token("cem", "write");
+      String note = remote("note", "kept");
+      ok(note, patch("'owner':'cem'"));
       AtomicBoolean isOver = new AtomicBoolean();
       CompletableFuture<Void> writer =
           CompletableFuture.runAsync(
@@ -271,6 +297,8 @@ class RegionOverHttpTest {
                     JsonNode state = json(ok("/v1/entities/counter/" + id, ADD)).path("state");
                     assertThat(state.path("value").asInt()).isEqualTo(count);
                   }
+                  HttpResponse<String> ruled = send(1, cem, note, patch("'count':" + count));
+                  assertThat(ruled.statusCode()).as(ruled.body()).isEqualTo(200);
                   JsonNode results = json(ok("/v1/entities/counter", batch));
                   assertThat(results.findValuesAsText("value"))
                       .as("%s", results)

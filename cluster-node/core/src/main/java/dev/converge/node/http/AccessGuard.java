@@ -291,6 +291,12 @@ public final class AccessGuard {
    * credentials are unknown or no longer valid.
    */
   CompletionStage<Principal> who(HttpRequest request) {
+    return signIns.isShared() && bearer(request).isEmpty()
+        ? signIns.refresh(request).thenCompose(known -> identified(request))
+        : identified(request);
+  }
+
+  private CompletionStage<Principal> identified(HttpRequest request) {
     Optional<String> token = shown(request);
     if (token.isPresent() || credentials.isEmpty()) {
       return who(token);

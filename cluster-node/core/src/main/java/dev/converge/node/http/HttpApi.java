@@ -10,6 +10,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Daemon;
 import io.opentelemetry.api.OpenTelemetry;
 import java.time.Duration;
@@ -63,13 +64,17 @@ public final class HttpApi {
       OpenTelemetry telemetry,
       List<RouteGroup> groups) {
     Config settings = system.settings().config();
-    ExecutorService blocking = Executors.newFixedThreadPool(4, Daemon.threads("http-blocking"));
+    Optional<Region> region = entities.partitions().flatMap(Partitions::region);
+    // A worker's threads also wait for other workers, and for partitions that are moving.
+    ExecutorService blocking =
+        Executors.newFixedThreadPool(region.isPresent() ? 16 : 4, Daemon.threads("http-blocking"));
     HostedTypes hosted =
         new HostedTypes(types, config.entities().levels(), IdempotencyKey.isPerCaller(settings));
     Limits limits = Limits.of(settings, config.httpAccess(), config.edge().maxConnections());
     Optional<Credentials> devices =
         groups.stream().flatMap(group -> group.deviceCredentials().stream()).findFirst();
     AccessGuard access = AccessGuard.of(config, settings, devices);
+    region.ifPresent(access.signIns()::shareWith);
     StreamWatch watch = new StreamWatch(access, system);
     int fitting = Limits.connectionsFitting(Runtime.getRuntime().maxMemory());
     Connections connections = new Connections(limits, fitting, metrics, watch);
@@ -89,15 +94,13 @@ public final class HttpApi {
                 : Optional.empty());
     RequestSpans spans = new RequestSpans(telemetry, config.tracing().showsIds());
     Forwarding forwarding =
-        entities
-            .partitions()
-            .flatMap(Partitions::region)
+        region
             .map(
-                region ->
+                own ->
                     new Forwarding.Worker(
-                        region,
+                        own,
                         entities.partitions().orElseThrow().layout(),
-                        new StreamedBodies(region, system),
+                        new StreamedBodies(own, system),
                         spans,
                         config.entities().askTimeout()))
             .map(Forwarding::new)

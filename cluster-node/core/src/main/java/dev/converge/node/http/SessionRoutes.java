@@ -60,9 +60,10 @@ final class SessionRoutes {
 
   private CompletionStage<HttpResponse> signOut(Call call) {
     call.onlyQuery();
-    return CompletableFuture.completedFuture(
-        Answers.noContent()
-            .addHeader(access.signIns().end(call.request(), isEncrypted(call.request()))));
+    return access
+        .signIns()
+        .end(call.request(), isEncrypted(call.request()))
+        .thenApply(header -> Answers.noContent().addHeader(header));
   }
 
   /**

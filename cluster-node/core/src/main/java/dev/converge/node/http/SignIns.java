@@ -2,6 +2,7 @@ package dev.converge.node.http;
 
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Token;
+import dev.converge.pekko.region.Region;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -12,12 +13,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Cookie;
 import org.apache.pekko.http.javadsl.model.headers.HttpCookiePair;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions of browsers, which cannot set headers on a WebSocket. The cookie is 256 random bits
@@ -32,6 +36,9 @@ final class SignIns {
   private final String cookie;
   private final SecureRandom random = new SecureRandom();
   private final Map<ByteBuffer, SignIn> open = new LinkedHashMap<>();
+
+  /** Null unless this node is a worker. */
+  private volatile @Nullable RegionSignIns others;
 
   private record SignIn(String name, String token, Instant end) {
     /** Omits the token. */
@@ -50,9 +57,32 @@ final class SignIns {
     this.cookie = "converge-" + port;
   }
 
+  /** Shares the sessions with the other workers of a region. */
+  void shareWith(Region region) {
+    others = new RegionSignIns(region, id -> find(id, Instant.now()), this::remove);
+  }
+
+  boolean isShared() {
+    return others != null;
+  }
+
+  /** Completes once {@link #token} knows a session that another worker keeps. */
+  CompletionStage<Void> refresh(HttpRequest request) {
+    RegionSignIns region = others;
+    return value(request)
+        .map(value -> region == null ? null : region.refresh(value, hashed(value)))
+        .orElseGet(CompletableFuture::allOf);
+  }
+
   /** Returns the token behind a request's cookie. */
   Optional<String> token(HttpRequest request) {
-    return id(request).flatMap(id -> find(id, Instant.now()));
+    RegionSignIns region = others;
+    return value(request)
+        .map(SignIns::hashed)
+        .flatMap(
+            id ->
+                find(id, Instant.now())
+                    .or(() -> region == null ? Optional.empty() : region.token(id)));
   }
 
   private synchronized Optional<String> find(ByteBuffer id, Instant now) {
@@ -61,7 +91,7 @@ final class SignIns {
         .map(SignIn::token);
   }
 
-  private Optional<ByteBuffer> id(HttpRequest request) {
+  private Optional<String> value(HttpRequest request) {
     return request
         .getHeader(Cookie.class)
         .flatMap(
@@ -69,8 +99,7 @@ final class SignIns {
                 StreamSupport.stream(header.getCookies().spliterator(), false)
                     .filter(pair -> pair.name().equals(cookie))
                     .map(HttpCookiePair::value)
-                    .findFirst())
-        .map(SignIns::hashed);
+                    .findFirst());
   }
 
   /** Hashes a cookie, so that look-up timing reveals nothing about other cookies. */
@@ -86,7 +115,10 @@ final class SignIns {
   HttpHeader begin(Principal who, String token, boolean isEncrypted) {
     byte[] bytes = new byte[BYTES];
     random.nextBytes(bytes);
-    String id = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    RegionSignIns region = others;
+    String id =
+        (region == null ? "" : region.prefix())
+            + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     Instant now = Instant.now();
     Instant latest = now.plus(LONGEST);
     Instant end = who.until().filter(latest::isAfter).orElse(latest);
@@ -112,16 +144,19 @@ final class SignIns {
         .ifPresent(open::remove);
   }
 
-  /** Signs out. */
-  HttpHeader end(HttpRequest request, boolean isEncrypted) {
-    id(request)
-        .ifPresent(
-            id -> {
-              synchronized (this) {
-                open.remove(id);
-              }
-            });
-    return cookie("", 0, isEncrypted);
+  /** Signs out, and returns the header that removes the cookie. */
+  CompletionStage<HttpHeader> end(HttpRequest request, boolean isEncrypted) {
+    RegionSignIns region = others;
+    Optional<String> value = value(request);
+    value.map(SignIns::hashed).ifPresent(this::remove);
+    return value
+        .map(it -> region == null ? null : region.end(it, hashed(it)))
+        .orElseGet(CompletableFuture::allOf)
+        .thenApply(ended -> cookie("", 0, isEncrypted));
+  }
+
+  private synchronized void remove(ByteBuffer id) {
+    open.remove(id);
   }
 
   private HttpHeader cookie(String value, long seconds, boolean isEncrypted) {

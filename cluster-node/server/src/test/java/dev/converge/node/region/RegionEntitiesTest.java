@@ -27,6 +27,7 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedScope;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -202,6 +203,27 @@ class RegionEntitiesTest {
     assertThat(follow(at(2).feed(), cut, listed, 1)).hasSize(1);
     assertThat(get(at(1).feed().readWithStates(cut, 100, listed)).states())
         .containsExactly(new State(2));
+  }
+
+  @Test
+  @Tag("full")
+  void aWorkerWithoutPartitionsServesARegionOfOne() throws Exception {
+    try (TestRegion single = new TestRegion(directory, "us", 1).building(node -> node.host(TYPE))) {
+      single.start(1, 2);
+      int host = single.hostOf(0);
+      Entities entities = single.node(3 - host).entities();
+      get(entities.get(TYPE, "a").run(add(1)));
+      FeedEvent first = follow(entities.feed(), FeedCursor.START, key -> true, 1).get(0);
+      FeedScope.SINGLE.require(first.cursor());
+      assertThat(get(entities.feed().firstStates(FirstStates.START, 9, "", key -> true)).entries())
+          .extracting(FirstStates.Entry::state)
+          .containsExactly(new State(1));
+
+      single.stop(host);
+
+      assertThat(get(entities.get(TYPE, "a").run(add(2))).state()).isEqualTo(new State(3));
+      assertThat(follow(entities.feed(), first.cursor(), key -> true, 1)).hasSize(1);
+    }
   }
 
   /** Reads small pages, and waits for the feed to move, until it has so many events. */
