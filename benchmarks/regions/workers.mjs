@@ -225,7 +225,7 @@ class Region {
 
   constructor(name, workers, servers) {
     Object.assign(this, { name, workers, servers });
-    this.databases = servers.map((server) => `${server.settings.url}?currentSchema=converge`);
+    this.databases = servers.map((server) => server.settings.url);
     this.sharedDir = fs.mkdtempSync(path.join(folder, `${name}-shared-`));
   }
 
