@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
@@ -64,12 +65,26 @@ final class ActorSettings {
     return Optional.of(ofCluster(config, network, raw, host));
   }
 
-  /** Returns the settings of a worker's Pekko cluster, which listens on loopback without TLS. */
+  /**
+   * Returns the settings of a worker's Pekko cluster. Workers trust each other's calls, so without
+   * TLS it listens on loopback only.
+   *
+   * @throws IllegalArgumentException if {@code converge.actors.host} asks for more
+   */
   static Config ofWorker(NodeConfig config, NetworkConfig network, Config raw) {
-    boolean isProtected = config.tls().isPresent() || config.remote().isLoopback();
-    String implied = isProtected ? config.remote().host() : "127.0.0.1";
     String host = network.actorsHost();
-    return ofCluster(config, network, raw, host.isEmpty() ? implied : host);
+    if (config.tls().isPresent()) {
+      return ofCluster(config, network, raw, host.isEmpty() ? config.remote().host() : host);
+    }
+    if (!host.isEmpty() && !new Endpoint(host, 0).isLoopback()) {
+      throw new IllegalArgumentException(
+          "converge.actors.host is "
+              + host
+              + ", but only TLS authenticates workers on different hosts; set converge.security.tls");
+    }
+    String loopback = host.isEmpty() ? "127.0.0.1" : host;
+    return ofCluster(config, network, raw, loopback)
+        .withValue("pekko.remote.artery.bind.hostname", ConfigValueFactory.fromAnyRef(loopback));
   }
 
   private static Config ofCluster(

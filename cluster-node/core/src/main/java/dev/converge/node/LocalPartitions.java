@@ -139,17 +139,14 @@ final class LocalPartitions implements Partitions {
   /** See {@link Hosting#revoke}. */
   synchronized CompletionStage<Void> revoke(int number) {
     PartitionSlot slot = slots.get(number);
-    Partition host = states.get(number).partition().orElse(null);
     set(slot.id, ELSEWHERE);
     assigned.remove(number);
     Runnable close =
         () -> {
           synchronized (slot) {
             // It may have been assigned again, and then keeps a host that has opened since.
-            if (!assigned.contains(number)) {
+            if (states.get(number).partition().isEmpty()) {
               slot.close();
-            } else if (host != null) {
-              slot.close(host);
             }
           }
           later(Duration.ZERO, () -> reopen(slot));
@@ -179,7 +176,8 @@ final class LocalPartitions implements Partitions {
         states = OpenPartitions.none(layout.count(), "the node is stopping");
       }
     }
-    forAll(PartitionSlot::stopHost);
+    // A worker has no actors on its journals, and other workers are waiting for the leases.
+    forAll(leases == null ? PartitionSlot::stopHost : PartitionSlot::close);
   }
 
   /** Closes the journals. */

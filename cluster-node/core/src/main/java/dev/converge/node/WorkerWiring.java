@@ -44,6 +44,7 @@ final class WorkerWiring implements Hosting {
   private final RegionSettings settings;
   private final PartitionLayout layout;
   private final RegionProvider provider;
+  private final Config remoting;
   private final CompletableFuture<Throwable> ended;
 
   /** The partitions that have just opened, with the time at which they did. */
@@ -64,6 +65,7 @@ final class WorkerWiring implements Hosting {
     this.layout = layout;
     this.ended = ended;
     provider = RegionProvider.load();
+    remoting = ActorSettings.ofWorker(setup.config(), NetworkConfig.from(setup.raw()), setup.raw());
     if (!Files.isDirectory(settings.sharedDir()) || !Files.isWritable(settings.sharedDir())) {
       // Creating it would hide a volume that is not mounted.
       throw new StartupException(
@@ -106,7 +108,7 @@ final class WorkerWiring implements Hosting {
     if (setup.runsActorPlugins() && network.startsActors()) {
       ServiceLoader.load(ActorPlugin.class, loader).forEach(plugins::add);
     }
-    Config config = ActorSettings.ofWorker(setup.config(), network, setup.raw());
+    Config config = remoting;
     for (ActorPlugin plugin : plugins) {
       config = config.withFallback(plugin.settings());
     }

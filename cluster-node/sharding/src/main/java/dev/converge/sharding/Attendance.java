@@ -32,6 +32,14 @@ final class Attendance {
   /** Longer than the workers differ in noticing that a database is back. */
   private static final Duration ALONE_WITHOUT_DATABASE = Duration.ofSeconds(4);
 
+  /**
+   * The time that members get to renew their rows after an outage, before another cluster is
+   * founded.
+   */
+  private static final Duration RECONNECTION = Duration.ofSeconds(6);
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
+
   private final RegionProvider.Parts parts;
   private final String worker;
   private final Supplier<ClusterSeat> seats;
@@ -45,10 +53,12 @@ final class Attendance {
   private final Lasting unjoined = new Lasting(JOIN_WARNING);
   private final Lasting apart = new Lasting(SECOND_CLUSTER);
   private final Lasting alone = new Lasting(ALONE_WITHOUT_DATABASE);
+  private final Lasting vacant = new Lasting(RECONNECTION);
   private List<String> seeds = List.of();
   private Leases.@Nullable Held founding;
   private boolean isRegisteredAsMember;
   private boolean hasWarned;
+  private boolean hasLostSeat;
 
   /** Starts the first actor system and registers the worker. Blocks. */
   Attendance(RegionProvider.Parts parts, Supplier<ClusterSeat> seats) throws StartupException {
@@ -120,6 +130,7 @@ final class Attendance {
       }
     } catch (SQLException e) {
       LOG.debug("{} cannot renew its registration", worker, e);
+      vacant.reset();
     }
     if (alone.hasLasted(
         isMember && !hasDatabase() && seat.directory.anyHasDatabase(), System.nanoTime())) {
@@ -136,11 +147,24 @@ final class Attendance {
     if (isLeaving) {
       return;
     }
-    LOG.warn("{} is no longer a member of its region, and is joining it again", worker);
+    if (!hasLostSeat) {
+      LOG.warn("{} is no longer a member of its region, and is joining it again", worker);
+    }
     releaseFounding();
     seeds = List.of();
     hasWarned = false;
-    seat = seats.get();
+    try {
+      seat = seats.get();
+      hasLostSeat = false;
+      if (thread.isShutdown()) {
+        seat.leave(); // close() has not waited for it
+      }
+    } catch (Exception e) { // Scala throws checked exceptions without declaring them
+      if (!hasLostSeat) {
+        LOG.error("{} cannot start its actor system, and will retry: {}", worker, e.toString());
+      }
+      hasLostSeat = true;
+    }
   }
 
   private void attend(boolean isMember) throws SQLException {
@@ -152,13 +176,13 @@ final class Attendance {
     long now = System.nanoTime();
     if (isMember) {
       releaseFounding(); // only now that the row shows the cluster
-    } else if (!isLeaving) {
+    } else if (!isLeaving && !hasLostSeat) {
       join(members);
     }
     if (unjoined.hasLasted(!isMember, now) && !hasWarned) {
       hasWarned = true;
       LOG.warn(
-          "{} has not joined its region yet; check that it and {} reach each other, and set converge.actors.host if they are on different hosts without TLS",
+          "{} has not joined its region yet; check that it and {} reach each other. Workers on different hosts require TLS",
           seat.address(),
           members);
     }
@@ -176,11 +200,18 @@ final class Attendance {
       return;
     }
     if (!members.isEmpty()) {
+      // Pekko founds a cluster if its own address is the first seed. Another row can have that
+      // address after a crash, or on another host's loopback interface.
+      List<String> others = members.stream().filter(it -> !it.equals(seat.address())).toList();
       // Pekko repeats an attempt itself, and a new one would interrupt it.
-      if (!members.equals(seeds)) {
-        seeds = members;
-        seat.join(members);
+      if (!others.isEmpty() && !others.equals(seeds)) {
+        seeds = others;
+        seat.join(others);
       }
+      vacant.reset();
+      return;
+    }
+    if (roster.hasExpiredMembers() && !vacant.hasLasted(true, System.nanoTime())) {
       return;
     }
     founding = parts.leases().acquire(FOUNDING).orElse(null);
@@ -206,10 +237,12 @@ final class Attendance {
     }
   }
 
-  /** Hands the partitions over, and does not join again. Blocks. */
+  /** Hands the partitions over, and does not join again. The last worker keeps them. Blocks. */
   void handOver() {
     isLeaving = true;
-    seat.handOver();
+    if (seat.directory.hasSuccessor()) {
+      seat.handOver();
+    }
   }
 
   /** Leaves the cluster. Blocks. */
@@ -218,7 +251,7 @@ final class Attendance {
     thread.shutdown();
     try {
       // It may be starting an actor system, which has to end too.
-      thread.awaitTermination(LeaseTable.DURATION.toSeconds(), TimeUnit.SECONDS);
+      thread.awaitTermination(STOP_LIMIT.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -120,6 +120,14 @@ final class Calls {
     }
 
     void next() {
+      try {
+        attempt();
+      } catch (RuntimeException e) { // the actor system has ended meanwhile
+        ended(Result.of(Outcome.UNKNOWN, e.toString()));
+      }
+    }
+
+    private void attempt() {
       Duration left = Duration.ofNanos(deadline - System.nanoTime());
       boolean isPoll = delivery == Delivery.POLL;
       Optional<Exchange> cluster = exchange.get();

@@ -24,8 +24,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ClusterSeat {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSeat.class);
-  private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(10);
-  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(6);
+
+  // Together below the default stop timeout. Partitions that remain are closed all the same.
+  private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(4);
 
   final Exchange exchange;
   final Directory directory;
@@ -107,7 +109,7 @@ final class ClusterSeat {
     if (!await(system.getWhenTerminated(), LEAVE_LIMIT, "leave the cluster")) {
       // Leaving waits for unreachable members; the others then remove this one as a failed member.
       cluster.down(cluster.selfAddress());
-      await(system.getWhenTerminated(), LEAVE_LIMIT, "terminate its actor system");
+      await(system.getWhenTerminated(), LEAVE_LIMIT.dividedBy(2), "terminate its actor system");
     }
   }
 

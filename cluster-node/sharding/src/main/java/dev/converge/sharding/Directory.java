@@ -26,6 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.ddata.DistributedData;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
@@ -126,6 +127,15 @@ final class Directory {
   /** Returns whether a reachable worker reports that the first database responds to it. */
   boolean anyHasDatabase() {
     return reachable().anyMatch(member -> reportOf(member).hasDatabase());
+  }
+
+  /** Returns whether another worker can take partitions. */
+  boolean hasSuccessor() {
+    return reachable()
+        .anyMatch(
+            it ->
+                it.status().equals(MemberStatus.up())
+                    && !it.address().equals(cluster.selfAddress()));
   }
 
   boolean isMember(String address) {

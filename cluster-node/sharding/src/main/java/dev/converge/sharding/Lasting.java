@@ -12,6 +12,10 @@ final class Lasting {
     this.nanos = time.toNanos();
   }
 
+  void reset() {
+    since = OptionalLong.empty();
+  }
+
   /** Takes a sample. After it has returned true, the time begins anew. */
   boolean hasLasted(boolean holds, long now) {
     long start = since.orElse(now);

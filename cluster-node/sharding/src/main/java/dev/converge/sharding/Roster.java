@@ -37,6 +37,9 @@ final class Roster implements AutoCloseable {
       "SELECT address FROM converge_workers WHERE is_member AND expires > clock_timestamp()"
           + " ORDER BY since, name";
 
+  private static final String EXPIRED =
+      "SELECT 1 FROM converge_workers WHERE is_member AND expires <= clock_timestamp()";
+
   private final String worker;
   private final String run = UUID.randomUUID().toString();
   private final ServerConnection connection;
@@ -78,6 +81,17 @@ final class Roster implements AutoCloseable {
               addresses.add(rows.getString(1));
             }
             return addresses;
+          }
+        });
+  }
+
+  /** Returns whether members have crashed, or have lost the database, without withdrawing. */
+  boolean hasExpiredMembers() throws SQLException {
+    return connection.use(
+        it -> {
+          try (PreparedStatement query = it.prepareStatement(EXPIRED);
+              ResultSet rows = query.executeQuery()) {
+            return rows.next();
           }
         });
   }

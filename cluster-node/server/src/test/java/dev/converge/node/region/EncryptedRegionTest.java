@@ -132,6 +132,19 @@ class EncryptedRegionTest {
     assertThat(eu.node(1).isReady()).isTrue();
   }
 
+  @Test
+  void withoutTlsAWorkerRefusesToListenBeyondLoopback() throws Exception {
+    Config plain =
+        ConfigLoader.load(eu.configFile(3))
+            .raw()
+            .withoutPath("converge.security.tls")
+            .withoutPath("converge.regions");
+
+    assertThatThrownBy(() -> startWith("converge.actors.host = 192.0.2.1", plain))
+        .isInstanceOf(StartupException.class)
+        .hasMessageContaining("set converge.security.tls");
+  }
+
   private static void startWith(String setting, Config others) throws Exception {
     ConvergeNode.builder(ConfigLoader.load(ConfigFactory.parseString(setting).withFallback(others)))
         .start()
