@@ -308,13 +308,7 @@ final class NodeWiring {
       }
       BooleanSupplier isLagging = () -> false;
       if (!settings.rules().isEmpty() && settings.maxLag().isPresent()) {
-        LagWatch watch =
-            new LagWatch(
-                settings.maxLag().get(),
-                () -> LagWatch.catchUp(partitions.open()),
-                System::nanoTime);
-        parts.add("access lag", watch.start(ended)::run);
-        isLagging = watch::isLagging;
+        isLagging = LagWatch.over(partitions, settings.maxLag().get(), wallMillis, parts, ended);
       }
       return AccessRulesProvider.load(settings)
           .compile(settings, config.documents(), hosted, isLagging);
