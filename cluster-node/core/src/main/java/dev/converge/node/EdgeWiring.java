@@ -38,7 +38,8 @@ final class EdgeWiring {
                     node.system().executionContext()::execute,
                     node.ended(),
                     groups,
-                    hasFiles))
+                    hasFiles,
+                    node.setup().wallMillis()))
             : Optional.empty();
     edge.ifPresent(gateway -> node.parts().add("edge", gateway::close));
   }

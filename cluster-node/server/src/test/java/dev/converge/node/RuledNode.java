@@ -112,6 +112,11 @@ final class RuledNode implements AutoCloseable {
     node = ConvergeNode.start(config.node(), config.raw());
   }
 
+  void backUp(Path file) throws Exception {
+    HttpRequest request = request(OPERATOR, "/v1/backup").build();
+    assertThat(HTTP.send(request, BodyHandlers.ofFile(file)).statusCode()).isEqualTo(200);
+  }
+
   int partitionOf(String id) {
     return node.partitions().layout().partitionOf(id);
   }

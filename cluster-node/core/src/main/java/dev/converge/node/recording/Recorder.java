@@ -1,5 +1,7 @@
 package dev.converge.node.recording;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
@@ -19,16 +21,22 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 
@@ -37,8 +45,16 @@ public final class Recorder {
   static final String FORMAT = "converge-sync-recording";
   static final int VERSION = 1;
 
-  /** The version of a node with several partitions: each entity names the gateway's replica. */
+  /**
+   * The version of a node with several partitions, and of a worker: each entity names the gateway's
+   * replica.
+   */
   static final int PARTITIONED_VERSION = 2;
+
+  private static final String ENTITY = "recording-entity/1";
+
+  /** The most bytes of one entity's lines that pass between workers. */
+  private static final int ENTITY_BYTES = 32 << 20;
 
   private static final int PAGE = 500;
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
@@ -54,6 +70,7 @@ public final class Recorder {
   public Recorder(Partitions partitions, Collection<HostedType<?, ?, ?>> types) {
     this.partitions = partitions;
     types.forEach(type -> this.types.put(type.type().name(), type));
+    partitions.region().ifPresent(region -> region.serve(ENTITY, this::serve));
   }
 
   /** Tells whether anybody is recording messages. */
@@ -92,16 +109,71 @@ public final class Recorder {
     lines(out, tap.take(end));
     for (String key : tap.written()) {
       HostedType<?, ?, ?> type = types.get(Keys.typeOf(key));
-      if (type != null) {
+      if (type != null && partitions.region().isPresent()) {
+        out.write(fromHost(partitions.region().get(), key));
+      } else if (type != null) {
         entity(type, Keys.idOf(key), out);
       }
     }
     line(out, Json.object().put("end", why));
   }
 
+  private boolean namesReplicas() {
+    return partitions.layout().isPartitioned() || partitions.region().isPresent();
+  }
+
+  /** Returns the lines of an entity, from the worker that hosts it. */
+  private byte[] fromHost(Region region, String key) throws InterruptedException {
+    int partition = partitions.layout().partitionOf(Keys.idOf(key));
+    Duration timeout = READ_LIMIT.plus(Region.DEFAULT_TIMEOUT);
+    try {
+      return region
+          .call(partition, ENTITY, key.getBytes(UTF_8), Region.Delivery.REPEATABLE, timeout)
+          .toCompletableFuture()
+          .get();
+    } catch (ExecutionException e) {
+      ObjectNode last = Json.object().put("type", Keys.typeOf(key)).put("id", Keys.idOf(key));
+      last.put("unreadable", String.valueOf(Failures.cause(e).getMessage()));
+      return (new String(FrameCodec.bytes(last), UTF_8) + '\n').getBytes(UTF_8);
+    }
+  }
+
+  /** Reads on a thread of its own; each of a worker's few recordings makes one call at a time. */
+  private CompletionStage<byte[]> serve(Region.Request request) {
+    String key = new String(request.bytes(), UTF_8);
+    return CompletableFuture.supplyAsync(
+        () -> linesOf(key), task -> Daemon.thread("recording", task).start());
+  }
+
+  private byte[] linesOf(String key) {
+    HostedType<?, ?, ?> type = types.get(Keys.typeOf(key));
+    if (type == null) {
+      throw new IllegalStateException("its type is unknown to the partition's host");
+    }
+    ByteArrayOutputStream lines =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int from, int length) {
+            if (size() > ENTITY_BYTES) {
+              throw new IllegalStateException("its events exceed " + ENTITY_BYTES + " bytes");
+            }
+            super.write(bytes, from, length);
+          }
+        };
+    try {
+      entity(type, Keys.idOf(key), lines);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("its host is stopping", e);
+    }
+    return lines.toByteArray();
+  }
+
   private ObjectNode header() {
     ObjectNode header = Json.object().put("format", FORMAT);
-    return partitions.layout().isPartitioned()
+    return namesReplicas()
         ? header.put("version", PARTITIONED_VERSION)
         : header
             .put("version", VERSION)
@@ -115,7 +187,7 @@ public final class Recorder {
     try {
       Partition partition = partitions.of(id);
       JournalDatabase journal = partition.database();
-      if (!partition.id().isWhole()) {
+      if (namesReplicas()) {
         last.put("replica", journal.self().toString());
       }
       String key = type.type().key(id);

@@ -62,7 +62,7 @@ final class Admission {
   private final NodeSide node;
   private final DeviceTypes types;
   private final Limits limits;
-  private final EntityCommands commands;
+  private final EntityCommands local;
   private final Histories histories;
   private final Duration earlier;
   private final PartStore parts;
@@ -83,7 +83,7 @@ final class Admission {
     this.node = node;
     this.types = types;
     this.limits = limits;
-    this.commands = commands;
+    this.local = commands;
     this.histories = histories;
     this.earlier = earlier;
     this.parts = parts;
@@ -109,6 +109,7 @@ final class Admission {
     private final OpenSession open;
     private final Frame.Write write;
     private final boolean isRepeat;
+    private final Commands commands = node.commands(local);
     private final Map<List<String>, WriteChain> byEntity = new HashMap<>();
 
     /** The verdicts on the first writes. */
@@ -127,15 +128,19 @@ final class Admission {
       for (WriteItem item : items) {
         WriteChain chain =
             byEntity.computeIfAbsent(
-                List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier));
-        chain.add(item, new Checked(open, writer, user, item, write.until()).attempt());
+                List.of(item.type(), item.id()),
+                key -> new WriteChain(open.device(), earlier, commands));
+        chain.add(item, new Checked(commands, open, writer, user, item, write.until()).attempt());
         chains.add(chain);
       }
-      return CompletableFuture.allOf(
-              chains.stream()
-                  .distinct()
-                  .map(chain -> chain.run().toCompletableFuture())
-                  .toArray(CompletableFuture[]::new))
+      CompletableFuture<?>[] running =
+          commands.inOrder(
+              () ->
+                  chains.stream()
+                      .distinct()
+                      .map(chain -> chain.run().toCompletableFuture())
+                      .toArray(CompletableFuture<?>[]::new));
+      return CompletableFuture.allOf(running)
           .thenRun(
               () -> {
                 for (int i = 0; i < items.size(); i++) {
@@ -221,6 +226,7 @@ final class Admission {
   /** The checks of one write. */
   private final class Checked {
     private final OpenSession open;
+    private final Commands commands;
     private final Principal writer;
     private final @Nullable User user;
     private final WriteItem item;
@@ -229,8 +235,15 @@ final class Admission {
     private final boolean isIntact;
     private final RunOptions options;
 
-    Checked(OpenSession open, Principal writer, @Nullable User user, WriteItem item, long until) {
+    Checked(
+        Commands commands,
+        OpenSession open,
+        Principal writer,
+        @Nullable User user,
+        WriteItem item,
+        long until) {
       this.open = open;
+      this.commands = commands;
       this.writer = writer;
       this.user = user;
       this.item = item;
@@ -296,7 +309,7 @@ final class Admission {
               "the write is based on a state that the cluster has lost; submit it again"
                   + " based on the current state");
         }
-        EntityCommands.Command command = commands.parse(type, item, user);
+        Commands.Command command = commands.parse(type, item, user);
         return own ->
             own.size() > WriteChain.MOST_RUNS
                 ? refused(Frame.Problem.TOO_LARGE, "'own' contains too many runs").apply(own)

@@ -54,6 +54,7 @@ final class ChangesPage {
   private final BooleanSupplier isBusy;
   private final EncodedStates states;
   private final Function<String, CompletableFuture<Encoded>> reader;
+  private final @Nullable UserPage user;
   private final OpenSession open;
   private final Checkpoint from;
   private final Wanted behind;
@@ -70,6 +71,7 @@ final class ChangesPage {
   ChangesPage(
       EncodedStates states,
       Function<String, CompletableFuture<Encoded>> reader,
+      @Nullable UserPage user,
       OpenSession open,
       Checkpoint from,
       Wanted behind,
@@ -81,6 +83,7 @@ final class ChangesPage {
     this.isBusy = isBusy;
     this.states = states;
     this.reader = reader;
+    this.user = user;
     this.open = open;
     this.from = from;
     this.behind = behind;
@@ -216,7 +219,7 @@ final class ChangesPage {
     // Under access rules an entity's groups can change without an event of its own.
     boolean hasChanged =
         state.erased() != null
-            || open.who().user().isPresent()
+            || (user != null && user.isAlwaysSent(key))
             || !from.token().covers(encoded.seen());
     if (!hasChanged && !behind.has(key)) {
       return;

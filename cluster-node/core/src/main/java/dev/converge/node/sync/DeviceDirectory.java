@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.protocol.Compression;
@@ -23,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The devices of the whole cluster, for operators: the registry joined with the sessions of all
@@ -43,25 +42,76 @@ public final class DeviceDirectory {
   private final Sessions sessions;
   private final DeviceRegistry registry;
   private final PeerQuestions peers;
+  private final PeerQuestions regions;
   private final LongSupplier clock;
 
+  /**
+   * Creates the directory of a gateway.
+   *
+   * @param peers the other nodes, or the other workers of the region
+   * @param regions the other regions, each of which answers for all its workers
+   * @param cluster the name under which this gateway answers those
+   */
   DeviceDirectory(
       String self,
       Sessions sessions,
       DeviceRegistry registry,
       PeerQuestions peers,
+      PeerQuestions regions,
+      String cluster,
       LongSupplier clock,
       Executor executor) {
     this.self = self;
     this.sessions = sessions;
     this.registry = registry;
     this.peers = peers;
+    this.regions = regions;
     this.clock = clock;
     peers.answer(
         TOPIC,
         query ->
             CompletableFuture.supplyAsync(
                 () -> Compression.pack(FrameCodec.bytes(local(FrameCodec.json(query)))), executor));
+    regions.answer(
+        TOPIC,
+        query ->
+            CompletableFuture.supplyAsync(() -> FrameCodec.json(query), executor)
+                .thenCompose(parsed -> ofRegion(cluster, parsed))
+                .thenApply(report -> Compression.pack(FrameCodec.bytes(report))));
+  }
+
+  /** Returns the sessions of all workers in the format of one node's. */
+  private CompletionStage<JsonNode> ofRegion(String name, JsonNode query) {
+    CompletionStage<List<JsonNode>> others = ask(peers, query, LIMIT.dividedBy(2));
+    JsonNode own = local(query);
+    return others.thenApply(
+        answers -> {
+          List<JsonNode> reports = new ArrayList<>(answers);
+          reports.add(own);
+          ObjectNode report = Json.object().put("node", name).put("online", online(reports));
+          latest(reports, Optional.empty()).values().stream()
+              .limit(Math.min(query.path("limit").asInt(), MAX_PAGE + 1))
+              .forEach(report.putArray("devices")::add);
+          return report;
+        });
+  }
+
+  /** Returns the reports of those who answer in time. */
+  private static CompletionStage<List<JsonNode>> ask(
+      PeerQuestions whom, JsonNode query, Duration limit) {
+    List<CompletableFuture<Optional<JsonNode>>> reports = new ArrayList<>();
+    for (String peer : whom.peers()) {
+      reports.add(
+          whom.ask(peer, TOPIC, FrameCodec.bytes(query), limit)
+              .thenApply(
+                  answer ->
+                      Optional.of(
+                          FrameCodec.json(Compression.unpack(answer, Limits.DEFAULT.message()))))
+              .exceptionally(silent -> Optional.empty())
+              .toCompletableFuture());
+    }
+    return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
+        .thenApply(done -> reports.stream().flatMap(one -> one.join().stream()).toList());
   }
 
   /** Lists devices by name, as {@code GET /v1/devices} shows them. */
@@ -82,29 +132,17 @@ public final class DeviceDirectory {
             .put("online", onlineOnly)
             .put("limit", limit + 1);
     user.ifPresent(name -> query.put("user", name));
-    List<CompletableFuture<Optional<JsonNode>>> reports = new ArrayList<>();
-    reports.add(completedFuture(Optional.of(local(query))));
-    for (String peer : peers.peers()) {
-      reports.add(
-          peers
-              .ask(peer, TOPIC, FrameCodec.bytes(query), LIMIT)
-              .thenApply(
-                  answer ->
-                      Optional.of(
-                          FrameCodec.json(Compression.unpack(answer, Limits.DEFAULT.message()))))
-              .exceptionally(silent -> Optional.empty())
-              .toCompletableFuture());
-    }
-    return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
+    JsonNode own = local(query);
+    int names = onlineOnly || user.isPresent() ? 0 : limit + 1;
+    return ask(peers, query, LIMIT)
+        .thenCombine(
+            ask(regions, query, LIMIT),
+            (near, far) -> Stream.of(List.of(own), near, far).flatMap(List::stream).toList())
         .thenCompose(
-            done -> registry.names(prefix, after, onlineOnly || user.isPresent() ? 0 : limit + 1))
-        .thenCompose(
-            registered ->
-                page(
-                    reports.stream().flatMap(one -> one.join().stream()).toList(),
-                    registered,
-                    user,
-                    limit));
+            reports ->
+                registry
+                    .names(prefix, after, names)
+                    .thenCompose(registered -> page(reports, registered, user, limit)));
   }
 
   private JsonNode local(JsonNode query) {
@@ -127,8 +165,12 @@ public final class DeviceDirectory {
     return report;
   }
 
-  private CompletionStage<ObjectNode> page(
-      List<JsonNode> reports, List<String> registered, Optional<String> user, int limit) {
+  private static long online(List<JsonNode> reports) {
+    return reports.stream().mapToLong(report -> report.path("online").asLong()).sum();
+  }
+
+  /** Returns the latest session of each device, by name. */
+  private static Map<String, ObjectNode> latest(List<JsonNode> reports, Optional<String> user) {
     Map<String, ObjectNode> devices = new TreeMap<>();
     for (JsonNode report : reports) {
       for (JsonNode one : report.path("devices")) {
@@ -139,12 +181,18 @@ public final class DeviceDirectory {
         }
       }
     }
+    return devices;
+  }
+
+  private CompletionStage<ObjectNode> page(
+      List<JsonNode> reports, List<String> registered, Optional<String> user, int limit) {
+    Map<String, ObjectNode> devices = latest(reports, user);
     registered.forEach(
         name -> devices.putIfAbsent(name, Json.object().put("device", name).put("online", false)));
     List<ObjectNode> shown = devices.values().stream().limit(limit).toList();
     ObjectNode page = Json.object();
     page.putArray("devices").addAll(shown);
-    page.put("online", reports.stream().mapToLong(report -> report.path("online").asLong()).sum());
+    page.put("online", online(reports));
     reports.stream()
         .map(report -> report.path("node").asText())
         .sorted()

@@ -8,8 +8,8 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Token;
 import dev.converge.node.security.access.TokenLines;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -36,22 +36,23 @@ public final class DeviceRegistry implements Credentials {
   /** A token names its device, so that no index by hash is needed. */
   private static final Pattern TOKEN = Pattern.compile("cvg_[\\w-]{43}\\.([A-Za-z0-9-]{1,40})");
 
-  private final LocalNode node;
+  private final PartitionLayout layout;
+  private final DeviceEntries entries;
 
-  DeviceRegistry(LocalNode node) {
-    this.node = node;
+  DeviceRegistry(PartitionLayout layout, DeviceEntries entries) {
+    this.layout = layout;
+    this.entries = entries;
   }
 
   CompletableFuture<DeviceRecord> find(String device) {
-    return node.in(node.layout().partitionOf(device), local -> local.records().find(device));
+    return entries.find(layout.partitionOf(device), device).toCompletableFuture();
   }
 
   /** Returns the first names of all partitions, sorted. */
   CompletableFuture<List<String>> names(String prefix, String after, int limit) {
     CompletableFuture<List<String>> all = completedFuture(List.of());
-    for (int number : node.layout().partitionsOf(prefix)) {
-      CompletableFuture<List<String>> own =
-          node.in(number, local -> local.records().names(prefix, after, limit));
+    for (int number : layout.partitionsOf(prefix)) {
+      CompletionStage<List<String>> own = entries.names(number, prefix, after, limit);
       all =
           all.thenCombine(
               own,
@@ -104,10 +105,7 @@ public final class DeviceRegistry implements Credentials {
   }
 
   private CompletionStage<?> run(String device, DeviceEntity.Change change, Principal by) {
-    RunOptions options = RunOptions.DEFAULT.by(Author.of(by));
-    return node.in(
-        node.layout().partitionOf(device),
-        local -> local.entity(DeviceEntity.TYPE, device).run(change, options));
+    return entries.run(layout.partitionOf(device), device, change, Author.of(by));
   }
 
   /** Tells the token of a device from others by its form. */

@@ -262,6 +262,7 @@ final class Downstream {
                 new ChangesPage(
                         states,
                         key -> latest(open, key, user),
+                        user,
                         open,
                         from,
                         wanted.behind(),

@@ -9,28 +9,35 @@ import dev.converge.node.recording.Recorder;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** All that a node runs for devices, wired together. Thread-safe. */
 public final class Edge implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(5);
 
   private final Worker worker;
-  private final LocalNode node;
+  private final LocalNode host;
+  private final NodeSide node;
+  private final PartitionEvents hostEvents;
   private final DeviceRegistry registry;
   private final Gateway gateway;
-  private final RoomRelay relay;
+  private final Runnable refreshRooms;
   private final DeviceDirectory directory;
   private final Recorder recorder;
 
   /**
    * Starts the edge of a node.
    *
-   * @param peers reaches other nodes by their names
+   * @param peers reaches other nodes, or other regions, by their names
    * @param conflicts what conflicts and decisions are towards the outside
    * @param executor for short work that follows commits
    * @param ended is given an error that ends one of the threads
@@ -47,7 +54,8 @@ public final class Edge implements AutoCloseable {
       Executor executor,
       CompletableFuture<Throwable> ended,
       UserGroups groups,
-      boolean hasFiles) {
+      boolean hasFiles,
+      LongSupplier wallMillis) {
     EdgeConfig edge = config.edge();
     Limits limits =
         new Limits(
@@ -58,20 +66,53 @@ public final class Edge implements AutoCloseable {
     worker = new Worker("edge", 2, ended);
     GatewayMemory memory = new GatewayMemory(budget);
     ScopeIndexes indexes = new ScopeIndexes(metrics, ended);
-    node =
+    host =
         new LocalNode(
             config, partitions, recorder, indexes, groups, hasFiles, memory, executor, worker);
-    registry = new DeviceRegistry(node);
-    gateway =
-        new Gateway(
-            config.name(), node, types, limits, conflicts, metrics, Pace.USUAL, edge, memory);
-    node.serve(gateway);
+    PartitionLayout layout = partitions.layout();
+    Region region = partitions.region().orElse(null);
+    DeviceEntries entries = DeviceEntries.of(host);
+    if (region == null) {
+      node = host;
+    } else {
+      HostCalls calls = new HostCalls(region);
+      new PartitionServices(calls, host, new DeviceTypes(types))
+          .start(new EntityCommands(host, conflicts));
+      entries = new RemoteDeviceEntries(calls, entries);
+      node = new RegionNode(host, calls, entries, wallMillis);
+    }
+    String name = region == null ? config.name() : region.worker();
+    registry = new DeviceRegistry(layout, entries);
+    gateway = new Gateway(name, node, types, limits, conflicts, metrics, Pace.USUAL, edge, memory);
+    PartitionEvents events = PartitionEvents.of(gateway, layout);
+    if (node instanceof RegionNode mirror) {
+      mirror.serve(events);
+    }
+    hostEvents = region == null ? events : PartitionEvents.NONE;
+    host.serve(hostEvents);
     groups.news().onLoss(gateway::reviewRooms);
-    gateway.connect(peers, executor);
-    relay = new RoomRelay(config.name(), gateway.rooms(), peers, node::now, executor);
+    PeerQuestions gateways = peers;
+    PeerQuestions regions = PeerQuestions.NONE;
+    if (region == null) {
+      refreshRooms = new RoomRelay(name, gateway.rooms(), peers, node::now, executor)::refresh;
+    } else {
+      gateways = new WorkerQuestions(region);
+      Set<String> others = config.peers().stream().map(it -> it.name()).collect(Collectors.toSet());
+      regions = new RegionQuestions(region, others, peers);
+      refreshRooms =
+          new RegionRooms(region, layout, gateway.rooms(), peers, node::now, executor)::refresh;
+    }
+    gateway.connect(gateways, executor);
     directory =
         new DeviceDirectory(
-            config.name(), gateway.sessions(), registry, peers, node::now, executor);
+            name,
+            gateway.sessions(),
+            registry,
+            gateways,
+            regions,
+            config.name(),
+            node::now,
+            executor);
     worker.repeat(TICK, TICK, () -> tick(node.now()));
   }
 
@@ -96,14 +137,17 @@ public final class Edge implements AutoCloseable {
   }
 
   private void tick(long now) {
-    node.catchUp(gateway);
+    host.catchUp(hostEvents);
     gateway.expire(now);
-    relay.refresh();
+    refreshRooms.run();
   }
 
   @Override
   public void close() {
     worker.shutdown();
-    node.close();
+    if (node instanceof RegionNode mirror) {
+      mirror.close();
+    }
+    host.close();
   }
 }

@@ -88,6 +88,11 @@ final class EncodedStates {
       return new Encoded(state, seen, shown, size, isComplete, groups);
     }
 
+    /** Returns a copy for these readers, whose {@link #seen} covers the deciding entity too. */
+    Encoded decidedBy(Encoded decider, Set<String> groups) {
+      return new Encoded(state, seen.merge(decider.seen()), shown, size, isComplete, groups);
+    }
+
     /** Returns the notice of an entity that cannot be sent. */
     static Encoded failed(String key, Frame.Problem problem) {
       return new Encoded(
@@ -244,15 +249,14 @@ final class EncodedStates {
   private <C, E, S> CompletionStage<Encoded> read(
       PartitionSide partition, HostedType<C, E, S> type, String id, ReadLevel level, boolean code) {
     return partition
-        .entity(type.type(), id)
-        .get(level, LIMIT)
+        .read(type.type(), id, level, LIMIT)
         .thenApply(answer -> withReaders(encode(type, id, answer, code), answer))
         .exceptionallyCompose(
             error -> {
               if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
                 return CompletableFuture.failedFuture(error);
               }
-              SessionToken seen = SessionToken.of(partition.recent().upTo());
+              SessionToken seen = SessionToken.of(partition.held());
               String why = String.valueOf(erased.getMessage());
               return completedFuture(
                   new Encoded(

@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives a device's write to its entity, and turns the outcome into a verdict. Thread-safe. */
-final class EntityCommands {
+final class EntityCommands implements Commands {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
   /** The rule of a refusal because the type's code threw on this write. */
@@ -55,11 +55,6 @@ final class EntityCommands {
 
   private static final long SOON = 1_000;
 
-  /** A write that can be run; the result is empty if an earlier one of its device is missing. */
-  interface Command {
-    CompletionStage<Optional<Verdict>> run(RunOptions options);
-  }
-
   private final NodeSide node;
   private final Conflicts conflicts;
 
@@ -68,12 +63,8 @@ final class EntityCommands {
     this.conflicts = conflicts;
   }
 
-  /**
-   * Reads a write's command; throws as its type does if it is none.
-   *
-   * @param user with all groups; null for a caller who is not subject to access rules
-   */
-  <C, E, S> Command parse(HostedType<C, E, S> type, WriteItem item, @Nullable User user) {
+  @Override
+  public <C, E, S> Command parse(HostedType<C, E, S> type, WriteItem item, @Nullable User user) {
     BiFunction<EntityRef<C, E, S>, RunOptions, CompletionStage<EntityAnswer<S>>> write;
     if (Decision.is(item.command())) {
       Dot conflict = conflicts.event(Decision.conflict(item.command()));
@@ -89,7 +80,7 @@ final class EntityCommands {
       write = (ref, options) -> ref.run(command, options);
     }
     return options -> {
-      PartitionSide partition = node.findFor(item.id()).orElse(null);
+      HostedPartition partition = node.hosting(item.id()).orElse(null);
       if (partition == null) {
         return completedFuture(Optional.of(unavailable(item)));
       }
@@ -129,7 +120,7 @@ final class EntityCommands {
   }
 
   private CompletionStage<Boolean> mayRead(WriteItem item, User user) {
-    PartitionSide partition = node.findFor(item.id()).orElse(null);
+    HostedPartition partition = node.hosting(item.id()).orElse(null);
     if (partition == null) {
       return CompletableFuture.failedFuture(node.unavailable(node.layout().partitionOf(item.id())));
     }
@@ -147,21 +138,15 @@ final class EntityCommands {
     return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON);
   }
 
-  /**
-   * Refuses a write without running it. One that was sent before may have been applied under other
-   * rules, so its name is looked up first.
-   *
-   * @param mayRead whether the entity is within the caller's scopes. If not, the verdict tells only
-   *     that the name is stored and where, and only to the caller that wrote it
-   */
-  <C, E, S> CompletionStage<Optional<Verdict>> refuse(
+  @Override
+  public <C, E, S> CompletionStage<Optional<Verdict>> refuse(
       @Nullable HostedType<C, E, S> type,
       WriteItem item,
       RunOptions options,
       boolean mayRead,
       String rule,
       String why) {
-    PartitionSide partition = node.findFor(item.id()).orElse(null);
+    HostedPartition partition = node.hosting(item.id()).orElse(null);
     if (partition == null) {
       return completedFuture(
           Optional.of(
@@ -210,7 +195,7 @@ final class EntityCommands {
    * device; an enrolled one has no author, and nobody else has its name.
    */
   private static CompletionStage<Boolean> isOwn(
-      PartitionSide partition, EntityAnswer<?> answer, @Nullable String author) {
+      HostedPartition partition, EntityAnswer<?> answer, @Nullable String author) {
     if (answer.written().isEmpty() || author == null) {
       return completedFuture(!answer.written().isEmpty());
     }

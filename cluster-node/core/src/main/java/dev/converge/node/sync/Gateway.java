@@ -152,8 +152,15 @@ public final class Gateway implements AutoCloseable {
    */
   public SyncLink link(Optional<String> session, Principal who, String transport) {
     SyncLink link = new SyncLink(this, who, transport, null);
+    session.filter(this::isRelayed).ifPresent(link::forwardTo);
     session.map(id -> sessions.find(id, who)).ifPresent(link::carry);
     return link;
+  }
+
+  private boolean isRelayed(String session) {
+    String home = Sessions.nodeOf(session);
+    SessionRelay through = relay;
+    return !home.equals(sessions.node()) && through != null && through.reaches(home);
   }
 
   /** Opens a link on which only one device may speak, as the transport vouches for its name. */

@@ -334,6 +334,10 @@ final class GroupFollower implements StateReader.Observer {
     }
   }
 
+  boolean isClosed() {
+    return isClosed;
+  }
+
   Partition partition() {
     return partition;
   }

@@ -2,6 +2,7 @@ package dev.converge.node.sync;
 
 import dev.converge.node.security.access.User;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ final class GroupNews {
   private long grantsVersion;
   private long openings;
   private volatile Consumer<GroupChanges> listener = changes -> {};
+  private volatile Consumer<GroupChanges> observer = changes -> {};
 
   /** Runs all that follows an update on {@code executor}, so that the next one does not wait. */
   GroupNews(Executor executor) {
@@ -41,6 +43,11 @@ final class GroupNews {
   /** Sets the receiver of the updates in which anybody may have lost access. */
   void onLoss(Consumer<GroupChanges> receiver) {
     listener = receiver;
+  }
+
+  /** Sets the receiver of all updates. It runs on the thread of the update. */
+  void onChange(Consumer<GroupChanges> receiver) {
+    observer = receiver;
   }
 
   /** Returns a number for {@link #next}; read it before the index. */
@@ -88,9 +95,22 @@ final class GroupNews {
     if (!woken.isEmpty()) {
       executor.execute(() -> woken.forEach(waiter -> waiter.complete(null)));
     }
+    observer.accept(changes);
     if (!changes.users().isEmpty() || !changes.departed().isEmpty()) {
       executor.execute(() -> listener.accept(changes));
     }
+  }
+
+  /** Wakes everybody, after updates were missed. */
+  void allChanged() {
+    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    synchronized (this) {
+      version++;
+      grantsVersion++;
+      Arrays.fill(changedAt, version);
+      waiting.values().forEach(woken::addAll);
+    }
+    executor.execute(() -> woken.forEach(waiter -> waiter.complete(null)));
   }
 
   private static int slot(String group) {

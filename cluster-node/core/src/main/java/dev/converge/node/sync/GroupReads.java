@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -21,7 +22,17 @@ final class GroupReads {
    *
    * @param at positions that cover the events which have granted or withdrawn any
    */
-  record Grants(Set<String> groups, VersionVector at) {}
+  record Grants(Set<String> groups, VersionVector at) {
+    static Grants union(List<Grants> parts) {
+      Set<String> groups = new HashSet<>();
+      VersionVector at = VersionVector.empty();
+      for (Grants part : parts) {
+        groups.addAll(part.groups());
+        at = at.merge(part.at());
+      }
+      return new Grants(Set.copyOf(groups), at);
+    }
+  }
 
   GroupReads(Statements sql) {
     this.sql = sql;
@@ -129,6 +140,12 @@ final class GroupReads {
           after);
     }
     return Listing.first(found, after, limit);
+  }
+
+  /** Returns whether a cursor is older than the step in which all entities were first indexed. */
+  boolean isBuiltAfter(VersionVector place) throws SQLException {
+    String upTo = sql.text("SELECT up_to FROM step WHERE number = 1");
+    return !upTo.isEmpty() && !place.covers(GroupFile.positions(upTo));
   }
 
   /** Finds the last kept step that a cursor covers; 0 if there is none. */

@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +71,8 @@ final class Histories {
       return completedFuture(HistoryCheck.EMPTY); // of a newer node, or damaged: as if it had none
     }
     long deadline = System.nanoTime() + wait.toNanos();
-    return HistoryCheck.ofEvents(node, stamps)
+    return node.refresh(Set.of(), Stamp.rowsOf(stamps))
+        .thenCompose(fresh -> HistoryCheck.ofEvents(node, stamps))
         .thenCompose(
             first ->
                 first.pending().isEmpty()
@@ -154,8 +157,28 @@ final class Histories {
 
   /** Returns what a frame is answered with if the device's history is lost; else nothing. */
   CompletionStage<Optional<Frame>> objection(OpenSession open, Frame frame) {
-    SessionHistory history = open.history();
     VersionVector named = named(frame);
+    return node.isMirror() && !(frame instanceof Frame.Presence || frame instanceof Frame.Piece)
+        ? refresh(open, frame, named).thenCompose(fresh -> objection(open, frame, named))
+        : objection(open, frame, named);
+  }
+
+  /**
+   * Brings up to date what a frame is judged and answered by. The device may have got its positions
+   * at another worker, and a view that lags would take them for lost.
+   */
+  private CompletionStage<Void> refresh(OpenSession open, Frame frame, VersionVector named) {
+    Set<Integer> wanted = new TreeSet<>();
+    if (frame instanceof Frame.Got got) {
+      wanted.addAll(open.with(GatewaySession::want).byPartition(node.layout()).keySet());
+      wanted.addAll(Wanted.of(got.behind()).byPartition(node.layout()).keySet());
+    }
+    return node.refresh(wanted, named.merge(Stamp.rowsOf(open.history().pending())));
+  }
+
+  private CompletionStage<Optional<Frame>> objection(
+      OpenSession open, Frame frame, VersionVector named) {
+    SessionHistory history = open.history();
     boolean isGivenUp =
         inOpenPartitions(named).entrySet().stream()
             .anyMatch(part -> part.getKey().isGivenUp(part.getValue()));

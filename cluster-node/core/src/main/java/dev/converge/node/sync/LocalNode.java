@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.recording.Recorder;
 import dev.converge.node.security.access.AccessRules;
@@ -10,6 +11,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionLayout;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,20 +70,24 @@ final class LocalNode implements NodeSide, AutoCloseable {
     this.indexes = indexes;
     this.groups = groups;
     this.hasFiles = hasFiles;
-    int recent = (int) Math.min(RECENT, 1 + memory.recentChanges() / RECENT_BYTES);
+    // A worker keeps the changes twice: as a host, and for its sessions.
+    long bytes = memory.recentChanges() / (partitions.region().isPresent() ? 2 : 1);
+    int recent = (int) Math.min(RECENT, 1 + bytes / RECENT_BYTES);
     this.recentEach = Math.max(1, recent / partitions.layout().count());
     this.executor = executor;
     this.worker = worker;
   }
 
   /** Attaches to every partition that is open or opens later, and keeps a gateway informed. */
-  void serve(Gateway gateway) {
+  void serve(PartitionEvents gateway) {
     partitions.onOpen(partition -> attach(partition, gateway));
   }
 
-  private void attach(Partition partition, Gateway gateway) {
+  private void attach(Partition partition, PartitionEvents gateway) {
     int number = partition.id().number();
     gateway.opening(number);
+    Path folder = NodeStorage.localDir(config, partition.id());
+    discardIndexOfWorker(folder);
     LocalPartition local;
     synchronized (this) {
       if (isClosed) {
@@ -90,8 +96,8 @@ final class LocalNode implements NodeSide, AutoCloseable {
       local =
           new LocalPartition(
               partition,
-              new RecentChanges(recentEach, partition.database().held(), executor),
-              indexes.create(NodeStorage.localDir(config, partition.id()), partition.database()),
+              newRecent(partition.database().held()),
+              indexes.create(folder, partition.database()),
               worker);
       local.records().follow(device -> executor.execute(() -> gateway.review(device::equals)));
       if (isTracking) {
@@ -100,24 +106,37 @@ final class LocalNode implements NodeSide, AutoCloseable {
       clocks.put(number, partition.entities().clock());
       attached.put(number, local);
     }
-    partition.onClose(() -> detach(local, gateway));
+    partition.onClose(
+        () -> {
+          detach(local, gateway);
+          discardIndexOfWorker(folder);
+        });
   }
 
-  private void detach(LocalPartition local, Gateway gateway) {
+  /** Another host may erase entities or find the database put back, so no index is kept. */
+  private void discardIndexOfWorker(Path folder) {
+    if (partitions.region().isPresent()) {
+      ScopeIndexes.discard(folder);
+    }
+  }
+
+  /** Creates the recent changes of one partition, which begin behind {@code held}. */
+  RecentChanges newRecent(VersionVector held) {
+    return new RecentChanges(recentEach, held, executor);
+  }
+
+  private void detach(LocalPartition local, PartitionEvents gateway) {
     synchronized (this) {
       attached.remove(local.id().number(), local);
     }
     if (!isClosed) {
-      review(local, gateway);
+      gateway.reviewPartition(local.id().number());
     }
     indexes.stop(local.index());
   }
 
-  private void review(LocalPartition local, Gateway gateway) {
-    gateway.review(device -> layout().partitionOf(device) == local.id().number());
-  }
-
-  private synchronized void track() {
+  /** Begins to track changes, unless they are tracked already. */
+  synchronized void track() {
     if (!isTracking && !isClosed) {
       attached.values().forEach(this::track);
       isTracking = true;
@@ -130,10 +149,10 @@ final class LocalNode implements NodeSide, AutoCloseable {
   }
 
   /** Accounts for rows of which no listener was told, as they may revoke devices. */
-  void catchUp(Gateway gateway) {
+  void catchUp(PartitionEvents gateway) {
     for (LocalPartition local : attached.values()) {
       if (local.catchUp()) {
-        review(local, gateway);
+        gateway.reviewPartition(local.id().number());
       }
     }
   }

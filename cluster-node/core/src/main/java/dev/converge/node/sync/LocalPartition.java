@@ -9,6 +9,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionId;
@@ -17,15 +18,25 @@ import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** What the gateway keeps for a partition of this node while that is open. Thread-safe. */
-final class LocalPartition implements PartitionSide {
+final class LocalPartition implements HostedPartition {
+  /** The most that is read from the journal for a worker that has followed the former host. */
+  private static final int MISSED_ROWS = 5_000;
+
+  private static final long MISSED_BYTES = 8 << 20;
+
+  private final long opening = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
   private final PartitionId id;
   private final Entities entities;
   private final Replicas replicas;
@@ -57,6 +68,52 @@ final class LocalPartition implements PartitionSide {
     this.records = new DeviceRecords(partition, worker);
     this.worker = worker;
     this.heldBefore = recent.upTo();
+  }
+
+  /** Returns a positive number that differs each time that the partition opens. */
+  long opening() {
+    return opening;
+  }
+
+  /** Returns a time, in milliseconds since 1970, that no event here is later than. */
+  long now() {
+    return entities.clock().now().millis();
+  }
+
+  /** Works like {@link RecentChanges#after} for a few rows from before this opening. */
+  CompletionStage<RecentChanges.Delta> changesInJournal(VersionVector place, VersionVector upTo) {
+    return CompletableFuture.supplyAsync(
+        () -> new RecentChanges.Delta(upTo, newestBetween(place, upTo)), worker);
+  }
+
+  private @Nullable Map<String, VersionVector> newestBetween(VersionVector from, VersionVector to) {
+    if (Checkpoint.rowsBetween(from, to) > MISSED_ROWS) {
+      return null;
+    }
+    Map<String, VersionVector> newest = new LinkedHashMap<>();
+    for (Map.Entry<ReplicaId, Long> end : to.entries().entrySet()) {
+      long last = from.get(end.getKey());
+      int missed = (int) (end.getValue() - last);
+      if (missed <= 0) {
+        continue;
+      }
+      List<LogRow> rows;
+      try {
+        rows = log.log(end.getKey(), last, missed, MISSED_BYTES);
+      } catch (JournalException e) {
+        return null; // a damaged row must not close the partition to devices
+      }
+      if (rows.size() < missed || rows.get(missed - 1).lsn() != end.getValue()) {
+        return null;
+      }
+      for (LogRow row : rows) {
+        if (row.entry() instanceof LogEntry.Event event) {
+          VersionVector place = VersionVector.empty().with(row.origin(), row.lsn());
+          newest.merge(event.key(), place, VersionVector::merge);
+        }
+      }
+    }
+    return newest;
   }
 
   DeviceRecords records() {

@@ -30,6 +30,11 @@ final class Logs {
     return parts;
   }
 
+  /** Returns whether a log belongs to one of the partitions by its name. */
+  static boolean isOwned(PartitionLayout layout, ReplicaId origin) {
+    return layout.id(partitionOf(layout, origin)).owns(origin);
+  }
+
   /** Returns a token without the entries of other partitions. */
   static SessionToken own(PartitionId partition, SessionToken token) {
     return partition.isWhole() ? token : SessionToken.of(partition.own(token.positions()));

@@ -1,10 +1,12 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.recording.Recorder;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -22,6 +24,33 @@ interface NodeSide {
   /** Returns the partition of an entity id if it is open. */
   default Optional<PartitionSide> findFor(String id) {
     return find(layout().partitionOf(id));
+  }
+
+  /** Returns the partition of an entity id if it is open, and commands can run in it here. */
+  default Optional<HostedPartition> hosting(String id) {
+    return findFor(id).filter(HostedPartition.class::isInstance).map(HostedPartition.class::cast);
+  }
+
+  /**
+   * Returns whether the partitions are views of their hosts, which lag without {@link #refresh}.
+   */
+  default boolean isMirror() {
+    return false;
+  }
+
+  /**
+   * Completes once partitions show all that their hosts had at the call, or are closed. Never
+   * fails.
+   *
+   * @param named positions that a device has named; a partition that lacks any is included
+   */
+  default CompletionStage<Void> refresh(Set<Integer> partitions, VersionVector named) {
+    return CompletableFuture.allOf();
+  }
+
+  /** Returns what runs the writes of one batch. */
+  default Commands commands(EntityCommands local) {
+    return local;
   }
 
   /** Returns false if this instance has closed, even if the partition has reopened since. */

@@ -2,8 +2,9 @@ package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
 import java.time.Duration;
@@ -79,14 +80,13 @@ interface PartitionSide {
   CompletionStage<List<String>> ids(
       EntityType<?, ?, ?> type, String prefix, String after, int limit);
 
-  <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id);
+  /** Works like {@link dev.converge.pekko.EntityRef#get}. */
+  <S> CompletionStage<EntityAnswer<S>> read(
+      EntityType<?, ?, S> type, String id, ReadLevel level, Duration limit);
 
   /** Asks the scope index as {@link RecentChanges#since}; empty if it does not know either. */
   default CompletionStage<Optional<Listing>> changed(
       VersionVector place, Wanted want, String after, int limit) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
-
-  /** Returns whether the journal has events at these positions, and they all bear that author. */
-  CompletionStage<Boolean> isWrittenBy(VersionVector rows, String author);
 }

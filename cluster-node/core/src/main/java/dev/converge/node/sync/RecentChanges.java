@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entities that changed last, in memory, and the devices that wait for the next change. A
@@ -28,6 +29,13 @@ import java.util.concurrent.Executor;
  * capacity).
  */
 final class RecentChanges implements RowListener {
+  /**
+   * The changes between two positions, for a worker that follows the partition.
+   *
+   * @param newest the places of each changed entity's newest events; null if they are unknown
+   */
+  record Delta(VersionVector upTo, @Nullable Map<String, VersionVector> newest) {}
+
   private final int capacity;
   private final Executor executor;
 
@@ -42,6 +50,9 @@ final class RecentChanges implements RowListener {
 
   private final Map<String, Set<CompletableFuture<Void>>> waitingForKey = new HashMap<>();
   private final Map<String, Set<CompletableFuture<Void>>> waitingForPrefix = new HashMap<>();
+
+  /** One for each worker that follows the partition. */
+  private final List<CompletableFuture<Void>> waitingForRow = new ArrayList<>();
 
   /** All changes that this does not cover are in {@link #newest}. */
   private VersionVector since;
@@ -74,6 +85,7 @@ final class RecentChanges implements RowListener {
       for (LogRow row : rows) {
         take(row, woken);
       }
+      takeRowWaiters(woken);
     }
     wake(woken);
   }
@@ -96,6 +108,59 @@ final class RecentChanges implements RowListener {
     since = since.merge(to);
     waitingForKey.values().forEach(woken::addAll);
     waitingForPrefix.values().forEach(woken::addAll);
+    takeRowWaiters(woken);
+  }
+
+  private void takeRowWaiters(List<CompletableFuture<Void>> woken) {
+    if (!waitingForRow.isEmpty()) {
+      woken.addAll(waitingForRow);
+      waitingForRow.clear();
+    }
+  }
+
+  /** Completes when there are rows behind {@code place}. The caller may complete it earlier. */
+  synchronized CompletableFuture<Void> nextRow(VersionVector place) {
+    if (!place.covers(upTo)) {
+      return CompletableFuture.allOf();
+    }
+    CompletableFuture<Void> next = new CompletableFuture<>();
+    waitingForRow.removeIf(CompletableFuture::isDone);
+    waitingForRow.add(next);
+    return next;
+  }
+
+  /**
+   * Returns the changes behind {@code place}, unless they are too old or more than {@code most}.
+   */
+  synchronized Delta after(VersionVector place, int most) {
+    if (!place.covers(since)) {
+      return new Delta(upTo, null);
+    }
+    Map<String, VersionVector> changed = new LinkedHashMap<>();
+    for (Map.Entry<ReplicaId, NavigableMap<Long, String>> log : byPlace.entrySet()) {
+      for (String key : log.getValue().tailMap(place.get(log.getKey()), false).values()) {
+        changed.put(key, Objects.requireNonNull(newest.get(key)));
+        if (changed.size() > most) {
+          return new Delta(upTo, null);
+        }
+      }
+    }
+    return new Delta(upTo, changed);
+  }
+
+  /** Takes in what another instance has returned {@link #after} this one's {@link #upTo}. */
+  void apply(Delta delta) {
+    Map<String, VersionVector> changed = delta.newest();
+    if (changed == null) {
+      skipTo(delta.upTo());
+      return;
+    }
+    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    synchronized (this) {
+      changed.forEach((key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, woken)));
+      upTo = upTo.merge(delta.upTo());
+    }
+    wake(woken);
   }
 
   private void wake(List<CompletableFuture<Void>> woken) {
@@ -113,20 +178,23 @@ final class RecentChanges implements RowListener {
       upTo = upTo.with(row.origin(), row.lsn());
     }
     if (row.entry() instanceof LogEntry.Event event) {
-      String key = event.key();
-      VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
-      newest.put(key, known.with(row.origin(), row.lsn()));
-      keys.add(key);
-      places(row.origin()).remove(known.get(row.origin()));
-      places(row.origin()).put(row.lsn(), key);
-      woken.addAll(Objects.requireNonNullElse(waitingForKey.remove(key), Set.of()));
-      for (int i = key.length(); i > 0 && !waitingForPrefix.isEmpty(); i--) {
-        woken.addAll(
-            Objects.requireNonNullElse(waitingForPrefix.remove(key.substring(0, i)), Set.of()));
-      }
-      if (newest.size() > capacity) {
-        dropEldest();
-      }
+      note(event.key(), row.origin(), row.lsn(), woken);
+    }
+  }
+
+  private void note(String key, ReplicaId origin, long lsn, List<CompletableFuture<Void>> woken) {
+    VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
+    newest.put(key, known.with(origin, lsn));
+    keys.add(key);
+    places(origin).remove(known.get(origin));
+    places(origin).put(lsn, key);
+    woken.addAll(Objects.requireNonNullElse(waitingForKey.remove(key), Set.of()));
+    for (int i = key.length(); i > 0 && !waitingForPrefix.isEmpty(); i--) {
+      woken.addAll(
+          Objects.requireNonNullElse(waitingForPrefix.remove(key.substring(0, i)), Set.of()));
+    }
+    if (newest.size() > capacity) {
+      dropEldest();
     }
   }
 

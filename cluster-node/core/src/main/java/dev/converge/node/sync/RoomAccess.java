@@ -20,7 +20,6 @@ final class RoomAccess {
           1_000);
 
   private final NodeSide node;
-  private final EncodedStates states;
   private final UserStates checks;
   private final Rooms rooms;
   private final Sessions sessions;
@@ -28,7 +27,6 @@ final class RoomAccess {
 
   RoomAccess(NodeSide node, EncodedStates states, Rooms rooms, Sessions sessions) {
     this.node = node;
-    this.states = states;
     this.checks = new UserStates(node, states);
     this.rooms = rooms;
     this.sessions = sessions;
@@ -80,8 +78,7 @@ final class RoomAccess {
     return node.groups()
         .of(user)
         .thenCompose(
-            all ->
-                states.latest(decider, false).thenCompose(one -> checks.shownTo(all, decider, one)))
+            all -> checks.present(decider).thenCompose(one -> checks.shownTo(all, decider, one)))
         .thenApply(shown -> !shown.state().gone());
   }
 

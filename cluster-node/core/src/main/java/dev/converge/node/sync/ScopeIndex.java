@@ -32,6 +32,8 @@ import java.util.TreeMap;
  * price of slower catching up. Not thread-safe; every method blocks.
  */
 final class ScopeIndex implements AutoCloseable {
+  static final String NAME = "scope-index";
+
   private static final int BATCH = 5_000;
   private static final long BATCH_BYTES = 8 << 20;
 
@@ -49,7 +51,7 @@ final class ScopeIndex implements AutoCloseable {
   private Progress progress;
 
   static DatabaseFile file(Path folder) {
-    return new DatabaseFile(Dialect.SQLITE, folder, "scope-index");
+    return new DatabaseFile(Dialect.SQLITE, folder, NAME);
   }
 
   private static List<String> definitions(ColumnTypes types) {

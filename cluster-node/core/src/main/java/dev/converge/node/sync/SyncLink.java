@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Limits;
 import dev.converge.node.security.access.Principal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +24,10 @@ public final class SyncLink {
   /** The empty message that {@link #signalProgress} pushes; compared by identity. */
   private static final List<Frame> PROGRESS = Collections.unmodifiableList(new ArrayList<>());
 
+  /** The other gateway has bounded its answer. */
+  private static final Limits RELAYED =
+      new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+
   private final AtomicBoolean isProgressDue = new AtomicBoolean();
   private final Gateway gateway;
   private final Principal who;
@@ -30,6 +36,9 @@ public final class SyncLink {
   private volatile @Nullable OpenSession session;
   private volatile CompletableFuture<Void> woken = new CompletableFuture<>();
   private volatile boolean isClosed;
+
+  /** The session of an event stream, if it is at another gateway. */
+  private volatile @Nullable String elsewhere;
 
   SyncLink(Gateway gateway, Principal who, String transport, @Nullable String onlyDevice) {
     this.gateway = gateway;
@@ -63,7 +72,18 @@ public final class SyncLink {
 
   /** Answers a frame that a transport makes in the device's place. Does not fail. */
   public CompletionStage<List<Frame>> answer(Frame frame) {
-    return gateway.answer(exchange(), List.of(frame));
+    String remote = elsewhere;
+    if (remote == null) {
+      return gateway.answer(exchange(), List.of(frame));
+    }
+    return gateway
+        .answer(Optional.of(remote), who, FrameCodec.write(List.of(frame)))
+        .thenApply(answer -> FrameCodec.read(answer, RELAYED));
+  }
+
+  /** Makes {@link #answer(Frame)} use a session at another gateway. */
+  void forwardTo(String id) {
+    elsewhere = id;
   }
 
   private Exchange exchange() {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * run it, and watches until a majority has it. Thread-safe.
  */
 final class Upstream {
-  private static final Duration SAFE_LIMIT = Duration.ofSeconds(30);
+  static final Duration SAFE_LIMIT = Duration.ofSeconds(30);
 
   private static final long SHORTEST_PAUSE = 1_000;
   private static final int SMALL_BATCH = 50;

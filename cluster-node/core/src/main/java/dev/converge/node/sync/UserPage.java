@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.edge.protocol.GroupSums;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +31,10 @@ final class UserPage {
   private final WantedPartitions wanted;
   private final GroupCursor held;
   private final UserGroups.Member member;
+
+  /** The positions that the index of each wanted partition includes. */
+  private final Map<Integer, VersionVector> indexedIn;
+
   private final VersionVector indexed;
   private final long version;
   private final long openings;
@@ -40,20 +45,24 @@ final class UserPage {
 
   private final Set<String> unlisted = new HashSet<>();
 
+  /** The partitions whose index was built after the cursor, and lists unchanged entities too. */
+  private final Set<Integer> rebuilt = new HashSet<>();
+
   private UserPage(
       NodeSide node,
       OpenSession open,
       WantedPartitions wanted,
       GroupCursor held,
       UserGroups.Member member,
-      VersionVector indexed,
+      Map<Integer, VersionVector> indexedIn,
       long version) {
     this.node = node;
     this.open = open;
     this.wanted = wanted;
     this.held = held;
     this.member = member;
-    this.indexed = indexed;
+    this.indexedIn = indexedIn;
+    this.indexed = indexedIn.values().stream().reduce(VersionVector.empty(), VersionVector::merge);
     this.version = version;
     this.openings = node.groups().news().openings();
     this.told = GroupCursor.hashOfAll(member.user().groups());
@@ -66,18 +75,23 @@ final class UserPage {
   static CompletionStage<UserPage> begin(
       NodeSide node, OpenSession open, WantedPartitions wanted, GroupCursor held) {
     UserGroups groups = node.groups();
-    long version = groups.news().version();
-    CompletionStage<VersionVector> all = completedFuture(VersionVector.empty());
-    for (WantedPartitions.Part part : wanted.parts()) {
-      all = all.thenCombine(groups.catchUp(part.partition().id().number()), VersionVector::merge);
-    }
-    // The groups come last, so that they are not older than any listed change.
-    return all.thenCompose(
-        indexed ->
-            groups
-                .member(open.who().user().orElseThrow(), Stamp.parse(held.token(), node.layout()))
-                .thenApply(
-                    member -> new UserPage(node, open, wanted, held, member, indexed, version)));
+    long version = groups.version();
+    Map<Integer, VersionVector> indexed = new ConcurrentHashMap<>();
+    CompletableFuture<?>[] all =
+        wanted.parts().stream()
+            .map(part -> part.partition().id().number())
+            .map(number -> groups.catchUp(number).thenAccept(upTo -> indexed.put(number, upTo)))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new);
+    // Cached states must not be older than the index. The groups come last, so that they are not
+    // older than any listed change.
+    return CompletableFuture.allOf(all)
+        .thenCompose(done -> node.refresh(indexed.keySet(), VersionVector.empty()))
+        .thenCompose(
+            fresh ->
+                groups.member(
+                    open.who().user().orElseThrow(), Stamp.parse(held.token(), node.layout())))
+        .thenApply(member -> new UserPage(node, open, wanted, held, member, indexed, version));
   }
 
   User user() {
@@ -103,15 +117,29 @@ final class UserPage {
     VersionVector place = from.token().positions();
     Wanted lacking = new Wanted(Wanted.NOTHING.keys(), part.lacking());
     List<String> ahead = open.comparisons().ahead().stream().filter(part.want()::has).toList();
+    int number = part.partition().id().number();
+    GroupQuery.Changed query =
+        new GroupQuery.Changed(listed, unlisted, place, part.want(), lacking, after, limit);
     return node.groups()
-        .read(
-            part.partition().id().number(),
-            reads ->
-                reads
-                    .changed(listed, place, part.want(), after, limit)
-                    .and(reads.all(unlisted, part.want(), after, limit))
-                    .and(reads.all(user().groups(), lacking, after, limit))
-                    .and(Listing.first(ahead, after, limit)));
+        .read(number, query)
+        .thenApply(
+            found -> {
+              // In a region, every move rebuilds an index.
+              if (found.isOlderThanIndex() && node.isMirror()) {
+                rebuilt.add(number);
+              }
+              return found.listing().and(Listing.first(ahead, after, limit));
+            });
+  }
+
+  /**
+   * Returns whether a listed entity has to be sent even if the cursor covers its events and those
+   * of the entity that decides for it. Its groups can change without either.
+   */
+  boolean isAlwaysSent(String key) {
+    return !unlisted.isEmpty()
+        || !rebuilt.contains(node.layout().partitionOf(Keys.idOf(key)))
+        || open.comparisons().ahead().contains(key);
   }
 
   /** Completes when the user's groups change, or an entity in one of them does. */
@@ -148,22 +176,21 @@ final class UserPage {
     }
     boolean isDue =
         open.can(Capabilities.GROUPS) && open.comparisons().isDue(wanted.want(), openings);
-    GroupSums sums = new GroupSums(isDue ? open.hello().want() : List.of());
     return withDepartures(got, page.items())
-        .thenCompose(items -> isDue ? add(sums).thenApply(done -> items) : completedFuture(items))
-        .thenApply(
+        .thenCompose(
             items -> {
-              if (isDue) {
-                open.comparisons().compared(wanted.want(), openings);
+              if (!isDue) {
+                return completedFuture(
+                    new Frame.Changes(
+                        page.ask(), items, from, page.finalTo(), false, access, null));
               }
-              return new Frame.Changes(
-                  page.ask(),
-                  items,
-                  from,
-                  page.finalTo(),
-                  false,
-                  access,
-                  isDue ? sums.sums() : null);
+              return sums()
+                  .thenApply(
+                      sums -> {
+                        open.comparisons().compared(wanted.want(), openings);
+                        return new Frame.Changes(
+                            page.ask(), items, from, page.finalTo(), false, access, sums);
+                      });
             });
   }
 
@@ -179,10 +206,11 @@ final class UserPage {
         items.stream().map(item -> Keys.key(item.type(), item.id())).collect(Collectors.toSet());
     for (Map.Entry<Integer, Wanted> part : holds.byPartition(node.layout()).entrySet()) {
       List<String> keys = part.getValue().keys().stream().filter(k -> !sent.contains(k)).toList();
-      String seen = SessionToken.of(node.layout().id(part.getKey()).own(indexed)).text();
+      String seen =
+          SessionToken.of(indexedIn.getOrDefault(part.getKey(), VersionVector.empty())).text();
       all =
           all.thenCombine(
-              node.groups().read(part.getKey(), reads -> reads.outside(user().groups(), keys)),
+              node.groups().read(part.getKey(), new GroupQuery.Outside(user().groups(), keys)),
               (before, outside) -> {
                 List<EntityState> more = new ArrayList<>(before);
                 for (String key : outside) {
@@ -195,21 +223,18 @@ final class UserPage {
     return all;
   }
 
-  /** Adds the user's entities, one partition after the other. */
-  private CompletionStage<Boolean> add(GroupSums sums) {
-    CompletionStage<Boolean> all = completedFuture(true);
+  /** Adds up the user's entities, one partition after the other. */
+  private CompletionStage<List<Frame.Sum>> sums() {
+    List<Filter> filters = open.hello().want();
+    CompletionStage<List<Frame.Sum>> all = completedFuture(List.of());
     for (WantedPartitions.Part part : wanted.parts()) {
-      GroupFile.Query<Boolean> query =
-          reads -> {
-            reads.visit(
-                user().groups(),
-                part.want(),
-                "",
-                Integer.MAX_VALUE,
-                (key, group) -> sums.add(Keys.typeOf(key), Keys.idOf(key), List.of(group)));
-            return true;
-          };
-      all = all.thenCompose(before -> node.groups().read(part.partition().id().number(), query));
+      GroupQuery.Sums query = new GroupQuery.Sums(user().groups(), part.want(), filters);
+      all =
+          all.thenCompose(
+              before ->
+                  node.groups()
+                      .read(part.partition().id().number(), query)
+                      .thenApply(own -> GroupQuery.Sums.add(before, own)));
     }
     return all;
   }

@@ -2,6 +2,7 @@ package dev.converge.node.sync;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.EncodedStates.Encoded;
@@ -32,9 +33,7 @@ final class UserStates {
     String deciding = node.rules().decidingType(type);
     // Read after the state, so that it is never older.
     CompletionStage<Encoded> decider =
-        deciding.equals(type)
-            ? completedFuture(read)
-            : states.latest(Keys.key(deciding, Keys.idOf(key)), false);
+        deciding.equals(type) ? completedFuture(read) : present(Keys.key(deciding, Keys.idOf(key)));
     return decider.thenCompose(
         by -> {
           if (by.state().problem() != null) {
@@ -42,15 +41,21 @@ final class UserStates {
           }
           Set<String> shared = new HashSet<>(by.readers());
           shared.retainAll(user.groups());
-          return completedFuture(shared.isEmpty() ? gone(key, read) : read.withReaders(shared));
+          return completedFuture(shared.isEmpty() ? gone(key, read) : read.decidedBy(by, shared));
         });
+  }
+
+  /** Returns an entity with all that its host has committed before the call. */
+  CompletionStage<Encoded> present(String key) {
+    return node.refresh(Set.of(partitionOf(key)), VersionVector.empty())
+        .thenCompose(fresh -> states.latest(key, false));
   }
 
   /** Tells a problem only to those who could read the deciding entity when it was last indexed. */
   private CompletionStage<Encoded> problemFor(User user, String key, Encoded failed) {
     List<String> decider = List.of(Keys.key(failed.state().type(), failed.state().id()));
     return node.groups()
-        .read(partitionOf(key), reads -> reads.outside(user.groups(), decider))
+        .read(partitionOf(key), new GroupQuery.Outside(user.groups(), decider))
         .thenApply(
             outside ->
                 outside.isEmpty()

@@ -1,14 +1,18 @@
 package dev.converge.node.sync;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -118,8 +122,29 @@ final class WantedPartitions {
     for (int number : closed) {
       reached = reached.merge(node.layout().id(number).own(from.token().positions()));
     }
+    if (!isComplete()) {
+      reached = keepSharedLogs(reached, from.token().positions());
+    }
     // An empty token would turn the next request into a first load.
     return reached.isEmpty() && !isComplete() ? from.token() : SessionToken.of(reached);
+  }
+
+  /**
+   * Leaves the logs from before a split where the cursor has them. All partitions share these, so
+   * advancing them would skip the changes in a closed one.
+   */
+  private VersionVector keepSharedLogs(VersionVector reached, VersionVector before) {
+    Set<ReplicaId> shared = new HashSet<>(before.entries().keySet());
+    shared.removeIf(origin -> Logs.isOwned(node.layout(), origin));
+    for (Part part : parts) {
+      part.partition().recent().upTo().entries().keySet().stream()
+          .filter(origin -> !part.partition().id().owns(origin))
+          .forEach(shared::add);
+    }
+    Map<ReplicaId, Long> entries = new TreeMap<>(reached.entries());
+    shared.forEach(origin -> entries.put(origin, before.get(origin)));
+    entries.values().removeIf(lsn -> lsn == 0);
+    return VersionVector.of(entries);
   }
 
   /** Returns the lowest final time; 0 if that of a partition is unknown. */

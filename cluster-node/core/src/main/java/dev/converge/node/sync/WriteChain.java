@@ -40,6 +40,7 @@ final class WriteChain {
 
   private final String device;
   private final long deadline;
+  private final Commands commands;
   private final List<Link> links = new ArrayList<>();
   private final Map<WriteName, Verdict> verdicts = new HashMap<>();
   private final Map<WriteName, OriginId> requests = new HashMap<>();
@@ -51,7 +52,8 @@ final class WriteChain {
   private int repeats;
 
   /** Creates a chain whose writes wait up to {@code wait} for the earlier ones. */
-  WriteChain(String device, Duration wait) {
+  WriteChain(String device, Duration wait, Commands commands) {
+    this.commands = commands;
     this.device = device;
     this.deadline = System.nanoTime() + wait.toNanos();
   }
@@ -77,12 +79,14 @@ final class WriteChain {
         }
       }
     }
-    return CompletableFuture.allOf(
-            attempts.stream()
-                .map(one -> one.get().thenAccept(is -> is.ifPresent(this::decided)))
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture[]::new))
-        .thenCompose(done -> again());
+    CompletableFuture<?>[] running =
+        commands.inOrder(
+            () ->
+                attempts.stream()
+                    .map(one -> one.get().thenAccept(is -> is.ifPresent(this::decided)))
+                    .map(CompletionStage::toCompletableFuture)
+                    .toArray(CompletableFuture<?>[]::new));
+    return CompletableFuture.allOf(running).thenCompose(done -> again());
   }
 
   private synchronized void decided(Verdict verdict) {

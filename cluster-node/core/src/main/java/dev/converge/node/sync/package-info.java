@@ -18,6 +18,8 @@
  * DeviceRegistry       enrolment, tokens, revocation
  * DeviceDirectory      who is online, and how far behind
  * NodeSide             the node, with a PartitionSide for each open partition
+ * RegionNode           the same on a worker, with a RemotePartition for each partition
+ * PartitionServices    what a partition's host does for the workers
  * Edge                 the wiring to a node
  * </pre>
  */

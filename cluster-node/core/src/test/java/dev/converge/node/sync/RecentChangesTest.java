@@ -57,6 +57,37 @@ class RecentChangesTest {
   }
 
   @Test
+  void a_copy_at_another_worker_wakes_and_lists_as_the_original_does() {
+    RecentChanges copy = new RecentChanges(2, at(10, 0), Runnable::run);
+    CompletableFuture<Void> anyRow = recent.nextRow(copy.upTo());
+    CompletableFuture<Void> x = copy.next(at(10, 0), want("t|x"));
+    CompletableFuture<Void> z = copy.next(at(10, 0), want("t|z"));
+    assertThat(anyRow).isNotDone();
+
+    row(A, 11, "t|x");
+    row(B, 1, "t|y");
+    copy.apply(recent.after(copy.upTo(), 10));
+
+    assertThat(anyRow).isDone();
+    assertThat(x).isDone();
+    assertThat(z).isNotDone();
+    assertThat(copy.upTo()).isEqualTo(at(11, 1));
+    assertThat(copy.since(at(11, 0), ALL, "", 10)).contains(new Listing(List.of("t|y"), null));
+  }
+
+  @Test
+  void a_copy_that_has_missed_too_much_takes_no_state_for_unchanged() {
+    RecentChanges copy = new RecentChanges(2, at(10, 0), Runnable::run);
+    row(A, 11, "t|x");
+    row(A, 12, "t|y");
+
+    copy.apply(recent.after(copy.upTo(), 1));
+
+    assertThat(copy.upTo()).isEqualTo(at(12, 0));
+    assertThat(copy.isUnchanged("t|z", at(10, 0))).isFalse();
+  }
+
+  @Test
   void tells_what_has_changed_behind_a_place() {
     row(A, 11, "t|x");
     row(B, 1, "t|y");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -181,6 +182,21 @@ class PartitionedGatewayTest {
     Frame.Changes rest = phone.changes(waiting.from());
     assertThat(ids(rest)).containsExactly("north/a");
     assertThat(rest.more()).isFalse();
+  }
+
+  @Test
+  void aLogFromBeforeASplitDoesNotAdvanceWhileAPartitionIsClosed() {
+    ReplicaId old = ReplicaId.of("before-the-split");
+    node.partitions.forEach(one -> one.recent().skipTo(VersionVector.empty().with(old, 9)));
+    Checkpoint from = new Checkpoint(SessionToken.of(VersionVector.empty().with(old, 5)), null);
+    Wanted all = Wanted.of(List.of(ALL));
+    assertThat(new WantedPartitions(node, all, Wanted.NOTHING).upTo(from).positions().get(old))
+        .isEqualTo(9);
+
+    node.close(NORTH);
+
+    assertThat(new WantedPartitions(node, all, Wanted.NOTHING).upTo(from).positions().get(old))
+        .isEqualTo(5);
   }
 
   @Test

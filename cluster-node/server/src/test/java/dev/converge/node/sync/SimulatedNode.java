@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 /**
  * One partition of a gateway's node, without threads: replicas of entities, and a log of its own.
  */
-final class SimulatedNode implements PartitionSide {
+final class SimulatedNode implements HostedPartition {
   /** An event in a log. */
   record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event) {}
 

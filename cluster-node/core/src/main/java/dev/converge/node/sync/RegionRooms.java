@@ -1,0 +1,141 @@
+package dev.converge.node.sync;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.sync.HostedRooms.Source;
+import dev.converge.node.sync.RoomReports.Report;
+import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Rooms across the workers of a region. A worker reports its members to the host of the room's
+ * entity, which tells the workers that have members too, and the other regions. Reports are
+ * repeated, so a new host needs nothing from the former one. Thread-safe.
+ */
+final class RegionRooms {
+  private static final String FROM_WORKER = "rooms-of-worker/1";
+  private static final String FROM_REGION = "rooms-of-region/1";
+  private static final String FROM_HOST = "rooms-of-host/1";
+  private static final byte[] RECEIVED = new byte[0];
+
+  private final Region region;
+  private final PartitionLayout layout;
+  private final Rooms rooms;
+  private final PeerQuestions links;
+  private final LongSupplier now;
+  private final HostedRooms hosted = new HostedRooms();
+  private final RoomReports<Integer> toHosts;
+  private final RoomReports<String> toWorkers;
+  private final RoomReports<String> toRegions;
+
+  /**
+   * Connects the rooms of this worker's gateway.
+   *
+   * @param links reaches other regions through the partitions on this worker
+   */
+  RegionRooms(
+      Region region,
+      PartitionLayout layout,
+      Rooms rooms,
+      PeerQuestions links,
+      LongSupplier now,
+      Executor executor) {
+    this.region = region;
+    this.layout = layout;
+    this.rooms = rooms;
+    this.links = links;
+    this.now = now;
+    this.toHosts =
+        new RoomReports<>(
+            region.worker(),
+            (partition, room) -> rooms.localMembers(room),
+            (partition, report) -> callHost(partition, FROM_WORKER, report),
+            executor);
+    // Under one name, so that the reports of a new host replace those of the former one.
+    this.toWorkers =
+        new RoomReports<>(
+            region.name(),
+            (worker, room) -> hosted.members(room, from -> !from.equals(new Source(worker, true))),
+            (worker, report) -> region.callWorker(worker, FROM_HOST, report, RoomRelay.LIMIT),
+            executor);
+    this.toRegions =
+        new RoomReports<>(
+            region.name(),
+            (other, room) -> hosted.members(room, Source::isWorker),
+            (other, report) -> links.ask(other, RoomRelay.TOPIC, report, RoomRelay.LIMIT),
+            executor);
+    rooms.onLocalChange(this::report);
+    serve(FROM_WORKER, report -> host(report, true));
+    serve(FROM_REGION, report -> host(report, false));
+    serve(
+        FROM_HOST,
+        report ->
+            report.rooms().forEach(room -> rooms.reported(report.from(), room, now.getAsLong())));
+    links.answer(
+        RoomRelay.TOPIC,
+        bytes ->
+            CompletableFuture.supplyAsync(() -> Report.decode(bytes), executor)
+                .thenCompose(this::distribute));
+  }
+
+  private void serve(String service, Consumer<Report> receiver) {
+    region.serve(
+        service,
+        request -> {
+          receiver.accept(Report.decode(request.bytes()));
+          return CompletableFuture.completedFuture(RECEIVED);
+        });
+  }
+
+  private CompletionStage<byte[]> callHost(int partition, String service, byte[] report) {
+    return region.call(partition, service, report, Region.Delivery.ONCE, RoomRelay.LIMIT);
+  }
+
+  /** Reports all rooms again, before they expire at their hosts. */
+  void refresh() {
+    hosted.expire(now.getAsLong());
+    rooms.localRooms().forEach(this::report);
+  }
+
+  private void report(String room) {
+    toHosts.add(layout.partitionOf(Keys.idOf(room)), List.of(room));
+  }
+
+  /** Passes another region's report on, since it can arrive over the link of any partition. */
+  private CompletionStage<byte[]> distribute(Report report) {
+    List<CompletableFuture<byte[]>> calls = new ArrayList<>();
+    report.rooms().stream()
+        .collect(Collectors.groupingBy(room -> layout.partitionOf(room.id())))
+        .forEach(
+            (partition, own) -> {
+              byte[] part = new Report(report.from(), own).encode();
+              calls.add(callHost(partition, FROM_REGION, part).toCompletableFuture());
+            });
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
+        .handle((done, error) -> RECEIVED);
+  }
+
+  private void host(Report report, boolean isWorker) {
+    Source source = new Source(report.from(), isWorker);
+    for (Frame.Peers members : report.rooms()) {
+      String room = Keys.key(members.type(), members.id());
+      if (hosted.put(room, source, members.peers(), now.getAsLong())) {
+        hosted.workers(room).forEach(worker -> toWorkers.add(worker, List.of(room)));
+      }
+      if (isWorker) {
+        // Even without a change, as the others' members expire there.
+        toWorkers.add(source.name(), List.of(room));
+        links.peers().forEach(other -> toRegions.add(other, List.of(room)));
+      }
+    }
+  }
+}
