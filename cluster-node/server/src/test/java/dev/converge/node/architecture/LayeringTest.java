@@ -119,6 +119,7 @@ class LayeringTest {
     "com.google.re2j.., node.rules.DocumentSchema",
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
     "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.StoreActor)"
+        + "|projection.JdbcProjections"
         + "|sharding.(ClusterSeat|Directory|Exchange|PartitionActor))",
     "org.apache.pekko.remote.., node.security.RemotingTls"
   })
