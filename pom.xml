@@ -46,6 +46,7 @@
     <!-- Fixed, so that the same sources give the same jars. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <debug.tables>lines,source</debug.tables>
     <!-- The first test tier; the profiles selected-tests, ci and full widen it. See CONTRIBUTING.md. -->
     <tests.excluded>integration,full</tests.excluded>
     <!-- Randomized tests run a prefix of their seeds when tests.quick is set, and more seeds when tests.full is. -->
@@ -494,6 +495,8 @@
         <version>3.14.1</version>
         <configuration>
           <parameters>true</parameters>
+          <!-- Local variable tables would take the core over its 50 MB. To debug: -Ddebug.tables=lines,source,vars -->
+          <debuglevel>${debug.tables}</debuglevel>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-options,-requires-automatic,-requires-transitive-automatic,-module</arg>

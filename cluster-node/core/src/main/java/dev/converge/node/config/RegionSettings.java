@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings under {@code converge.region} and {@code converge.regions}, which make a node a
@@ -66,19 +67,25 @@ public record RegionSettings(
   static Optional<RegionSettings> read(Section converge, String worker, DatabaseConfig database) {
     Section region = converge.section("region");
     Section others = converge.section("regions");
-    if (!region.has("name")) {
-      if (region.has("databases") || region.has("shared-dir") || !others.names().isEmpty()) {
-        region.problem("name", "must be set, because other settings of a region are");
-      }
-      region.finish();
-      return Optional.empty();
-    }
-    String name = region.text("name", RegionSettings::isName, NAMES, "invalid");
+    String name =
+        region.has("name") ? region.text("name", RegionSettings::isName, NAMES, "invalid") : null;
     List<String> databases =
         region.texts(
             "databases",
             StorageKeys::isPostgresqlUrl,
             "must be a list of JDBC URLs such as jdbc:postgresql://host:5432/name");
+    Path sharedDir =
+        name != null || region.has("shared-dir")
+            ? region.path("shared-dir", "must be a directory that all workers share")
+            : null;
+    region.finish();
+    Map<String, List<Endpoint>> contacts = contacts(others, name);
+    if (name == null || sharedDir == null) {
+      if (!databases.isEmpty() || sharedDir != null || !contacts.isEmpty()) {
+        region.problem("name", "must be set, because other settings of a region are");
+      }
+      return Optional.empty();
+    }
     if (database.kind() != DatabaseConfig.Kind.POSTGRESQL) {
       region.problem("name", "requires converge.database.kind = postgresql");
     } else if (databases.isEmpty()) {
@@ -88,11 +95,8 @@ public record RegionSettings(
     } else if (Set.copyOf(databases).size() < databases.size()) {
       region.problem("databases", "must not contain a URL twice");
     }
-    Path sharedDir = region.path("shared-dir", "must be a directory that all workers share");
-    region.finish();
     return Optional.of(
-        new RegionSettings(
-            name, worker, List.copyOf(databases), sharedDir, contacts(others, name)));
+        new RegionSettings(name, worker, List.copyOf(databases), sharedDir, contacts));
   }
 
   /** Returns the first of a region's databases, which stands in for a missing database URL. */
@@ -103,7 +107,7 @@ public record RegionSettings(
     return urls.stream().findFirst().map(String::valueOf);
   }
 
-  private static Map<String, List<Endpoint>> contacts(Section others, String own) {
+  private static Map<String, List<Endpoint>> contacts(Section others, @Nullable String own) {
     Map<String, List<Endpoint>> contacts = new TreeMap<>();
     for (String name : others.names()) {
       Section other = others.section(name);
