@@ -88,6 +88,7 @@ final class ConfigurationPage {
                   + " request's Converge-Context header, if it has one."),
           Map.entry("store.expiry[].prefix", "The keys that the rule applies to."),
           Map.entry("store.expiry[].after", "The time to live since the last change."),
+          Map.entry("regions.NAME.contact", "The remote addresses of another region's workers."),
           Map.entry("indexes.NAME.NAME", "The columns of an index, by type and index name."),
           Map.entry("access.NAME.readers", "The groups that may read an entity."),
           Map.entry("access.NAME.grants", "The groups that a document grants, by user."),
