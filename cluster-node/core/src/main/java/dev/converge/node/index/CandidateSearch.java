@@ -1,11 +1,12 @@
 package dev.converge.node.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.index.Found.Present;
 import dev.converge.node.index.IndexPage.Hit;
-import dev.converge.node.index.IndexReads.EntityRow;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 final class CandidateSearch {
   private static final int IDS_AT_ONCE = 1_000;
 
-  private final List<IndexView> views;
+  private final CandidateEntries index;
   private final IndexQuery query;
   private final KeyRange range;
   private final Candidates candidates;
@@ -30,15 +31,22 @@ final class CandidateSearch {
 
   private long count;
 
-  CandidateSearch(List<IndexView> views, IndexQuery query, KeyRange range, Candidates candidates) {
-    this.views = views;
+  CandidateSearch(CandidateEntries index, IndexQuery query, KeyRange range, Candidates candidates) {
+    this.index = index;
     this.query = query;
     this.range = range;
     this.candidates = candidates;
   }
 
   IndexCount count() {
-    visit(range, found -> count += checked(found).isPresent() ? 1 : 0);
+    visit(
+        range,
+        entries -> {
+          Iterator<Optional<Present>> states = index.states(entries);
+          for (Position entry : entries) {
+            count += checked(entry, states.next()).isPresent() ? 1 : 0;
+          }
+        });
     return new IndexCount(count, unreadable);
   }
 
@@ -48,47 +56,57 @@ final class CandidateSearch {
     long bytes = 0;
     KeyRange remaining = query.remaining(range);
     while (true) {
-      NavigableSet<Found> first = first(remaining);
-      for (Found found : first) {
-        Optional<JsonNode> state = checked(found);
+      List<Position> first = first(remaining);
+      Iterator<Optional<Present>> states = index.states(first);
+      for (Position entry : first) {
+        Optional<JsonNode> state = checked(entry, states.next());
         if (state.isEmpty()) {
           continue;
         }
-        if (hits.size() == query.maxHits() || bytes >= IndexSearch.PAGE_BYTES) {
+        if (hits.size() == query.maxHits() || bytes >= Slice.PAGE_BYTES) {
           return new IndexPage(hits, cursor, unreadable);
         }
-        hits.add(new Hit(found.entry().id(), query.hasStates() ? state.get() : null));
+        hits.add(new Hit(entry.id(), query.hasStates() ? state.get() : null));
         bytes += query.hasStates() ? Json.write(state.get()).length : 0;
-        cursor = Optional.of(found.entry().cursor());
+        cursor = Optional.of(entry.cursor());
       }
       if (first.size() <= query.maxHits()) {
         return new IndexPage(hits, Optional.empty(), unreadable);
       }
-      remaining = remaining.following(first.last().entry(), query.isDescending());
+      remaining = remaining.following(first.get(first.size() - 1), query.isDescending());
     }
   }
 
   /** Returns the first entries of a range: those of a page, and one more. */
-  private NavigableSet<Found> first(KeyRange within) {
-    NavigableSet<Found> first = new TreeSet<>(Found.order(query));
+  private List<Position> first(KeyRange within) {
+    NavigableSet<Position> first = new TreeSet<>(query.order());
     visit(
         within,
-        found -> {
-          first.add(found);
-          if (first.size() > query.maxHits() + 1) {
-            first.remove(first.last());
+        entries -> {
+          for (Position entry : entries) {
+            first.add(entry);
+            if (first.size() > query.maxHits() + 1) {
+              first.remove(first.last());
+            }
           }
         });
-    return first;
+    return List.copyOf(first);
   }
 
-  private void visit(KeyRange within, Consumer<Found> visitor) {
+  /** Passes the candidates' entries within a range to a visitor, a batch at a time. */
+  private void visit(KeyRange within, Consumer<List<Position>> visitor) {
     unreadable = 0;
     List<String> ids = candidates.ids("", IDS_AT_ONCE);
     while (!ids.isEmpty()) {
-      for (IndexView view : views) {
-        view.rows(ids, false).forEach((id, row) -> visitRow(view, id, row, within, visitor));
+      List<Position> matching = new ArrayList<>();
+      for (Position entry : index.of(ids)) {
+        if (EntityEntries.UNREADABLE_MARKERS.contains(entry)) {
+          unreadable++;
+        } else if (within.contains(entry)) {
+          matching.add(entry);
+        }
       }
+      visitor.accept(matching);
       ids =
           ids.size() < IDS_AT_ONCE
               ? List.of()
@@ -96,22 +114,7 @@ final class CandidateSearch {
     }
   }
 
-  private void visitRow(
-      IndexView view, String id, EntityRow row, KeyRange within, Consumer<Found> visitor) {
-    for (byte[] key : row.keysIn(view.number())) {
-      Position entry = new Position(key, id);
-      if (EntityEntries.UNREADABLE_MARKERS.contains(entry)) {
-        unreadable++;
-      } else if (within.contains(entry)) {
-        visitor.accept(new Found(view, entry));
-      }
-    }
-  }
-
-  private Optional<JsonNode> checked(Found found) {
-    return found
-        .present()
-        .filter(present -> candidates.includes(found.entry().id(), present.state()))
-        .map(Found.Present::json);
+  private Optional<JsonNode> checked(Position entry, Optional<Present> state) {
+    return state.filter(it -> candidates.includes(entry.id(), it.state())).map(Present::json);
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.node.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.index.KeyRange.Position;
+import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -13,14 +14,16 @@ record Found(IndexView view, Position entry) {
   record Present(Object state, JsonNode json) {}
 
   static Comparator<Found> order(IndexQuery query) {
-    Comparator<Found> ascending = Comparator.comparing(Found::entry, Position.ORDER);
-    return query.isDescending() ? ascending.reversed() : ascending;
+    return Comparator.comparing(Found::entry, query.order());
   }
 
   /** Returns the entity's state if that still has the entry's key. Blocks. */
   Optional<Present> present() {
-    IndexDefinition index = view.index();
-    StateReader states = view.owner().partition().entities().stateReader();
+    return present(view.owner().partition(), view.index(), entry);
+  }
+
+  static Optional<Present> present(Partition partition, IndexDefinition index, Position entry) {
+    StateReader states = partition.entities().stateReader();
     try {
       Object state = states.read(index.type(), entry.id(), () -> true).state();
       if (state == null) {

@@ -7,6 +7,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.remote.TypeWire;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,9 @@ public final class IndexDefinition {
   private final List<String> paths;
   private final Function<Object, JsonNode> json;
   private final BiFunction<Object, JsonNode, List<byte[]>> keys;
+
+  /** Created on first use, because only the types of a worker must be able to travel. */
+  private volatile @Nullable TypeWire<?, ?, Object> wire;
 
   private IndexDefinition(
       EntityType<?, ?, ?> type,
@@ -149,6 +154,25 @@ public final class IndexDefinition {
   /** Returns a state's JSON, which is the same for all declared indexes of a type. */
   JsonNode json(Object state) {
     return json.apply(state);
+  }
+
+  /** Encodes a state for another worker. */
+  byte[] encode(Object state) {
+    return wire().state(state);
+  }
+
+  Object decode(byte[] state) {
+    return wire().readState(state);
+  }
+
+  @SuppressWarnings("unchecked") // applied only to the states of that type
+  private TypeWire<?, ?, Object> wire() {
+    TypeWire<?, ?, Object> known = wire;
+    if (known == null) {
+      known = (TypeWire<?, ?, Object>) TypeWire.of(type);
+      wire = known;
+    }
+    return known;
   }
 
   /** Returns the keys of a state, given its {@link #json} if this index is declared. */

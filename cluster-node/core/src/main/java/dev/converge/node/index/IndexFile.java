@@ -91,7 +91,16 @@ final class IndexFile implements AutoCloseable {
   }
 
   static boolean exists(Path folder) {
-    return Files.exists(folder.resolve(NAME + ".db"));
+    return Files.exists(path(folder));
+  }
+
+  static Path path(Path folder) {
+    return folder.resolve(NAME + ".db");
+  }
+
+  /** Returns whether a closed file exists, and has all its data without a log. */
+  static boolean isSelfContained(Path folder) {
+    return exists(folder) && folder.resolve(NAME + ".db-wal").toFile().length() == 0;
   }
 
   /** Deletes a closed file; the main file first, as it is not valid without its log. */

@@ -1,11 +1,15 @@
 package dev.converge.node.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * the JSON type of that bound, except that {@code above(null)} selects every other value.
  */
 public final class IndexQuery {
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
   private static final int MAX_LIMIT = 1_000;
 
   private final String index;
@@ -212,6 +218,10 @@ public final class IndexQuery {
     return parts.isDescending;
   }
 
+  Comparator<Position> order() {
+    return parts.isDescending ? Position.ORDER.reversed() : Position.ORDER;
+  }
+
   int maxHits() {
     return parts.limit;
   }
@@ -228,7 +238,52 @@ public final class IndexQuery {
     return parts.session;
   }
 
-  @Nullable Duration timeout() {
-    return parts.timeout;
+  Duration timeout() {
+    return Objects.requireNonNullElse(parts.timeout, DEFAULT_TIMEOUT);
+  }
+
+  /** Writes the query for another worker, and returns {@code out}. */
+  BinaryWriter writeTo(BinaryWriter out) {
+    out.writeString(index).writeBytes(parts.equal).writeVarint(parts.equalColumns);
+    writeBound(out, parts.lower);
+    writeBound(out, parts.upper);
+    out.writeBoolean(parts.isDescending).writeVarint(parts.limit).writeBoolean(parts.hasStates);
+    Position cursor = parts.cursor;
+    out.writeString(cursor == null ? "" : cursor.cursor());
+    IndexWire.writeStrings(out, parts.prefixes);
+    SessionToken session = parts.session;
+    out.writeBoolean(session != null);
+    if (session != null) {
+      out.writeString(session.text()).writeZigZag(timeout().toMillis());
+    }
+    return out;
+  }
+
+  private static void writeBound(BinaryWriter out, @Nullable Bound bound) {
+    out.writeBoolean(bound != null);
+    if (bound != null) {
+      out.writeBytes(bound.value()).writeBoolean(bound.isInclusive());
+    }
+  }
+
+  /** Reads what {@link #writeTo} wrote. */
+  static IndexQuery read(BinaryReader in) {
+    String index = in.readString();
+    Parts parts = new Parts();
+    parts.equal = in.readBytes();
+    parts.equalColumns = in.readInt(Integer.MAX_VALUE);
+    parts.lower = in.readBoolean() ? new Bound(in.readBytes(), in.readBoolean()) : null;
+    parts.upper = in.readBoolean() ? new Bound(in.readBytes(), in.readBoolean()) : null;
+    parts.isDescending = in.readBoolean();
+    parts.limit = in.readInt(MAX_LIMIT);
+    parts.hasStates = in.readBoolean();
+    String cursor = in.readString();
+    parts.cursor = cursor.isEmpty() ? null : Position.parse(cursor);
+    parts.prefixes = IndexWire.readStrings(in);
+    if (in.readBoolean()) {
+      parts.session = SessionToken.parse(in.readString());
+      parts.timeout = Duration.ofMillis(in.readZigZag());
+    }
+    return new IndexQuery(index, parts);
   }
 }

@@ -22,8 +22,6 @@ import java.util.Optional;
  * states. Single-threaded; blocks.
  */
 final class IndexSearch {
-  static final long PAGE_BYTES = 4 << 20;
-
   private final List<IndexView> views;
   private final IndexQuery query;
   private final KeyRange range;
@@ -51,8 +49,9 @@ final class IndexSearch {
    * Returns the page.
    *
    * @param isRaw see {@link IndexService#findForResponse}
+   * @param maxBytes the size of the states at which it ends
    */
-  IndexPage page(boolean isRaw) {
+  Slice slice(boolean isRaw, long maxBytes) {
     List<Found> merged = merged();
     List<Found> page = merged.subList(0, Math.min(merged.size(), query.maxHits()));
     if (query.hasStates()) {
@@ -64,14 +63,17 @@ final class IndexSearch {
         }
       }
     }
-    List<Hit> hits = new ArrayList<>();
+    List<Slice.Entry> hits = new ArrayList<>();
     int used = 0;
-    while (used < page.size() && bytes < PAGE_BYTES) {
-      hit(page.get(used++), isRaw).ifPresent(hits::add);
+    while (used < page.size() && bytes < maxBytes) {
+      Found found = page.get(used++);
+      long before = bytes;
+      hit(found, isRaw)
+          .ifPresent(hit -> hits.add(new Slice.Entry(found.entry(), hit.state(), bytes - before)));
     }
-    Optional<String> next =
-        used < merged.size() ? Optional.of(page.get(used - 1).entry().cursor()) : Optional.empty();
-    return new IndexPage(hits, next, unreadable());
+    Optional<Position> next =
+        used < merged.size() ? Optional.of(page.get(used - 1).entry()) : Optional.empty();
+    return new Slice(hits, next, unreadable());
   }
 
   /** Returns the page's entries, and at least one more if another page follows. */
@@ -110,14 +112,18 @@ final class IndexSearch {
     }
     bytes += copy.length;
     if (isRaw) {
-      RawValue text = new RawValue(new String(copy, StandardCharsets.UTF_8));
-      return Optional.of(new Hit(id, new POJONode(text)));
+      return Optional.of(new Hit(id, raw(copy)));
     }
     try {
       return Optional.of(new Hit(id, Json.read(copy)));
     } catch (BadInputException e) {
       return checked(found); // the parser has limits, such as on nesting, that states do not
     }
+  }
+
+  /** Returns an opaque node that is serialized as this JSON text. */
+  static JsonNode raw(byte[] json) {
+    return new POJONode(new RawValue(new String(json, StandardCharsets.UTF_8)));
   }
 
   /** Returns the hit if the entity's present state has its key. */

@@ -3,57 +3,44 @@ package dev.converge.node.index;
 import dev.converge.node.index.IndexReads.EntityRow;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.Partition;
-import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Worker;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The indexes of a node: one thread that updates those of all partitions, and a few for queries.
- * Without definitions it starts no thread and keeps no file. Thread-safe; only closing blocks.
+ * The indexes of a node: one thread that updates those of all partitions, and a few for queries. On
+ * a worker, queries and the status cover the region. Without definitions it starts no thread and
+ * keeps no file. Thread-safe; only closing blocks.
  *
  * <p>For Converge's own modules; not part of the API.
  */
 public final class IndexService implements Indexes, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexService.class);
-
-  /** How long a query that can check its hits waits for the index. */
-  private static final Duration SHORT_WAIT = Duration.ofMillis(100);
-
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
   private static final int MIN_QUERY_THREADS = 4;
 
-  private final List<IndexDefinition> declared;
   private final Partitions partitions;
-  private final Map<Integer, PartitionIndexes> attached = new ConcurrentHashMap<>();
+  private final HostedIndexes hosted;
+  private final Optional<RegionProgress> others;
   private final Worker updates;
   private final Worker queries;
+
+  /** Waits for other workers. On the threads of queries, two workers could wait for each other. */
+  private final Worker callers;
 
   /**
    * An entry of an index {@linkplain IndexDefinition#byTime by time}.
@@ -76,62 +63,22 @@ public final class IndexService implements Indexes, AutoCloseable {
       Function<PartitionId, Path> folders,
       MemoryBudget budget,
       CompletableFuture<Throwable> ended) {
-    this.declared =
-        definitions.stream()
-            .filter(IndexDefinition::isDeclared)
-            .sorted(Comparator.comparing(IndexService::typeOf).thenComparing(IndexDefinition::name))
-            .toList();
     this.partitions = partitions;
     this.updates = new Worker("converge-indexes", 1, ended);
     updates.setRemoveOnCancelPolicy(true);
     updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     int threads = Math.max(MIN_QUERY_THREADS, Runtime.getRuntime().availableProcessors());
     this.queries = new Worker("converge-index-queries", threads, ended);
-    Map<String, List<IndexDefinition>> byType =
-        definitions.stream().collect(Collectors.groupingBy(IndexService::typeOf));
-    List<IndexedType> types = byType.values().stream().map(IndexedType::new).toList();
-    long bytes = budget.bytes(MemoryBudget.Share.QUEUES) / 2 / partitions.layout().count();
-    partitions.onOpen(partition -> attach(partition, folders.apply(partition.id()), types, bytes));
-  }
-
-  private static String typeOf(IndexDefinition index) {
-    return index.type().name();
-  }
-
-  private void attach(Partition partition, Path folder, List<IndexedType> types, long bytes) {
-    if (types.isEmpty()) {
-      deleteUnused(folder);
-      return;
-    }
-    int number = partition.id().number();
-    PartitionIndexes indexes = new PartitionIndexes(partition, folder, types, updates, bytes);
-    attached.put(number, indexes);
-    indexes.start();
-    partition.onClose(
-        () -> {
-          attached.remove(number, indexes);
-          indexes.close();
-        });
-  }
-
-  /** Deletes the file of former indexes, which would keep the states of entities erased later. */
-  private static void deleteUnused(Path folder) {
-    try {
-      if (IndexFile.exists(folder)) {
-        IndexFile.delete(folder);
-      }
-    } catch (IOException e) {
-      LOG.warn("the unused indexes.db in {} cannot be deleted; delete it by hand", folder, e);
-    }
+    this.callers = new Worker("converge-index-calls", 2 * threads, ended);
+    this.hosted = new HostedIndexes(definitions, partitions);
+    hosted.start(folders, updates, budget.bytes(MemoryBudget.Share.QUEUES) / 2);
+    this.others = partitions.region().map(region -> RegionProgress.exchange(region, hosted));
+    partitions.region().ifPresent(new IndexServer(hosted, orCaller(queries))::serve);
   }
 
   @Override
   public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
-    return search(
-        type,
-        query,
-        query.token() != null,
-        (views, range) -> new IndexSearch(views, query, range).page(false));
+    return staged(() -> new Search(type, query).page(false));
   }
 
   /**
@@ -139,11 +86,7 @@ public final class IndexService implements Indexes, AutoCloseable {
    * be an opaque node with the stored JSON text, which saves parsing and rendering it again.
    */
   public CompletionStage<IndexPage> findForResponse(EntityType<?, ?, ?> type, IndexQuery query) {
-    return search(
-        type,
-        query,
-        query.token() != null,
-        (views, range) -> new IndexSearch(views, query, range).page(true));
+    return staged(() -> new Search(type, query).page(true));
   }
 
   /**
@@ -153,139 +96,78 @@ public final class IndexService implements Indexes, AutoCloseable {
    */
   public CompletionStage<IndexPage> find(
       EntityType<?, ?, ?> type, IndexQuery query, Candidates among) {
-    return search(
-        type,
-        query,
-        query.token() != null,
-        (views, range) -> new CandidateSearch(views, query, range, among).page());
+    return staged(() -> new Search(type, query).among(among, false, CandidateSearch::page));
   }
 
   @Override
   public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
-    return search(
-        type,
-        query,
-        true,
-        (views, range) -> new IndexSearch(views, query, range).count(timeoutOf(query)));
+    return staged(() -> new Search(type, query).count());
   }
 
   /** Works like {@link Indexes#count} among candidates, and reads the state of each match. */
   public CompletionStage<IndexCount> count(
       EntityType<?, ?, ?> type, IndexQuery query, Candidates among) {
-    return search(
-        type,
-        query,
-        true,
-        (views, range) -> new CandidateSearch(views, query, range, among).count());
+    return staged(() -> new Search(type, query).among(among, true, CandidateSearch::count));
   }
 
-  private static Duration timeoutOf(IndexQuery query) {
-    Duration asked = query.timeout();
-    return asked == null ? DEFAULT_TIMEOUT : asked;
-  }
+  /** A valid query, which runs in this node's partitions or at the hosts in its region. */
+  private final class Search {
+    private final IndexQuery query;
+    private final IndexDefinition index;
+    private final KeyRange range;
+    private final List<Integer> needed;
+    private final Optional<RegionSearch> hosts;
 
-  private <T> CompletionStage<T> search(
-      EntityType<?, ?, ?> type,
-      IndexQuery query,
-      boolean mustBeCurrent,
-      BiFunction<List<IndexView>, KeyRange, T> result) {
-    return staged(
-        () -> {
-          IndexDefinition index = named(type.name(), query.index());
-          KeyRange range = query.range(index.paths());
-          List<CompletableFuture<IndexView>> views =
-              query.idPrefixes().stream()
-                  .flatMap(prefix -> partitions.layout().partitionsOf(prefix).stream())
-                  .distinct()
-                  .map(number -> view(indexesOf(number), index, query, mustBeCurrent))
-                  .toList();
-          return CompletableFuture.allOf(views.toArray(new CompletableFuture<?>[0]))
-              .thenApplyAsync(
-                  done -> {
-                    List<IndexView> all = views.stream().map(CompletableFuture::join).toList();
-                    return result.apply(all, range);
-                  },
-                  orCaller(queries));
-        });
-  }
+    Search(EntityType<?, ?, ?> type, IndexQuery query) {
+      this.query = query;
+      this.index = hosted.named(type.name(), query.index());
+      this.range = query.range(index.paths());
+      this.needed =
+          query.idPrefixes().stream()
+              .flatMap(prefix -> partitions.layout().partitionsOf(prefix).stream())
+              .distinct()
+              .toList();
+      this.hosts = partitions.region().map(it -> new RegionSearch(it, needed, index, query));
+    }
 
-  private IndexDefinition named(String type, String name) {
-    List<String> names = new ArrayList<>();
-    for (IndexDefinition index : declared) {
-      if (typeOf(index).equals(type)) {
-        if (index.name().equals(name)) {
-          return index;
-        }
-        names.add(index.name());
+    CompletionStage<IndexPage> page(boolean isRaw) {
+      if (hosts.isPresent()) {
+        return hosts.get().page(isRaw, orCaller(queries));
       }
+      return here(
+          false,
+          views -> new IndexSearch(views, query, range).slice(isRaw, Slice.PAGE_BYTES).page());
     }
-    throw new IllegalArgumentException(
-        "entity type '%s' has no index '%s'; %s"
-            .formatted(
-                type,
-                name,
-                names.isEmpty()
-                    ? "declare it in converge.indexes"
-                    : "its indexes are " + String.join(", ", names)));
-  }
 
-  private PartitionIndexes indexesOf(int number) {
-    Partition partition = partitions.get(number);
-    PartitionIndexes indexes = attached.get(number);
-    if (indexes == null || indexes.partition() != partition) {
-      throw new PartitionUnavailableException(number, "it is closing");
+    CompletionStage<IndexCount> count() {
+      return hosts.isPresent()
+          ? hosts.get().count()
+          : here(true, views -> new IndexSearch(views, query, range).count(query.timeout()));
     }
-    LocalRef.requireConfirmed(partition.database());
-    return indexes;
-  }
 
-  private CompletableFuture<IndexView> view(
-      PartitionIndexes indexes, IndexDefinition index, IndexQuery query, boolean mustBeCurrent) {
-    SessionToken token = query.token();
-    Duration timeout = timeoutOf(query);
-    if (token == null) {
-      return caughtUp(indexes, index, timeout, mustBeCurrent);
+    <T> CompletionStage<T> among(
+        Candidates candidates, boolean mustBeCurrent, Function<CandidateSearch, T> result) {
+      Function<CandidateEntries, T> search =
+          entries -> result.apply(new CandidateSearch(entries, query, range, candidates));
+      PartitionLayout layout = partitions.layout();
+      if (hosts.isPresent()) {
+        CandidateEntries entries = new RegionEntries(hosts.get(), layout, index, mustBeCurrent);
+        return CompletableFuture.supplyAsync(() -> search.apply(entries), callers);
+      }
+      return here(mustBeCurrent, views -> search.apply(CandidateEntries.in(views, layout)));
     }
-    long start = System.nanoTime();
-    return indexes
-        .partition()
-        .entities()
-        .awaitSession(token, "", timeout)
-        .toCompletableFuture()
-        .thenCompose(
-            done -> caughtUp(indexes, index, timeout.minusNanos(System.nanoTime() - start), true));
-  }
 
-  private CompletableFuture<IndexView> caughtUp(
-      PartitionIndexes indexes, IndexDefinition index, Duration timeout, boolean mustBeCurrent) {
-    // A small index is built in the step that opens its file, so that step is worth waiting for.
-    IndexFile before = indexes.file();
-    boolean isStarting =
-        before == null || (!before.stored(index).isBuilt() && before.stored(index).scanned() == 0);
-    boolean waitsLong = mustBeCurrent || (isStarting && indexes.failure().isEmpty());
-    return indexes
-        .catchUp(waitsLong ? timeout : SHORT_WAIT)
-        .thenApply(isCurrent -> built(indexes, index, isCurrent, mustBeCurrent));
-  }
-
-  private IndexView built(
-      PartitionIndexes indexes, IndexDefinition index, boolean isCurrent, boolean mustBeCurrent) {
-    IndexFile file = indexes.file();
-    boolean isBehind = mustBeCurrent && !isCurrent;
-    if (file != null && file.stored(index).isBuilt() && !isBehind) {
-      return new IndexView(indexes, file, index, isCurrent);
+    private <T> CompletionStage<T> here(
+        boolean mustBeCurrent, Function<List<IndexView>, T> result) {
+      List<CompletableFuture<IndexView>> views =
+          needed.stream()
+              .map(number -> hosted.view(hosted.of(number), index, query, mustBeCurrent))
+              .toList();
+      return CompletableFuture.allOf(views.toArray(new CompletableFuture<?>[0]))
+          .thenApplyAsync(
+              done -> result.apply(views.stream().map(CompletableFuture::join).toList()),
+              orCaller(queries));
     }
-    int number = indexes.partition().id().number();
-    if (attached.get(number) != indexes) {
-      throw new PartitionUnavailableException(number, "it closed during the request");
-    }
-    if (indexes.failure().isPresent()) {
-      throw IndexView.unavailable(index, "cannot be updated; see the node's log");
-    }
-    if (file == null || !file.stored(index).isBuilt()) {
-      throw new IndexBuildingException(typeOf(index), index.name(), statusOf(index).scanned());
-    }
-    throw IndexView.unavailable(index, "did not catch up with the journal in time");
   }
 
   /**
@@ -302,7 +184,8 @@ public final class IndexService implements Indexes, AutoCloseable {
     KeyRange range = after == null ? all : all.following(positionOf(after), false);
     return staged(
         () ->
-            caughtUp(indexesOf(partition), index, DEFAULT_TIMEOUT, false)
+            hosted
+                .caughtUp(hosted.of(partition), index, IndexQuery.DEFAULT_TIMEOUT, false)
                 .thenApplyAsync(view -> dueIn(view, range, limit), orCaller(queries)));
   }
 
@@ -332,7 +215,7 @@ public final class IndexService implements Indexes, AutoCloseable {
       int partition, IndexDefinition index, Due entry, @Nullable Instant until) {
     return staged(
         () -> {
-          PartitionIndexes indexes = indexesOf(partition);
+          PartitionIndexes indexes = hosted.of(partition);
           return CompletableFuture.runAsync(
               () -> move(indexes, index, entry, until), orCaller(updates));
         });
@@ -351,29 +234,14 @@ public final class IndexService implements Indexes, AutoCloseable {
 
   @Override
   public List<IndexStatus> status() {
-    return declared.stream().map(this::statusOf).toList();
+    return hosted.declared().stream().map(this::statusOf).toList();
   }
 
   private IndexStatus statusOf(IndexDefinition index) {
-    int built = 0;
-    long scanned = 0;
-    long lag = 0;
-    long unreadable = 0;
-    Optional<String> failure = Optional.empty();
-    for (PartitionIndexes indexes : attached.values()) {
-      IndexFile file = indexes.file();
-      if (file != null) {
-        IndexCatalog.Stored stored = file.stored(index);
-        built += stored.isBuilt() ? 1 : 0;
-        scanned += stored.scanned();
-        unreadable += stored.unreadable();
-      }
-      lag += indexes.lag();
-      failure = failure.or(indexes::failure);
-    }
-    boolean isReady = built == partitions.layout().count();
-    return new IndexStatus(
-        typeOf(index), index.name(), index.paths(), isReady, scanned, lag, unreadable, failure);
+    return hosted
+        .progress(index)
+        .plus(others.map(it -> it.elsewhere(index)).orElse(IndexProgress.NONE))
+        .status(index, partitions.layout().count());
   }
 
   private static <T> CompletionStage<T> staged(Supplier<CompletionStage<T>> call) {
@@ -397,9 +265,8 @@ public final class IndexService implements Indexes, AutoCloseable {
 
   @Override
   public void close() {
-    List<PartitionIndexes> all = List.copyOf(attached.values());
-    attached.clear();
-    all.forEach(PartitionIndexes::close);
+    hosted.close();
+    callers.shutdown();
     updates.shutdown();
     queries.shutdown();
   }

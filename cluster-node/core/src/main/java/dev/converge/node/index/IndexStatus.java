@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of an index on one node, summed over its partitions.
+ * The status of an index on one node or in one region, summed over its partitions.
  *
  * @param type the entity type
  * @param name the index's name

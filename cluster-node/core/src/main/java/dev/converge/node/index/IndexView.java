@@ -5,6 +5,7 @@ import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.journal.Tables;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -62,6 +63,16 @@ record IndexView(PartitionIndexes owner, IndexFile file, IndexDefinition index, 
     return ids.isEmpty()
         ? Map.of()
         : read(connection -> IndexReads.rows(connection, type, ids, withStates));
+  }
+
+  /** Returns the keys and markers of those entities that the index has. */
+  List<Position> entriesOf(List<String> ids) {
+    int number = number();
+    List<Position> entries = new ArrayList<>();
+    rows(ids, false)
+        .forEach(
+            (id, row) -> row.keysIn(number).forEach(key -> entries.add(new Position(key, id))));
+    return entries;
   }
 
   boolean isErased(String id) {

@@ -6,7 +6,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The secondary indexes that {@code converge.indexes} declares. They cover the present states on
- * this node, so they keep working during a network partition. Thread-safe; nothing blocks.
+ * this node, so they keep working during a network partition. On a worker they cover its region.
+ * Thread-safe; nothing blocks.
  *
  * <p>A stage fails with {@link IllegalArgumentException} if the index does not exist or has too few
  * columns for the query, with {@link IndexBuildingException} during a build, and with another

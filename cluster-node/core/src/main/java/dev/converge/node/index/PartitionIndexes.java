@@ -41,6 +41,7 @@ final class PartitionIndexes implements StateReader.Observer {
   private final Partition partition;
   private final JournalDatabase journal;
   private final Path folder;
+  private final Optional<IndexHandover> handover;
   private final List<IndexedType> types;
   private final Set<String> typeNames;
   private final PendingChanges pending;
@@ -57,6 +58,7 @@ final class PartitionIndexes implements StateReader.Observer {
 
   // Guarded by this.
   private @Nullable IndexUpdater updater;
+  private boolean hasTakenOver;
   private final Set<String> repaired = new HashSet<>();
   private long savedAt = System.nanoTime();
 
@@ -72,13 +74,20 @@ final class PartitionIndexes implements StateReader.Observer {
   /**
    * Creates the indexes, which do nothing until they are started.
    *
+   * @param handover present on a worker
    * @param maxBytes the heap for changes that wait for the next update
    */
   PartitionIndexes(
-      Partition partition, Path folder, List<IndexedType> types, Worker worker, long maxBytes) {
+      Partition partition,
+      Path folder,
+      Optional<IndexHandover> handover,
+      List<IndexedType> types,
+      Worker worker,
+      long maxBytes) {
     this.partition = partition;
     this.journal = partition.database();
     this.folder = folder;
+    this.handover = handover;
     this.types = types;
     this.typeNames = types.stream().map(IndexedType::name).collect(Collectors.toSet());
     this.pending = new PendingChanges(typeNames, maxBytes);
@@ -172,6 +181,10 @@ final class PartitionIndexes implements StateReader.Observer {
     repaired.addAll(batch.repaired());
     if (batch.isReplaced()) {
       outdated = "the node's entities were reloaded";
+    }
+    if (handover.isPresent() && !hasTakenOver) {
+      handover.get().take();
+      hasTakenOver = true;
     }
     discardIfOutdated();
     IndexFile present = file;
@@ -279,8 +292,18 @@ final class PartitionIndexes implements StateReader.Observer {
     return Optional.ofNullable(failure);
   }
 
+  IndexProgress progress(IndexDefinition index) {
+    IndexFile present = file;
+    if (present == null) {
+      return new IndexProgress(0, 0, lag(), 0, failure());
+    }
+    IndexCatalog.Stored stored = present.stored(index);
+    long built = stored.isBuilt() ? 1L << partition.id().number() : 0;
+    return new IndexProgress(built, stored.scanned(), lag(), stored.unreadable(), failure());
+  }
+
   /** Returns the number of rows that the file does not include yet; 0 while that is unknown. */
-  long lag() {
+  private long lag() {
     Progress present = reached;
     if (present == null) {
       return 0;
@@ -303,6 +326,9 @@ final class PartitionIndexes implements StateReader.Observer {
           outdated = "entities were reloaded or repaired, which no log records";
         }
         if (outdated != null) {
+          if (!hasTakenOver) {
+            handover.ifPresent(IndexHandover::discard);
+          }
           discardIfOutdated();
         } else if (present != null) {
           present.saveProgress();
@@ -312,6 +338,7 @@ final class PartitionIndexes implements StateReader.Observer {
       } finally {
         closeFile();
       }
+      handover.ifPresent(it -> it.leave(() -> outdated == null && journal.isConfirmed()));
     }
     waiters.forEach(waiter -> waiter.isReached().complete(false));
   }

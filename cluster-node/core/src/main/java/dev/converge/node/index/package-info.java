@@ -4,7 +4,10 @@
  *
  * <pre>
  * Indexes, IndexQuery   the API
- * IndexService          the threads, and the indexes of each open partition
+ * IndexService          the threads, and where a query runs
+ * HostedIndexes         the indexes of each open partition
+ * RegionSearch          a query at the hosts in a region; IndexServer runs it there
+ * IndexHandover         passes a partition's file to its next host
  * IndexSearch           pages and counts, merged across partitions
  * PartitionIndexes      when a partition's file is updated, and who waits for that
  * IndexUpdater          the steps: follow the logs, rebuild, retry unreadable entities

@@ -1,0 +1,99 @@
+package dev.converge.node.index;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.node.index.Found.Present;
+import dev.converge.node.index.KeyRange.Position;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * The entries and states of candidates, read from their hosts in batches. The candidates themselves
+ * are objects of the worker that has the request, so it checks each state. Single-threaded; blocks.
+ */
+final class RegionEntries implements CandidateEntries {
+  private final RegionSearch hosts;
+  private final PartitionLayout layout;
+  private final IndexDefinition index;
+  private final boolean mustBeCurrent;
+
+  RegionEntries(
+      RegionSearch hosts, PartitionLayout layout, IndexDefinition index, boolean mustBeCurrent) {
+    this.hosts = hosts;
+    this.layout = layout;
+    this.index = index;
+    this.mustBeCurrent = mustBeCurrent;
+  }
+
+  @Override
+  public List<Position> of(List<String> ids) {
+    List<CompletableFuture<BinaryReader>> calls = new ArrayList<>();
+    ids.stream()
+        .collect(Collectors.groupingBy(layout::partitionOf))
+        .forEach(
+            (partition, its) -> {
+              BinaryWriter request = hosts.request().writeBoolean(mustBeCurrent);
+              IndexWire.writeStrings(request, its);
+              calls.add(hosts.call(partition, IndexWire.ENTRIES, request.toByteArray()));
+            });
+    List<Position> entries = new ArrayList<>();
+    calls.forEach(call -> entries.addAll(IndexWire.readList(call.join(), IndexWire::readPosition)));
+    return entries;
+  }
+
+  @Override
+  public Iterator<Optional<Present>> states(List<Position> entries) {
+    Map<Integer, PartitionStates> readers = new HashMap<>();
+    entries.stream()
+        .collect(Collectors.groupingBy(this::partitionOf))
+        .forEach((partition, its) -> readers.put(partition, new PartitionStates(partition, its)));
+    return entries.stream()
+        .map(entry -> Objects.requireNonNull(readers.get(partitionOf(entry))).next())
+        .iterator();
+  }
+
+  private int partitionOf(Position entry) {
+    return layout.partitionOf(entry.id());
+  }
+
+  /** The states of one partition's entries, in order. The first batch is requested at once. */
+  private final class PartitionStates {
+    private final int partition;
+    private final List<Position> entries;
+    private CompletableFuture<BinaryReader> batch;
+    private int taken;
+
+    PartitionStates(int partition, List<Position> entries) {
+      this.partition = partition;
+      this.entries = entries;
+      this.batch = fetch(partition, entries);
+    }
+
+    Optional<Present> next() {
+      if (batch.join().remaining() == 0) {
+        batch = fetch(partition, entries.subList(taken, entries.size()));
+      }
+      taken++;
+      BinaryReader in = batch.join();
+      if (!in.readBoolean()) {
+        return Optional.empty();
+      }
+      Object state = index.decode(in.readBytes());
+      return Optional.of(new Present(state, index.json(state)));
+    }
+  }
+
+  private CompletableFuture<BinaryReader> fetch(int partition, List<Position> entries) {
+    BinaryWriter request = hosts.request().writeVarint(hosts.bytesOfEach());
+    IndexWire.writeList(request, entries, IndexWire::writePosition);
+    return hosts.call(partition, IndexWire.STATES, request.toByteArray());
+  }
+}
