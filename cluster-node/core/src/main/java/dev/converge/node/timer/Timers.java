@@ -5,6 +5,7 @@ import dev.converge.node.index.IndexService;
 import dev.converge.node.metrics.TimerMetrics;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -46,6 +48,9 @@ public final class Timers implements AutoCloseable {
   private final TimerQueue queue;
   private final TimerLog log = new TimerLog();
   private final Map<Integer, PartitionTimers> open = new HashMap<>();
+
+  /** Set before the thread has a task that reads it. */
+  private Optional<Region> region = Optional.empty();
 
   /**
    * Creates the timers of a node.
@@ -82,6 +87,7 @@ public final class Timers implements AutoCloseable {
           run(() -> opened(partition));
           partition.onClose(() -> run(() -> closed(partition)));
         });
+    region = partitions.region();
     int count = partitions.layout().count();
     thread.repeat(Duration.ZERO, READ_PAUSE, () -> readAll(count));
     thread.repeat(START_PAUSE, START_PAUSE, () -> queue.start(steadyMillis()).forEach(this::fire));
@@ -123,7 +129,8 @@ public final class Timers implements AutoCloseable {
         read(one, Math.max(MIN_PARTITION_WINDOW, WINDOW / partitions));
       }
     }
-    metrics.backlog(queue.earliest().map(this::secondsSince).orElse(0.0), partitions - active);
+    int expected = region.isPresent() ? open.size() : partitions;
+    metrics.backlog(queue.earliest().map(this::secondsSince).orElse(0.0), expected - active);
   }
 
   private void read(PartitionTimers from, int limit) {
@@ -168,7 +175,8 @@ public final class Timers implements AutoCloseable {
 
   private void fire(DueTimer due) {
     PartitionTimers in = open.get(due.partition());
-    if (in == null) {
+    Optional<Region.Hold> hold = in == null ? Optional.empty() : hold(due.partition());
+    if (in == null || hold.isEmpty()) {
       queue.finished(due);
       return;
     }
@@ -176,6 +184,7 @@ public final class Timers implements AutoCloseable {
         .of(due)
         .attempt(in.partition, due, now())
         .thenComposeAsync(result -> settle(due, result), thread)
+        .whenComplete((done, error) -> hold.get().close())
         .whenCompleteAsync(
             (done, error) -> {
               queue.finished(due);
@@ -184,6 +193,14 @@ public final class Timers implements AutoCloseable {
               }
             },
             thread);
+  }
+
+  /**
+   * Makes a handover wait for an attempt, so that the next host's index has its outcome. Returns
+   * empty if the partition is leaving; the next host fires the timer then.
+   */
+  private Optional<Region.Hold> hold(int partition) {
+    return region.isPresent() ? region.get().hold(partition) : Optional.of(() -> {});
   }
 
   private CompletableFuture<Void> settle(DueTimer due, Firing.Result result) {
