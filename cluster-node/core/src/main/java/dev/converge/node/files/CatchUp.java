@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,15 +25,23 @@ final class CatchUp {
   private static final EntityKey BEFORE_ALL = new EntityKey("", "");
 
   private final FileStore store;
+  private final Supplier<Custody> custodies;
   private final Catalog catalog;
   private final PeerFiles peers;
   private final Replicator replicator;
   private final Map<String, Pause> pauses = new HashMap<>();
+  private Custody custody = Custody.NONE;
 
   private record Pause(long start, long nanos) {}
 
-  CatchUp(FileStore store, Catalog catalog, PeerFiles peers, Replicator replicator) {
+  CatchUp(
+      FileStore store,
+      Supplier<Custody> custodies,
+      Catalog catalog,
+      PeerFiles peers,
+      Replicator replicator) {
     this.store = store;
+    this.custodies = custodies;
     this.catalog = catalog;
     this.peers = peers;
     this.replicator = replicator;
@@ -40,6 +49,11 @@ final class CatchUp {
 
   /** Runs the comparisons that are due. */
   void run() {
+    Custody earlier = custody;
+    custody = custodies.get();
+    if (custody.hasGainedSince(earlier)) {
+      pauses.clear(); // the previous host may not have finished, and offers were lost meanwhile
+    }
     Set<String> reachable = peers.reachable();
     pauses.keySet().retainAll(reachable);
     try {
@@ -68,7 +82,7 @@ final class CatchUp {
           page = peers.list(peer, shard, after).toCompletableFuture().get();
           for (Map.Entry<EntityKey, Set<String>> entry : page.entrySet()) {
             after = entry.getKey();
-            isComplete &= copyMissing(after, entry.getValue());
+            isComplete &= !custody.includes(after) || copyMissing(after, entry.getValue());
           }
         } while (!page.isEmpty());
       }

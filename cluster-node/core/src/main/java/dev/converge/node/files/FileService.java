@@ -15,7 +15,6 @@ import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +32,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files of a node. Thread-safe; only {@link #start} and {@link #close} block. */
+/**
+ * The files of a node. On a worker, uploads and downloads must run at the host of their entity.
+ * Thread-safe; only {@link #start} and {@link #close} block.
+ */
 public final class FileService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FileService.class);
 
@@ -47,6 +49,7 @@ public final class FileService implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newScheduledThreadPool(2, Daemon.threads("files-upkeep"));
   private final FileSettings settings;
+  private final Optional<RegionFiles> region;
   private final FileStore store;
   private final WorkDirectory work;
   private final EntityCatalog catalog;
@@ -80,65 +83,48 @@ public final class FileService implements AutoCloseable {
     if (!settings.isEnabled()) {
       return Optional.empty();
     }
-    Path standard = DirectoryStore.defaultDirectory(dataDir);
-    Path directory = settings.directory().orElse(standard);
-    Optional<DirectoryStore> former = prepare(directory, standard);
+    FilePlaces places = FilePlaces.prepare(settings, dataDir, partitions.region());
     FileService service =
-        new FileService(
-            settings,
-            new DirectoryStore(directory),
-            new WorkDirectory(dataDir.resolve("files-work")),
-            new EntityCatalog(hosted, partitions),
-            new PeerFiles(questions),
-            node,
-            members);
-    service.begin(former, partitions, wallMillis);
+        new FileService(settings, places, hosted, partitions, questions, node, members);
+    service.begin(places.former(), partitions, questions, wallMillis);
     return Optional.of(service);
-  }
-
-  /** Creates the directory, and returns the default one if its files must be moved there. */
-  private static Optional<DirectoryStore> prepare(Path directory, Path standard) {
-    try {
-      if (!Files.isDirectory(directory)) {
-        Files.createDirectories(directory);
-      }
-      return Files.isDirectory(standard) && !Files.isSameFile(standard, directory)
-          ? Optional.of(new DirectoryStore(standard))
-          : Optional.empty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(
-          "cannot create " + directory + "; set converge.files.directory to a writable path", e);
-    }
   }
 
   private FileService(
       FileSettings settings,
-      FileStore store,
-      WorkDirectory work,
-      EntityCatalog catalog,
-      PeerFiles peers,
+      FilePlaces places,
+      List<HostedType<?, ?, ?>> hosted,
+      Partitions partitions,
+      PeerQuestions questions,
       String node,
       Supplier<Set<String>> members) {
     this.settings = settings;
-    this.store = store;
-    this.work = work;
-    this.catalog = catalog;
-    this.peers = peers;
+    this.region = partitions.region().map(it -> new RegionFiles(it, partitions.layout()));
+    this.store = new DirectoryStore(places.files());
+    this.work = new WorkDirectory(places.work());
+    this.catalog = new EntityCatalog(hosted, partitions);
+    this.peers = new PeerFiles(questions);
     this.local = new LocalFiles(settings, store, work, catalog, statistics);
     this.replicator =
         new Replicator(node, members, peers, local, catalog, statistics, transfers, offers);
   }
 
   private void begin(
-      Optional<DirectoryStore> former, Partitions partitions, LongSupplier wallMillis) {
+      List<DirectoryStore> former,
+      Partitions partitions,
+      PeerQuestions questions,
+      LongSupplier wallMillis) {
     Duration keep = settings.keepUnused();
     Collector collector = new Collector(store, work, local, catalog, statistics, keep, wallMillis);
-    Upkeep upkeep = new Upkeep(store, former, work, local, collector, statistics, keep, wallMillis);
-    CatchUp catchUp = new CatchUp(store, catalog, peers, replicator);
+    Supplier<Custody> custody = () -> Custody.of(partitions);
+    Upkeep upkeep =
+        new Upkeep(store, former, custody, work, local, collector, statistics, keep, wallMillis);
+    CatchUp catchUp = new CatchUp(store, custody, catalog, peers, replicator);
     partitions.onOpen(
         partition ->
             partition.database().addRowListener(rows -> committed(rows, collector, upkeep)));
-    peers.serve(store, disk, replicator::offered);
+    region.ifPresent(it -> it.serve(questions, this::isErased, replicator::offered, statistics));
+    peers.serve(store, disk, region.isPresent() ? region.get()::offered : replicator::offered);
     timer.scheduleWithFixedDelay(upkeep::run, 0, 1, TimeUnit.SECONDS);
     timer.scheduleWithFixedDelay(catchUp::run, 0, 1, TimeUnit.SECONDS);
   }
@@ -165,8 +151,11 @@ public final class FileService implements AutoCloseable {
 
   /** Returns the files of the reachable peers. */
   public RemoteFiles remote() {
-    return new RemoteFiles(
-        peers, entity -> catalog.isHosted(entity.type()) && catalog.isErased(entity));
+    return region.map(RegionFiles::remote).orElseGet(() -> new RemoteFiles(peers, this::isErased));
+  }
+
+  private boolean isErased(EntityKey entity) {
+    return catalog.isHosted(entity.type()) && catalog.isErased(entity);
   }
 
   public FileStatistics statistics() {

@@ -1,6 +1,8 @@
 package dev.converge.node.files;
 
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The usage and the counters of a node's files. Thread-safe. */
 public final class FileStatistics {
@@ -21,6 +23,9 @@ public final class FileStatistics {
   /** By shard, so that a sweep can correct one shard at a time. */
   private final AtomicLongArray used = new AtomicLongArray(FileStore.SHARDS);
 
+  /** The usage of the other workers; null except on a worker. */
+  private volatile @Nullable LongSupplier elsewhere;
+
   @SuppressWarnings("EnumOrdinal") // never stored
   public long get(Count count) {
     return counts.get(count.ordinal());
@@ -31,8 +36,23 @@ public final class FileStatistics {
     counts.addAndGet(count.ordinal(), amount);
   }
 
-  /** Returns the size of all complete and partial files. */
+  /** Returns the size of all complete and partial files; on a worker, that of its region's. */
   public long usedBytes() {
+    LongSupplier others = elsewhere;
+    return ownBytes() + (others == null ? 0 : others.getAsLong());
+  }
+
+  void includeRegion(LongSupplier otherWorkers) {
+    elsewhere = otherWorkers;
+  }
+
+  /** Returns whose usage {@link #usedBytes} is, for an error message. */
+  String owner() {
+    return elsewhere == null ? "node" : "region";
+  }
+
+  /** Returns the size of the files in this node's {@link Custody}. */
+  long ownBytes() {
     long sum = 0;
     for (int shard = 0; shard < used.length(); shard++) {
       sum += Math.max(0, used.get(shard));

@@ -126,7 +126,7 @@ final class LocalFiles {
       throw overQuota(key, "entity", "entity-quota", settings.entityQuota());
     }
     if (statistics.usedBytes() + remaining > settings.quota()) {
-      throw overQuota(key, "node", "quota", settings.quota());
+      throw overQuota(key, statistics.owner(), "quota", settings.quota());
     }
   }
 
@@ -163,7 +163,7 @@ final class LocalFiles {
       throw discard(key, sender, "is longer than the " + size + " bytes in its reference");
     }
     if (bytes.length > 0 || end == size) {
-      work.append(key, sender, bytes);
+      work.write(key, sender, offset, bytes);
     }
     if (end == size) {
       Path content = work.partial(key, sender);

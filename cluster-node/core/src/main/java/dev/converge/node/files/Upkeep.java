@@ -6,12 +6,12 @@ import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +28,8 @@ final class Upkeep {
   private static final int MAX_CHANGED = 50_000;
 
   private final FileStore store;
-  private final Optional<DirectoryStore> former;
+  private final List<DirectoryStore> former;
+  private final Supplier<Custody> custodies;
   private final WorkDirectory work;
   private final LocalFiles local;
   private final Collector collector;
@@ -40,18 +41,20 @@ final class Upkeep {
   /** Whether an entity was left out since the last sweep began. */
   private final AtomicBoolean isBehind = new AtomicBoolean();
 
-  private boolean hasSwept;
+  private Custody custody = Custody.NONE;
+  private boolean hasGained;
   private long sweptAt;
   private String lastFailure = "";
 
   /**
    * Creates the schedule.
    *
-   * @param former a store whose files are moved into {@code store}
+   * @param former stores whose files are moved into {@code store}
    */
   Upkeep(
       FileStore store,
-      Optional<DirectoryStore> former,
+      List<DirectoryStore> former,
+      Supplier<Custody> custodies,
       WorkDirectory work,
       LocalFiles local,
       Collector collector,
@@ -60,6 +63,7 @@ final class Upkeep {
       LongSupplier wallMillis) {
     this.store = store;
     this.former = former;
+    this.custodies = custodies;
     this.work = work;
     this.local = local;
     this.collector = collector;
@@ -79,19 +83,26 @@ final class Upkeep {
 
   /** Does the work that is due. */
   void run() {
+    followCustody();
     reviewChanged();
     long age = Math.abs(wallMillis.getAsLong() - sweptAt);
-    if (!hasSwept
+    if (hasGained
         || age >= intervalMillis
         || (isBehind.get() && age >= RETRY_INTERVAL.toMillis())) {
       isBehind.set(false);
-      if (!hasSwept) {
-        // The quota needs the usage long before all entities have been read.
-        eachShard(this::measure);
-      }
+      hasGained = false;
       eachShard(this::sweep);
-      hasSwept = true;
       sweptAt = wallMillis.getAsLong();
+    }
+  }
+
+  private void followCustody() {
+    Custody earlier = custody;
+    custody = custodies.get();
+    if (!custody.equals(earlier)) {
+      hasGained |= custody.hasGainedSince(earlier);
+      // The quota needs the usage long before all entities have been read.
+      eachShard(this::measure);
     }
   }
 
@@ -119,8 +130,9 @@ final class Upkeep {
   }
 
   private void sweep(int shard) throws IOException {
-    if (former.isPresent()) {
-      former.get().moveTo(store, shard);
+    followCustody();
+    for (DirectoryStore other : former) {
+      other.moveTo(store, shard);
     }
     // Modification times come from the operating system's clock, not from the node's.
     long abandonedBefore = System.currentTimeMillis() - PARTIAL_LIFETIME.toMillis();
@@ -143,11 +155,12 @@ final class Upkeep {
   private Set<EntityKey> entities(int shard) throws IOException {
     Set<EntityKey> entities = new TreeSet<>(store.entities(shard));
     entities.addAll(work.entities(shard));
+    entities.removeIf(entity -> !custody.includes(entity));
     return entities;
   }
 
   private boolean review(EntityKey entity) {
-    if (isStopping()) {
+    if (isStopping() || !custody.includes(entity)) {
       return false;
     }
     try {

@@ -5,17 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.pekko.EntityKey;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * What one node knows about files besides their content: partial files, and the times since which
- * files are unused. Losing it only repeats transfers and delays deletions. The caller serializes
- * the changes of an entity.
+ * What one node or region knows about files besides their content: partial files, and the times
+ * since which files are unused. Losing it only repeats transfers and delays deletions. The caller
+ * serializes the changes of an entity.
  */
 final class WorkDirectory {
   private static final String PARTIAL = ".part";
@@ -38,9 +38,16 @@ final class WorkDirectory {
     return partial(key, sender).toFile().length(); // 0 if it does not exist
   }
 
-  void append(FileKey key, String sender, byte[] bytes) throws IOException {
+  /**
+   * Continues a partial file. It does not append, so that a former host which wakes from a pause
+   * only repeats bytes, even if its successor has verified the file by then.
+   */
+  void write(FileKey key, String sender, long offset, byte[] bytes) throws IOException {
     folders.create(key.entity());
-    Files.write(partial(key, sender), bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    try (RandomAccessFile file = new RandomAccessFile(partial(key, sender).toFile(), "rw")) {
+      file.seek(offset);
+      file.write(bytes);
+    }
   }
 
   long partialBytes(EntityKey entity) throws IOException {

@@ -12,6 +12,8 @@
  * Collector         erasure and garbage collection; Upkeep schedules it
  * PeerFiles         the requests between nodes
  * Replicator        copies a file from a peer; CatchUp finds the missing ones
+ * Custody           the entities for which a worker does all that
+ * RegionFiles       the requests between workers
  * </pre>
  */
 @NullMarked

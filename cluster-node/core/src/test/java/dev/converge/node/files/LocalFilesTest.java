@@ -69,14 +69,17 @@ class LocalFilesTest {
     final LocalFiles local;
     final Collector collector;
     final Upkeep upkeep;
+    Custody custody = Custody.ALL;
 
     Node(String name) {
       WorkDirectory work = new WorkDirectory(folder.resolve(name));
       Duration keep = SETTINGS.keepUnused();
-      Optional<DirectoryStore> former = Optional.of(new DirectoryStore(folder.resolve("former")));
+      List<DirectoryStore> former = List.of(new DirectoryStore(folder.resolve("former")));
       local = new LocalFiles(SETTINGS, store, work, catalog, statistics);
       collector = new Collector(store, work, local, catalog, statistics, keep, () -> now);
-      upkeep = new Upkeep(store, former, work, local, collector, statistics, keep, () -> now);
+      upkeep =
+          new Upkeep(
+              store, former, () -> custody, work, local, collector, statistics, keep, () -> now);
     }
 
     long send(String content, String sender, long offset, String piece) throws IOException {
@@ -225,6 +228,25 @@ class LocalFilesTest {
         .isInstanceOf(EntityErasedException.class);
     assertThat(allFiles()).isEmpty();
     assertThat(node.statistics.usedBytes()).isZero();
+  }
+
+  @Test
+  void onlyTheHostOfAnEntityCountsAndDeletesItsFiles() throws IOException {
+    new Node("shared").put(JOB, "photo");
+    Node worker = new Node("shared");
+    worker.upkeep.run();
+    assertThat(worker.statistics.usedBytes()).isEqualTo(5);
+
+    worker.custody = Custody.NONE;
+    catalog.isErased = true;
+    worker.upkeep.changed(JOB);
+    worker.upkeep.run();
+    assertThat(worker.statistics.usedBytes()).isZero();
+    assertThat(worker.store.size(key(JOB, "photo"))).isPresent();
+
+    worker.custody = Custody.ALL;
+    worker.upkeep.run();
+    assertThat(allFiles()).isEmpty();
   }
 
   @Test

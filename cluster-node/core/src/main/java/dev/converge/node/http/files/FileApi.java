@@ -8,6 +8,7 @@ import dev.converge.node.files.FileService;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RouteContext;
@@ -46,11 +47,13 @@ public final class FileApi implements RouteGroup {
 
   @Override
   public void addTo(Router router, RouteContext context) {
+    // The host has the entity's references, and alone changes its files.
+    HostedAt host = HostedAt.entity(context.forwarding().layout());
     router
-        .add("GET", PATH, Access.READ, call -> handle(call, context, FileApi::download))
-        .add("PATCH", PATH, Access.WRITE, call -> handle(call, context, FileApi::upload))
+        .add("GET", PATH, Access.READ, host, call -> handle(call, context, FileApi::download))
+        .add("PATCH", PATH, Access.WRITE, host, call -> handle(call, context, FileApi::upload))
         // HttpURLConnection cannot send PATCH.
-        .add("PUT", PATH, Access.WRITE, call -> handle(call, context, FileApi::upload));
+        .add("PUT", PATH, Access.WRITE, host, call -> handle(call, context, FileApi::upload));
   }
 
   private CompletionStage<HttpResponse> handle(Call call, RouteContext context, Action action) {
