@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import dev.converge.node.config.FileSettings;
 import dev.converge.node.files.FileService;
+import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.NodeQuestions;
@@ -14,7 +15,7 @@ final class FileWiring {
   private FileWiring() {}
 
   /** Starts the telemetry service, before the first partition opens. */
-  static Optional<TelemetryService> startReadings(NodeBase node) {
+  static Optional<TelemetryService> startReadings(NodeBase node) throws StartupException {
     Optional<TelemetryService> readings =
         TelemetryService.start(
             node.config(),
@@ -42,12 +43,16 @@ final class FileWiring {
     return files;
   }
 
-  /** Returns the directory in which a partition archives compacted events. */
+  /**
+   * Returns the directory in which a partition archives compacted events. On a worker, a relative
+   * path is below the shared directory, so that each host can erase from the whole archive.
+   */
   static Optional<Path> archive(NodeSetup setup, PartitionId partition) {
     return setup
         .config()
         .entities()
         .archive()
+        .map(archive -> setup.region().map(it -> it.sharedDir().resolve(archive)).orElse(archive))
         .map(archive -> NodeStorage.below(archive, partition));
   }
 }

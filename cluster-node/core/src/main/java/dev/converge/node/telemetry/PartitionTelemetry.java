@@ -9,6 +9,7 @@ import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.telemetry.TelemetryType;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ final class PartitionTelemetry {
 
   private final Entities entities;
   private final TelemetryTiers tiers;
+  private final ColdLock lock;
   private final Worker worker;
 
   /** Segments by device since it was last archived for its size. Confined to the commit thread. */
@@ -35,9 +37,10 @@ final class PartitionTelemetry {
 
   private volatile boolean isClosed;
 
-  PartitionTelemetry(Entities entities, TelemetryTiers tiers, Worker worker) {
+  PartitionTelemetry(Entities entities, TelemetryTiers tiers, ColdLock lock, Worker worker) {
     this.entities = entities;
     this.tiers = tiers;
+    this.lock = lock;
     this.worker = worker;
   }
 
@@ -89,11 +92,14 @@ final class PartitionTelemetry {
         if (isClosed) {
           return false;
         }
-        if (entities.isErased(TelemetryType.TYPE, device)) {
-          tiers.erase(device);
-          return true;
+        Closeable held = lock.take();
+        try (held) {
+          if (entities.isErased(TelemetryType.TYPE, device)) {
+            tiers.erase(device);
+            return true;
+          }
+          return !worker.isShutdown() && tiers.archive(device, position);
         }
-        return !worker.isShutdown() && tiers.archive(device, position);
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn(

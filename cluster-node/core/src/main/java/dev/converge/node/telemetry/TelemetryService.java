@@ -3,16 +3,18 @@ package dev.converge.node.telemetry;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.TelemetryConfig;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.wire.LogRow;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;
 import java.io.IOException;
@@ -60,29 +62,35 @@ public final class TelemetryService implements AutoCloseable {
    * Starts the service, if the telemetry type is served.
    *
    * @param ended completed if its thread meets an {@link Error}
+   * @throws StartupException if a worker has cold files outside the shared directory
    */
   public static Optional<TelemetryService> start(
       NodeConfig node,
       List<HostedType<?, ?, ?>> served,
       Partitions partitions,
       LongSupplier wallMillis,
-      CompletableFuture<Throwable> ended) {
+      CompletableFuture<Throwable> ended)
+      throws StartupException {
     TelemetryConfig config = node.edge().telemetry();
     for (HostedType<?, ?, ?> type : served) {
       if (type instanceof TelemetryType telemetry) {
+        Optional<Region> region = partitions.region();
+        if (region.isPresent()) {
+          ColdPlaces.requireNoneLeftBehind(node, region.get(), partitions.layout());
+        }
         TelemetryService service =
             new TelemetryService(partitions, new Worker("converge-telemetry", 1, ended));
         partitions.onOpen(
             partition -> {
-              ReplicaLog log = partition.database();
+              Path root =
+                  region.isPresent()
+                      ? ColdPlaces.ofRegion(node, region.get())
+                      : ColdPlaces.ofNode(node, partition.id());
+              HotSegments.Journal journal = journalOf(partition.database(), region.isPresent());
               service.attach(
                   partition,
-                  new TelemetryTiers(
-                      new HotSegments.Journal(log.self().toString(), log::entityRows),
-                      coldDirectory(node, partition.id()),
-                      config,
-                      telemetry.schemas(),
-                      wallMillis));
+                  new TelemetryTiers(journal, root, config, telemetry.schemas(), wallMillis),
+                  region.isPresent() ? ColdLock.in(root, partition.id().number()) : ColdLock.NONE);
             });
         long pause =
             Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, config.hot().toMillis() / 10));
@@ -96,17 +104,22 @@ public final class TelemetryService implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static Path coldDirectory(NodeConfig node, PartitionId partition) {
-    return node.edge()
-        .telemetry()
-        .cold()
-        .map(cold -> NodeStorage.below(cold.resolve(node.name()), partition))
-        .orElseGet(() -> NodeStorage.localDir(node, partition).resolve("telemetry"));
+  private static HotSegments.Journal journalOf(ReplicaLog log, boolean isWorker) {
+    return new HotSegments.Journal(
+        log.self().toString(),
+        (key, after, maxRows) -> {
+          List<LogRow> rows = log.entityRows(key, after, maxRows);
+          if (isWorker) {
+            // The next host knows nothing of open queries, and may have compacted their rows.
+            LocalRef.requireConfirmed(log);
+          }
+          return rows;
+        });
   }
 
-  private void attach(Partition partition, TelemetryTiers tiers) {
+  private void attach(Partition partition, TelemetryTiers tiers, ColdLock lock) {
     int number = partition.id().number();
-    PartitionTelemetry own = new PartitionTelemetry(partition.entities(), tiers, worker);
+    PartitionTelemetry own = new PartitionTelemetry(partition.entities(), tiers, lock, worker);
     partition.database().addRowListener(rows -> rows.forEach(own::committed));
     attached.put(number, own);
     partition.onClose(
@@ -130,8 +143,13 @@ public final class TelemetryService implements AutoCloseable {
       return true;
     }
     String device = Keys.idOf(key);
-    PartitionTelemetry own = attached.get(partitions.layout().partitionOf(device));
+    PartitionTelemetry own = attached.get(partitionOf(device));
     return own != null && own.maintain(device, position);
+  }
+
+  /** Returns the partition that must be open on this node for a query of a device. */
+  public int partitionOf(String device) {
+    return partitions.layout().partitionOf(device);
   }
 
   /**
@@ -141,7 +159,7 @@ public final class TelemetryService implements AutoCloseable {
    * @throws PartitionUnavailableException if the partition of its name is closed
    */
   public ReadingCursor open(TelemetryQuery query) throws IOException {
-    int number = partitions.layout().partitionOf(query.device());
+    int number = partitionOf(query.device());
     PartitionTelemetry own = attached.get(number);
     if (own == null) {
       throw new PartitionUnavailableException(number, "it is not open on this node");

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.ScopeCheck;
@@ -55,7 +56,8 @@ final class TelemetryRoutes {
   }
 
   void addTo(Router router) {
-    router.add("GET", "/v1/telemetry/{device}", Access.READ, this::readings);
+    HostedAt host = call -> telemetry.partitionOf(call.key("device"));
+    router.add("GET", "/v1/telemetry/{device}", Access.READ, host, this::readings);
   }
 
   private CompletionStage<HttpResponse> readings(Call call) {
