@@ -9,6 +9,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.threads.Daemon;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -29,10 +30,15 @@ import org.apache.pekko.actor.ExtensionIdProvider;
  *
  * <p>{@code converge.first-nodes} is the number of nodes that bootstrap the replica set together.
  * Nodes that start later join them.
+ *
+ * <p>With {@code converge.region.name}, the node is a worker. It starts at once and finds the other
+ * workers through its database, so the system's cluster and {@code converge.first-nodes} play no
+ * part.
  */
 public final class Converge implements Extension {
   private static final Id ID = new Id();
   private static final String FIRST_NODES = "converge.first-nodes";
+  private static final String REGION = "converge.region.name";
 
   private final CompletableFuture<ConvergeNode> started = new CompletableFuture<>();
 
@@ -54,10 +60,14 @@ public final class Converge implements Extension {
     int firstNodes = settings.hasPath(FIRST_NODES) ? settings.getInt(FIRST_NODES) : 1;
     Config own = settings.withOnlyPath("converge").withoutPath(FIRST_NODES);
     NodeConfig node = load(own).node();
-    ActorRef members =
-        system.systemActorOf(
-            Members.props(node, firstNodes, peers -> start(system, own, peers)), Members.NAME);
-    started.thenAccept(running -> members.tell(running, ActorRef.noSender()));
+    if (own.hasPath(REGION)) {
+      start(system, own, List.of());
+    } else {
+      ActorRef members =
+          system.systemActorOf(
+              Members.props(node, firstNodes, peers -> start(system, own, peers)), Members.NAME);
+      started.thenAccept(running -> members.tell(running, ActorRef.noSender()));
+    }
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseServiceStop(),

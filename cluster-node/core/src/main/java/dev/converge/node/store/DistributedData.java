@@ -19,6 +19,11 @@ import java.util.function.IntConsumer;
  * majority} or {@code all}, the stage completes only when the required number of nodes have stored
  * the update, and committed it if they are durable.
  *
+ * <p>In a region, "this node" is the region, and each key is held by the host of its partition. An
+ * operation that finds no host fails with a {@link
+ * dev.converge.pekko.PartitionUnavailableException} and has changed nothing, and {@link #keys}
+ * blocks until all hosts have responded.
+ *
  * <p>Thread-safe. Stages fail with a {@link StoreException} that describes how the caller can
  * proceed. Stages that wait for other nodes complete on a thread that must not be blocked.
  *
@@ -133,8 +138,9 @@ public interface DistributedData {
     void close();
 
     /**
-     * Returns a stage that completes when the subscription is closed or the node stops. If the node
-     * restarts within the process, subscribe again to its new store.
+     * Returns a stage that completes when the subscription is closed, the node stops, or a
+     * partition of a region is unavailable for 30 seconds. If the node restarts within the process,
+     * subscribe again to its new store.
      */
     default CompletionStage<Void> ended() {
       return new CompletableFuture<>();

@@ -2,14 +2,13 @@ package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.journal.JournalException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +35,7 @@ final class Expirer implements AutoCloseable {
   private final @Nullable StoreDatabase database;
   private final LongSupplier millis;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
-  private final Worker timer = new Worker("converge-store-expiry", 1, ended);
+  private final Lane timer;
 
   private Set<String> others;
   private long lookedAt;
@@ -50,6 +49,16 @@ final class Expirer implements AutoCloseable {
    */
   public Expirer(
       LocalStore store, Writer writer, @Nullable StoreDatabase database, LongSupplier millis) {
+    this(store, writer, database, millis, StoreResources.OWN);
+  }
+
+  Expirer(
+      LocalStore store,
+      Writer writer,
+      @Nullable StoreDatabase database,
+      LongSupplier millis,
+      StoreResources resources) {
+    this.timer = resources.database("converge-store-expiry", ended);
     this.store = store;
     this.writer = writer;
     this.others = store.contact().awaited();
@@ -108,7 +117,7 @@ final class Expirer implements AutoCloseable {
     long oldest = counted - 2 * (idle.time(Math::max) + MOST_GRACE_MILLIS * (others.size() + 1));
     try {
       database.idle().write(counted, knownTo, changed, oldest);
-    } catch (SQLException e) {
+    } catch (SQLException | JournalException e) {
       idle.notStored(changed);
       LOG.warn("cannot store the last-write times of expiring keys: {}", e.getMessage());
     }
@@ -128,13 +137,9 @@ final class Expirer implements AutoCloseable {
 
   /** Removes nothing any more. */
   public void stop() {
-    timer.shutdown();
-    try {
-      if (!timer.awaitTermination(10, TimeUnit.SECONDS)) {
-        LOG.warn("the key expiry thread did not stop in time");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    timer.close();
+    if (!timer.awaitIdle(Duration.ofSeconds(10))) {
+      LOG.warn("the key expiry thread did not stop in time");
     }
   }
 

@@ -4,7 +4,7 @@ import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
-import dev.converge.pekko.journal.Tables;
+import dev.converge.pekko.journal.TableAccess;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -25,10 +25,10 @@ import java.util.Map;
 final class IdleTable {
   private static final int ROW_BYTES = 256 << 10;
 
-  private final Tables tables;
+  private final TableAccess tables;
   private long nextNumber = 1;
 
-  public IdleTable(Tables tables) {
+  public IdleTable(TableAccess tables) {
     this.tables = tables;
   }
 

@@ -7,6 +7,7 @@ package dev.converge.node.store;
 public final class KeyTypeMismatchException extends StoreException {
   private static final long serialVersionUID = 1L;
 
+  private final String key;
   private final String present;
   private final String asked;
 
@@ -19,8 +20,13 @@ public final class KeyTypeMismatchException extends StoreException {
             + ", not a "
             + asked
             + "; delete the key to use it with another type");
+    this.key = key;
     this.present = present;
     this.asked = asked;
+  }
+
+  String key() {
+    return key;
   }
 
   /** Returns the name of the existing type. */

@@ -308,6 +308,10 @@ final class LocalBucket {
     return sealed != context;
   }
 
+  synchronized boolean isSealed() {
+    return isSealed;
+  }
+
   /** Returns whether dots of an earlier life are here, and the gap after them is open. */
   public boolean hasGap(Writer writer) {
     ORMap<String, Variant> present = state;

@@ -6,6 +6,7 @@ import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.DotConflictException;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Contact;
 import dev.converge.node.store.bucket.DotRuns;
@@ -36,6 +37,7 @@ final class LocalStore {
 
   private final StoreLimits limits;
   private final boolean isDurable;
+  private final BucketRange range;
   private final List<LocalBucket> buckets;
   private final Subscriptions subscriptions;
   private final IdleKeys idle;
@@ -54,6 +56,7 @@ final class LocalStore {
   private final BitSet withRemovals = new BitSet();
 
   private volatile Runnable onChange = () -> {};
+  private volatile Consumer<String> onKeyChange = key -> {};
 
   /**
    * Creates an empty store.
@@ -81,14 +84,27 @@ final class LocalStore {
       Subscriptions subscriptions,
       StoreExpiry expiry,
       @Nullable BooleanSupplier isFull) {
+    this(limits, isDurable, subscriptions, expiry, isFull, BucketRange.ALL);
+  }
+
+  /** Creates an empty store of some buckets. The others stay empty, and take no memory. */
+  LocalStore(
+      StoreLimits limits,
+      boolean isDurable,
+      Subscriptions subscriptions,
+      StoreExpiry expiry,
+      @Nullable BooleanSupplier isFull,
+      BucketRange range) {
+    this.range = range;
     this.isFull = isFull != null ? isFull : new HeapRoom(this::dropCaches);
     this.idle = new IdleKeys(expiry, isDurable);
     this.contact = new Contact(expiry.peers());
     this.limits = limits;
     this.isDurable = isDurable;
+    LocalBucket absent = new LocalBucket(limits, isDurable);
     this.buckets =
         IntStream.range(0, Buckets.COUNT)
-            .mapToObj(i -> new LocalBucket(limits, isDurable))
+            .mapToObj(i -> range.contains(i) ? new LocalBucket(limits, isDurable) : absent)
             .toList();
     this.keys = new KeyIndex(buckets);
     if (!idle.isEmpty()) {
@@ -139,6 +155,11 @@ final class LocalStore {
     action.run();
   }
 
+  /** Calls {@code listener} with each key that has changed, on the thread that changed it. */
+  void onKeyChange(Consumer<String> listener) {
+    onKeyChange = listener;
+  }
+
   public Optional<Entry> entry(String key) {
     return buckets.get(Buckets.of(key)).state().get(key).flatMap(v -> Entry.of(key, v));
   }
@@ -182,7 +203,7 @@ final class LocalStore {
 
   /** See {@link LocalBucket#seal}. */
   public void seal(int index, Writer writer) {
-    if (buckets.get(index).seal(writer)) {
+    if (range.contains(index) && buckets.get(index).seal(writer)) {
       tell(index);
       change(index, LocalBucket::sweep);
     }
@@ -192,7 +213,7 @@ final class LocalStore {
   public boolean close(int index, ReplicaId replica, long last, DotRuns known) {
     LocalBucket bucket = buckets.get(index);
     ORMap<String, Variant> before = bucket.state();
-    boolean isClosed = bucket.close(replica, last, known);
+    boolean isClosed = range.contains(index) && bucket.close(replica, last, known);
     if (bucket.state() != before) {
       tell(index);
       change(index, LocalBucket::sweep);
@@ -201,6 +222,9 @@ final class LocalStore {
   }
 
   private void changeByOther(int index, Function<LocalBucket, LocalBucket.Step> action) {
+    if (!range.contains(index)) {
+      return;
+    }
     try {
       change(index, action);
     } catch (DotConflictException e) {
@@ -225,6 +249,7 @@ final class LocalStore {
     }
     if (step.isChange()) {
       step.changed().forEach(subscriptions::changed);
+      step.changed().forEach(onKeyChange);
       tell(index);
     }
     if (!step.gone().isEmpty()) {
@@ -310,6 +335,12 @@ final class LocalStore {
 
   /** Puts what was saved into an empty store. */
   public void load(int index, ORMap<String, Variant> state) {
+    if (!range.contains(index)) {
+      throw new StoreDatabaseException(
+          "the table store_part has rows of bucket "
+              + index
+              + ", which belongs to another partition; restore the region from a backup");
+    }
     buckets.get(index).load(state);
     state.keys().forEach(keys::add);
   }

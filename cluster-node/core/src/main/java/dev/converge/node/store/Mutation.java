@@ -2,7 +2,7 @@ package dev.converge.node.store;
 
 /**
  * An operation on a value, expressed as a pure function. It may run under a lock, so it must be
- * fast and must not call the store.
+ * fast and must not call the store. In a region it may run several times, of which one counts.
  *
  * @param <V> the type of the value
  */

@@ -36,9 +36,13 @@ public final class NoRightsException extends StoreException {
 
   /** Creates the refusal of a takeover, for which both amounts are 0. */
   NoRightsException(String message) {
+    this(message, BigInteger.ZERO, BigInteger.ZERO);
+  }
+
+  NoRightsException(String message, BigInteger wanted, BigInteger rights) {
     super(message);
-    this.wanted = BigInteger.ZERO;
-    this.rights = BigInteger.ZERO;
+    this.wanted = wanted;
+    this.rights = rights;
   }
 
   /** Returns the amount requested. */

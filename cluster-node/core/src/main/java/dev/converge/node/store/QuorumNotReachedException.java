@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * made with {@link Consistency#LOCAL}.
  *
  * <p>At any consistency level, a write is {@linkplain #isPending pending} instead of committed if
- * this node's database failed before the write was saved.
+ * this node's database failed before the write was saved. In a region, that also covers the loss of
+ * the key's host; the outcome then stays unknown, and {@link #again} keeps failing.
  */
 public final class QuorumNotReachedException extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -29,8 +30,7 @@ public final class QuorumNotReachedException extends StoreException {
    */
   record Standing(Object result, Function<Duration, CompletionStage<Void>> again) {}
 
-  private QuorumNotReachedException(
-      String message, int reached, int required, @Nullable Standing write) {
+  QuorumNotReachedException(String message, int reached, int required, @Nullable Standing write) {
     super(message);
     this.reached = reached;
     this.required = required;
@@ -53,6 +53,15 @@ public final class QuorumNotReachedException extends StoreException {
             + " database recovers before the node stops, and is lost otherwise",
         0,
         required,
+        write);
+  }
+
+  static QuorumNotReachedException ofUnknown(Standing write) {
+    return new QuorumNotReachedException(
+        "the key's host or its database failed before it confirmed the write, which may have taken"
+            + " effect; read the key to find out",
+        0,
+        1,
         write);
   }
 

@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.ORMap;
-import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.cluster.ClusterListener;
@@ -9,9 +7,11 @@ import dev.converge.node.store.QuorumNotReachedException.Standing;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.peer.PeerTransport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -119,31 +119,50 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       Executor listeners,
       @Nullable StoreDatabase database,
       StoreExpiry expiry) {
+    this(
+        new Writer(ReplicaId.of(name), clock, incarnations.getAsLong()),
+        nodes,
+        limits,
+        listeners,
+        database,
+        expiry,
+        StoreResources.OWN);
+  }
+
+  ReplicatedStore(
+      Writer writer,
+      int nodes,
+      StoreLimits limits,
+      Executor listeners,
+      @Nullable StoreDatabase database,
+      StoreExpiry expiry,
+      StoreResources resources) {
     if (nodes < 1) {
       throw new IllegalArgumentException("nodes must be at least 1, but was " + nodes);
     }
-    long process = incarnations.getAsLong();
     this.nodes = nodes;
     this.subscriptions = new Subscriptions(listeners);
-    this.local = new LocalStore(limits, database != null, subscriptions, expiry);
-    this.writer = new Writer(ReplicaId.of(name), clock, process);
+    this.local =
+        new LocalStore(
+            limits, database != null, subscriptions, expiry, resources.heap(), resources.buckets());
+    this.writer = writer;
     if (database != null) {
       database.load(local);
     }
-    this.loop = new StoreLoop(local, writer, process, nodes, ended);
+    this.loop = new StoreLoop(local, writer, writer.life(), nodes, resources, ended);
     if (database == null) {
       this.saver = null;
       local.onChange(loop::written);
     } else {
-      this.saver = new Saver(local, database, name, loop::tell);
+      this.saver = new Saver(local, database, writer.replica().name(), loop::tell, resources);
       saver.ended().thenAccept(ended::complete);
       local.onChange(saver::wake);
     }
-    this.condition = new StoreCondition(local, saver);
+    this.condition = new StoreCondition(local::isHeapFull, this::failure, database != null);
     if (expiry.rules().isEmpty()) {
       this.expirer = null;
     } else {
-      this.expirer = new Expirer(local, writer, database, StoreLoop::now);
+      this.expirer = new Expirer(local, writer, database, StoreLoop::now, resources);
       expirer.ended().thenAccept(ended::complete);
       expirer.start();
     }
@@ -159,6 +178,22 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return ended;
   }
 
+  private @Nullable CommitFailure failure() {
+    return saver == null ? null : saver.failure();
+  }
+
+  LocalStore local() {
+    return local;
+  }
+
+  Writer writer() {
+    return writer;
+  }
+
+  boolean isRetired(String name) {
+    return isRetired.test(name);
+  }
+
   /** Returns whether the store can accept writes, for the node's health check. */
   public StoreCondition condition() {
     return condition;
@@ -166,7 +201,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   /** Returns a snapshot of the store, for a backup. */
   public StoreExport export() {
-    return new StoreExport(local);
+    return StoreExport.of(local);
   }
 
   /** Returns the replica id under which this process writes. */
@@ -285,15 +320,49 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
             return new TakeoverAttempt(takeover.from(), isRetired)
                 .run(this, key, takeover, consistency);
           }
-          if (!Key.isForNew(key.name()) && local.entry(key.name()).isEmpty()) {
-            Key.checkNew(key.name());
-          }
           int required = required(consistency);
-          condition.checkUpdate();
-          LocalBucket.Step step = local.update(key, mutation, writer, required > 1);
-          V value = valueIn(step.after(), key).orElseGet(key.type().causal()::empty);
-          return spread(Buckets.of(key.name()), step, required, consistency, value);
+          LocalBucket.Step step = apply(key, mutation, required > 1);
+          return spread(Buckets.of(key.name()), step, required, consistency, valueAfter(step, key));
         });
+  }
+
+  /** Makes an update in memory; see {@link LocalBucket#update}. */
+  <V extends CausalCrdt<V>> LocalBucket.Step apply(
+      Key<V> key, Mutation<V> mutation, boolean isAwaited) {
+    if (!Key.isForNew(key.name()) && local.entry(key.name()).isEmpty()) {
+      Key.checkNew(key.name());
+    }
+    condition.checkUpdate();
+    return local.update(key, mutation, writer, isAwaited);
+  }
+
+  /** Makes a deletion in memory. */
+  LocalBucket.Step remove(String key, boolean isAwaited) {
+    Key.check(key);
+    condition.checkRemoval();
+    return local.remove(key, writer, isAwaited);
+  }
+
+  /** Completes with true when a bucket's present state is saved, or false if saving fails. */
+  CompletionStage<Boolean> whenSaved(int bucket) {
+    return Objects.requireNonNull(saver).outcomeOf(local.whenSaved(bucket));
+  }
+
+  /** Waits until enough nodes have a saved write, which was not made as an awaited one. */
+  CompletionStage<Void> confirm(Receipt write, Consistency consistency) {
+    Quorum quorum =
+        new Quorum(
+            numbers.incrementAndGet(),
+            write.bucket(),
+            write.base(),
+            write.delta(),
+            required(consistency),
+            others());
+    // A peer refuses the delta until it has the earlier writes of the same commit.
+    return Objects.requireNonNull(saver)
+        .told()
+        .thenCompose(
+            told -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
   }
 
   private int required(Consistency consistency) {
@@ -326,19 +395,19 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return others;
   }
 
-  private static <V extends CausalCrdt<V>> Optional<V> valueIn(
-      ORMap<String, Variant> state, Key<V> key) {
-    return state.get(key.name()).flatMap(v -> v.get(key.type().causal()));
+  static <V extends CausalCrdt<V>> V valueAfter(LocalBucket.Step step, Key<V> key) {
+    return step.after()
+        .get(key.name())
+        .flatMap(v -> v.get(key.type().causal()))
+        .orElseGet(key.type().causal()::empty);
   }
 
   @Override
   public CompletionStage<Boolean> delete(String key, Consistency consistency) {
     return attempt(
         () -> {
-          Key.check(key);
           int required = required(consistency);
-          condition.checkRemoval();
-          LocalBucket.Step step = local.remove(key, writer, required > 1);
+          LocalBucket.Step step = remove(key, required > 1);
           return spread(Buckets.of(key), step, required, consistency, step.isChange());
         });
   }
@@ -402,12 +471,12 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   @Override
   public <V extends CausalCrdt<V>> CompletionStage<Optional<V>> get(
       Key<V> key, Consistency consistency) {
-    return find(key.name(), consistency)
-        .thenApply(
-            entry -> {
-              NestedValues.requireType(entry.map(Entry::value), key.name(), key.type());
-              return entry.flatMap(e -> e.get(key.type()));
-            });
+    return find(key.name(), consistency).thenApply(entry -> valueOf(entry, key));
+  }
+
+  static <V extends CausalCrdt<V>> Optional<V> valueOf(Optional<Entry> entry, Key<V> key) {
+    NestedValues.requireType(entry.map(Entry::value), key.name(), key.type());
+    return entry.flatMap(e -> e.get(key.type()));
   }
 
   @Override
@@ -483,7 +552,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /** Runs an operation, turning a thrown exception into a failed stage. */
-  private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> operation) {
+  static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> operation) {
     try {
       return operation.get();
     } catch (RuntimeException e) {
@@ -493,10 +562,14 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public List<Entry> keys(String prefix, String after, int limit) {
+    checkLimit(limit);
+    return local.keys(prefix, after, limit);
+  }
+
+  static void checkLimit(int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
-    return local.keys(prefix, after, limit);
   }
 
   /**

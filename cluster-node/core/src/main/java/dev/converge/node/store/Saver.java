@@ -7,17 +7,16 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.journal.CommitPace;
 import dev.converge.pekko.journal.FencedException;
-import dev.converge.pekko.threads.Daemon;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -25,30 +24,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that saves what changes in a store: all that has come during one transaction goes into
- * the next. What cannot be saved stays in memory, is tried again, and leaves the node only then.
+ * Saves what changes in a store: all that has come during one transaction goes into the next. What
+ * cannot be saved stays in memory, is tried again, and leaves the node only then.
  */
 final class Saver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Saver.class);
-  private static final long RETRY_MILLIS = 1_000;
+  private static final Duration RETRY = Duration.ofSeconds(1);
   private static final long CLOSE_MILLIS = 10_000;
 
-  /** The interval at which an idle saver checks that the database still has the saved data. */
-  private static final long LOOK_MILLIS = 1_000;
+  /** The interval at which an idle saver purges, and may check the database. */
+  private static final Duration IDLE = Duration.ofSeconds(1);
 
   private final LocalStore store;
   private final StoreDatabase database;
   private final Consumer<List<Part>> tell;
-  private final Thread thread;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition woken = lock.newCondition();
-  private final CountDownLatch closing = new CountDownLatch(1);
+  private final Duration checkInterval;
+  private final Lane lane;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private final CommitPace pace = new CommitPace();
   private final SaveWaiters waiters = new SaveWaiters();
+  private final AtomicBoolean isWoken = new AtomicBoolean();
   private volatile @Nullable CommitFailure failure;
-  private volatile boolean isWoken;
+  private volatile CompletableFuture<Void> told = CompletableFuture.allOf();
   private volatile boolean isClosing;
+
+  // From here on the lane's own.
+
+  private @Nullable Purger purger;
+  private boolean isFine = true;
+  private boolean isPaused;
+  private long savedAt = StoreLoop.now();
+  private long checkedAt = StoreLoop.now();
 
   /**
    * Starts.
@@ -57,23 +64,28 @@ final class Saver implements AutoCloseable {
    * @param tell is told of writes of this node when they are saved
    */
   public Saver(LocalStore store, StoreDatabase database, String name, Consumer<List<Part>> tell) {
+    this(store, database, name, tell, StoreResources.OWN);
+  }
+
+  Saver(
+      LocalStore store,
+      StoreDatabase database,
+      String name,
+      Consumer<List<Part>> tell,
+      StoreResources resources) {
     this.store = store;
     this.database = database;
     this.tell = tell;
-    this.thread = Daemon.thread("converge-store-saver-" + name, this::run);
-    thread.start();
+    this.checkInterval = resources.checkInterval();
+    this.lane = resources.database("converge-store-saver-" + name, ended);
+    lane.execute(() -> run(this::purger));
+    lane.repeat(IDLE, IDLE, () -> run(this::idle));
   }
 
   /** Signals that there is something to save. Cheap if already signalled. */
   public void wake() {
-    if (!isWoken) {
-      lock.lock();
-      try {
-        isWoken = true;
-        woken.signal();
-      } finally {
-        lock.unlock();
-      }
+    if (!isWoken.get() && isWoken.compareAndSet(false, true)) {
+      lane.execute(() -> run(() -> round(false)));
     }
   }
 
@@ -92,73 +104,79 @@ final class Saver implements AutoCloseable {
 
   /** Completes with true when {@code saved} does, or with false if saving fails before. */
   public CompletableFuture<Boolean> outcomeOf(CompletableFuture<Void> saved) {
-    return waiters.watch(saved);
+    CompletableFuture<Boolean> outcome = waiters.watch(saved);
+    if (stopped.getCount() == 0) {
+      waiters.fail();
+    }
+    return outcome;
   }
 
-  private void run() {
+  /** Completes when the writes that are saved now have been passed on to be sent. */
+  CompletionStage<Void> told() {
+    return told;
+  }
+
+  private void run(Runnable step) {
     try {
-      saveAll();
+      step.run();
     } catch (FencedException | Error e) {
       ended.complete(e);
+      end();
     }
   }
 
-  private void saveAll() {
-    Purger purger = new Purger(store, database, () -> System.nanoTime() / 1_000_000);
-    boolean isFine = true;
-    while (true) {
-      boolean isLast = isClosing;
-      if (isFine) {
-        boolean isIdle = !await();
-        isFine = look(isIdle);
-      }
-      pace.await(() -> isClosing);
-      isWoken = false;
-      List<LocalStore.Taken> taken = store.takeChanged();
-      pace.begin(taken.size());
-      isFine = taken.isEmpty() ? isFine : save(taken, isFine);
-      if (isLast) {
-        if (isFine) {
-          purger.finish();
-        }
-        return;
-      }
-      if (isFine) {
-        purger.run(() -> taken.isEmpty() && !isWoken && !isClosing);
-      }
+  private void end() {
+    lane.close();
+    stopped.countDown();
+    waiters.fail();
+  }
+
+  private Purger purger() {
+    if (purger == null) {
+      purger = new Purger(store, database, StoreLoop::now);
+    }
+    return purger;
+  }
+
+  private void idle() {
+    long now = StoreLoop.now();
+    if (!isWoken.get() && now - savedAt >= IDLE.toMillis() / 2) {
+      round(failure != null || now - checkedAt >= checkInterval.toMillis());
     }
   }
 
-  /** Waits for something to save; returns false if it is time to check the database instead. */
-  private boolean await() {
-    lock.lock();
+  /** Saves all changes in one transaction; {@code isAsking} adds a check of the database. */
+  private void round(boolean isAsking) {
+    if (isPaused) {
+      return;
+    }
+    if (isFine) {
+      look(isAsking);
+    }
+    pace.await(() -> isClosing);
+    isWoken.set(false);
+    List<LocalStore.Taken> taken = store.takeChanged();
+    pace.begin(taken.size());
+    isFine = taken.isEmpty() || save(taken, isFine);
+    if (!isFine) {
+      wake();
+    } else if (!isClosing) {
+      purger().run(() -> taken.isEmpty() && !isWoken.get() && !isClosing);
+    }
+  }
+
+  private void look(boolean isAsking) {
     try {
-      long left = TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS);
-      while (!isWoken && !isClosing && left > 0) {
-        left = woken.awaitNanos(left);
-      }
-      return left > 0;
-    } catch (InterruptedException e) {
-      isClosing = true;
-      return true;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private boolean look(boolean isIdle) {
-    try {
-      if (database.takeLost(isIdle)) {
+      if (database.takeLost(isAsking)) {
         LOG.error("The store's database has lost committed data; saving the entire store again");
         store.saveAgain();
       }
-      if (isIdle) {
+      if (isAsking) {
+        checkedAt = StoreLoop.now();
         recovered();
       }
-      return true;
     } catch (SQLException e) {
-      failed(e);
-      return true; // the next write or look tries again
+      failed(e); // the next write or look tries again
     }
   }
 
@@ -199,10 +217,14 @@ final class Saver implements AutoCloseable {
       return false;
     }
     recovered();
+    savedAt = StoreLoop.now();
+    CompletableFuture<Void> telling = new CompletableFuture<>();
+    told = telling;
     taken.forEach(each -> store.bucket(each.bucket()).saved(each.unsaved()));
     if (!own.isEmpty()) {
       tell.accept(own);
     }
+    telling.complete(null);
     return true;
   }
 
@@ -230,27 +252,35 @@ final class Saver implements AutoCloseable {
   }
 
   private void pause() {
-    try {
-      boolean unused = closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      isClosing = true;
-    }
+    isPaused = true;
+    lane.after(
+        RETRY,
+        () -> {
+          isPaused = false;
+          run(() -> round(false));
+        });
   }
 
   /** Saves what is left, once, and ends. */
   public void stop() {
-    closing.countDown();
-    lock.lock();
+    isClosing = true;
+    lane.execute(() -> run(this::lastRound));
     try {
-      isClosing = true;
-      woken.signalAll();
-    } finally {
-      lock.unlock();
-    }
-    try {
-      thread.join(CLOSE_MILLIS);
+      boolean unused = stopped.await(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void lastRound() {
+    try {
+      isPaused = false;
+      round(false);
+      if (isFine) {
+        purger().finish();
+      }
+    } finally {
+      end();
     }
   }
 

@@ -109,6 +109,16 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return isDeletion;
   }
 
+  /** Restores {@link #isDeletion} of a delta that was decoded, since the encoding lacks it. */
+  @SuppressWarnings("unchecked") // the result has the class and the kind of the argument
+  static <V> V markedIf(boolean isDeletion, V delta) {
+    return isDeletion && delta instanceof SequenceValue<?, ?> edit ? (V) edit.asDeletion() : delta;
+  }
+
+  private SequenceValue<S, C> asDeletion() {
+    return new SequenceValue<>(kind, causal, true);
+  }
+
   // Reading
 
   /** Returns whether the root was removed. One that has not come yet was not. */

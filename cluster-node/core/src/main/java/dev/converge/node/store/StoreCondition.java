@@ -1,32 +1,40 @@
 package dev.converge.node.store;
 
 import dev.converge.pekko.journal.CommitFailure;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a store can take writes, for the node's health. Thread-safe. */
 public final class StoreCondition {
-  private final LocalStore local;
-  private final @Nullable Saver saver;
+  private final BooleanSupplier isHeapFull;
+  private final Supplier<@Nullable CommitFailure> failure;
+  private final boolean isSuspendable;
   private volatile @Nullable String suspension;
 
-  StoreCondition(LocalStore local, @Nullable Saver saver) {
-    this.local = local;
-    this.saver = saver;
+  /** Creates a condition; {@code isSuspendable} tells whether writes may need the local disk. */
+  StoreCondition(
+      BooleanSupplier isHeapFull,
+      Supplier<@Nullable CommitFailure> failure,
+      boolean isSuspendable) {
+    this.isHeapFull = isHeapFull;
+    this.failure = failure;
+    this.isSuspendable = isSuspendable;
   }
 
   /** Returns why the store's database does not commit; null if it does. */
   public @Nullable CommitFailure failure() {
-    return saver == null ? null : saver.failure();
+    return failure.get();
   }
 
   /** Returns whether writes that need more memory are refused. May run a garbage collection. */
   public boolean isHeapFull() {
-    return local.isHeapFull();
+    return isHeapFull.getAsBoolean();
   }
 
   /** Refuses updates for lack of disk space, while removals continue; null ends that. */
   public void suspendWrites(@Nullable String reason) {
-    suspension = saver == null ? null : reason;
+    suspension = isSuspendable ? reason : null;
   }
 
   /** Throws if an update must be refused, before it changes anything. */

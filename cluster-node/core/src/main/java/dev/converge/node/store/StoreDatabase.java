@@ -11,6 +11,8 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.PartitionTables;
+import dev.converge.pekko.journal.TableAccess;
 import dev.converge.pekko.journal.Tables;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -74,7 +76,7 @@ public final class StoreDatabase implements AutoCloseable {
   /** All that is in it is in memory anyway. */
   private static final int CACHE_KIB = 4_096;
 
-  private final Tables tables;
+  private final TableAccess tables;
   private final boolean isLogging;
   private final LogWindow log = new LogWindow();
 
@@ -94,7 +96,7 @@ public final class StoreDatabase implements AutoCloseable {
   private final AtomicLong nextNumber = new AtomicLong(1);
   private final IdleTable idle;
 
-  private StoreDatabase(Tables tables, boolean isLogging) {
+  private StoreDatabase(TableAccess tables, boolean isLogging) {
     this.tables = tables;
     this.isLogging = isLogging;
     this.idle = new IdleTable(tables);
@@ -152,6 +154,11 @@ public final class StoreDatabase implements AutoCloseable {
     } catch (SQLException | JournalException e) {
       throw new StoreDatabaseException("store database error: " + e.getMessage(), e);
     }
+  }
+
+  /** Returns the database in a partition's tables, which have no log. */
+  static StoreDatabase in(PartitionTables tables) {
+    return new StoreDatabase(tables, false);
   }
 
   private void mark() throws SQLException {

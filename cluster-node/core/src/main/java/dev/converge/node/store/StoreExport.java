@@ -10,7 +10,8 @@ import java.util.Deque;
 
 /**
  * A store as it was at one moment, to be read once: as rows that {@link StoreDatabase#add} takes.
- * Costs memory for what is written meanwhile. Not thread-safe.
+ * Costs memory for what is written meanwhile. In a region, each bucket has its own moment. Not
+ * thread-safe.
  */
 public final class StoreExport {
   private static final int PIECE_BYTES = 1 << 20;
@@ -21,28 +22,44 @@ public final class StoreExport {
     void take(StoreRow row) throws IOException;
   }
 
-  private final Deque<ORMap<String, Variant>> buckets = new ArrayDeque<>(Buckets.COUNT);
+  /** Gives all rows to a taker. */
+  interface Source {
+    void each(Taker taker) throws IOException;
+  }
+
+  private final Source source;
+
+  StoreExport(Source source) {
+    this.source = source;
+  }
 
   /** Captures the state that peers may see, which in a durable store is the saved state. */
-  StoreExport(LocalStore store) {
+  static StoreExport of(LocalStore store) {
+    Deque<ORMap<String, Variant>> buckets = new ArrayDeque<>(Buckets.COUNT);
     for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
       buckets.add(store.bucket(bucket).shared().state());
     }
+    return new StoreExport(
+        taker -> {
+          while (!buckets.isEmpty()) {
+            rowsOf(Buckets.COUNT - buckets.size(), buckets.remove(), taker);
+          }
+        });
   }
 
   /** Gives all rows, those of a bucket one after the other; one is in memory at a time. */
   public void each(Taker taker) throws IOException {
-    while (!buckets.isEmpty()) {
-      int bucket = Buckets.COUNT - buckets.size();
-      ORMap<String, Variant> state = buckets.remove();
-      if (!Buckets.context(state).isEmpty()) {
-        taker.take(new StoreRow(bucket, StoreRows.SEEN, BucketCodec.encodeSeen(state)));
-        DeltaSlicer.<IOException>each(
-            state,
-            DotRuns.of(Buckets.store(state)),
-            PIECE_BYTES,
-            piece -> taker.take(new StoreRow(bucket, StoreRows.DELTA, BucketCodec.encode(piece))));
-      }
+    source.each(taker);
+  }
+
+  static void rowsOf(int bucket, ORMap<String, Variant> state, Taker taker) throws IOException {
+    if (!Buckets.context(state).isEmpty()) {
+      taker.take(new StoreRow(bucket, StoreRows.SEEN, BucketCodec.encodeSeen(state)));
+      DeltaSlicer.<IOException>each(
+          state,
+          DotRuns.of(Buckets.store(state)),
+          PIECE_BYTES,
+          piece -> taker.take(new StoreRow(bucket, StoreRows.DELTA, BucketCodec.encode(piece))));
     }
   }
 }

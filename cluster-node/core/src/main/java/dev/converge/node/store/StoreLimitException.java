@@ -16,7 +16,7 @@ public final class StoreLimitException extends StoreException {
 
   private final Limit limit;
 
-  private StoreLimitException(Limit limit, String message) {
+  StoreLimitException(Limit limit, String message) {
     super(message);
     this.limit = limit;
   }

@@ -3,6 +3,7 @@ package dev.converge.node.store;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.StoreSync.Outgoing;
+import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage;
 import dev.converge.node.store.sync.StoreMessage.Part;
@@ -10,7 +11,6 @@ import dev.converge.node.store.sync.StoreMessage.Sender;
 import dev.converge.node.store.sync.StoreSerializer;
 import dev.converge.node.store.type.WireFormatException;
 import dev.converge.pekko.peer.PeerTransport;
-import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.util.ByteString;
@@ -27,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link StoreSync} on a thread of its own, with its messages and timers. Whenever a
- * peer's connection changes, the peer is treated as new, so that messages in flight are repeated.
+ * Runs the {@link StoreSync} on a lane of its own, with its messages and timers. Whenever a peer's
+ * connection changes, the peer is treated as new, so that messages in flight are repeated.
  * Thread-safe.
  */
 final class StoreLoop implements AutoCloseable {
@@ -43,7 +42,8 @@ final class StoreLoop implements AutoCloseable {
   private final LocalStore store;
   private final StoreSync exchange;
   private final Sender self;
-  private final Worker thread;
+  private final BucketRange buckets;
+  private final Lane thread;
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
   /** True while a notification of writes has been sent to the thread but not yet processed. */
@@ -72,11 +72,13 @@ final class StoreLoop implements AutoCloseable {
       Writer writer,
       long process,
       int nodes,
+      StoreResources resources,
       CompletableFuture<Throwable> ended) {
     this.store = store;
-    this.exchange = new StoreSync(store, writer, nodes);
+    this.exchange = new StoreSync(store, writer, nodes, resources.firstRequest());
+    this.buckets = resources.buckets();
     this.self = new Sender(writer.replica().name(), process, 0);
-    this.thread = new Worker("converge-store-exchange", 1, ended);
+    this.thread = resources.exchange("converge-store-exchange", ended);
   }
 
   /** Adds a transport. A message takes the first one that reaches its peer. */
@@ -153,11 +155,7 @@ final class StoreLoop implements AutoCloseable {
   }
 
   private void execute(Runnable task) {
-    try {
-      thread.execute(task);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("dropping a task because the store is closed");
-    }
+    thread.execute(task);
   }
 
   // On the thread
@@ -191,7 +189,7 @@ final class StoreLoop implements AutoCloseable {
     if (isFlushDue && !isCoalescing && exchange.wantsWrites()) {
       isFlushDue = false;
       isCoalescing = true;
-      var unused = thread.schedule(this::coalesced, COALESCING.toMillis(), TimeUnit.MILLISECONDS);
+      thread.after(COALESCING, this::coalesced);
       isFlushTold.set(false);
       List<Part> parts = new ArrayList<>();
       for (LocalStore.Taken taken : store.takeChanged()) {
@@ -230,7 +228,8 @@ final class StoreLoop implements AutoCloseable {
   private void send(Outgoing outgoing) {
     PeerTransport transport = transportTo(outgoing.peer());
     if (transport != null) {
-      transport.send(outgoing.peer(), SERIALIZER.toBinary(new StoreMessage(self, outgoing.body())));
+      transport.send(
+          outgoing.peer(), SERIALIZER.toBinary(new StoreMessage(self, outgoing.body()), buckets));
     }
   }
 
@@ -241,6 +240,6 @@ final class StoreLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 }

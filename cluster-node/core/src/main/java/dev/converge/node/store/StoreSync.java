@@ -185,6 +185,12 @@ final class StoreSync {
    * @param nodes how many nodes are configured
    */
   public StoreSync(LocalStore store, Writer writer, int nodes) {
+    this(store, writer, nodes, 0);
+  }
+
+  /** Creates a state machine whose requests are numbered after {@code lastNumber}. */
+  StoreSync(LocalStore store, Writer writer, int nodes, long lastNumber) {
+    this.lastNumber = lastNumber;
     this.store = store;
     this.writer = writer;
     this.nodes = nodes;

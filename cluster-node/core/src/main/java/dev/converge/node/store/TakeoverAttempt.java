@@ -103,6 +103,7 @@ final class TakeoverAttempt {
 
   /** Returns the delta of step 3. */
   BoundedCounterValue finish(BoundedCounterValue counter, Writer writer) {
+    refusal = null; // in a region, a step may run again
     RightsLedger ledger = counter.ledger();
     for (ReplicaId other : ledger.claimants(from)) {
       if (!other.equals(writer.replica()) && !isRetired.test(other.name())) {

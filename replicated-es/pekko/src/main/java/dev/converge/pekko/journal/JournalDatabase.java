@@ -624,6 +624,10 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return connections.read(what, query);
   }
 
+  JournalConnections connections() {
+    return connections;
+  }
+
   CommitQueue commits() {
     return commits;
   }

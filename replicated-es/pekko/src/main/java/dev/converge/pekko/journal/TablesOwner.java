@@ -25,20 +25,27 @@ final class TablesOwner {
 
   private boolean hasLost;
 
-  /** Makes this process the owner, with the transaction of {@code connection}. */
-  synchronized void claim(Connection connection) throws SQLException {
+  /**
+   * Makes this process the owner, with the transaction of {@code connection}.
+   *
+   * @return the number of the previous owner; 0 if there was none
+   */
+  synchronized long claim(Connection connection) throws SQLException {
+    long step = ThreadLocalRandom.current().nextLong(1, 1L << 32);
     LogInserts.run(
         connection, "INSERT INTO \"tables_owner\" VALUES (1, 0, 0) ON CONFLICT DO NOTHING");
-    LogInserts.run(
-        connection,
-        "UPDATE \"tables_owner\" SET \"owner\" = \"owner\" + ?",
-        ThreadLocalRandom.current().nextLong(1, 1L << 32));
+    LogInserts.run(connection, "UPDATE \"tables_owner\" SET \"owner\" = \"owner\" + ?", step);
     try (PreparedStatement query = connection.prepareStatement(READ);
         ResultSet row = query.executeQuery()) {
       row.next();
       owner = row.getLong(1);
       commits = row.getLong(2);
     }
+    return owner - step;
+  }
+
+  synchronized long number() {
+    return owner;
   }
 
   /**

@@ -15,8 +15,13 @@ import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.DistributedData.Change;
 import dev.converge.node.store.DistributedData.Subscription;
 import dev.converge.node.store.Entry;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -59,14 +64,15 @@ public final class StoreChanges {
         following(
             call,
             outbox ->
-                store.subscribePrefix(
+                subscribe(
+                    store,
                     prefix,
                     change -> outbox.put(change.key(), () -> EventStream.event(shown(change))),
-                    keys ->
+                    (present, keys) ->
                         outbox.put(
                             ALL,
                             () ->
-                                EventStream.event(present(store, prefix).put("keys", keys))
+                                EventStream.event(present.get().put("keys", keys))
                                     .named("present")))));
   }
 
@@ -82,6 +88,7 @@ public final class StoreChanges {
               Outbox<String, Supplier<EventStream.Event>> outbox = new Outbox<>(backlog);
               CompletionStage<Subscription> subscription =
                   call.allowance().subscribe(() -> completedFuture(subscribe.apply(outbox)));
+              subscription.thenCompose(Subscription::ended).thenRun(outbox::close);
               return Source.completionStage(subscription)
                   .flatMapConcat(begun -> outbox.read())
                   .watchTermination(
@@ -99,16 +106,29 @@ public final class StoreChanges {
   }
 
   /**
-   * Builds the data of the {@code present} event: the state of the key that equals the prefix,
-   * which is usually absent. So a client that does not look at the names of events, and takes this
-   * for a change, learns nothing wrong.
+   * Subscribes to a prefix.
+   *
+   * @param present gets the data of the {@code present} event, and the number of keys. The data is
+   *     the state of the key that equals the prefix, which is usually absent. So a client that does
+   *     not look at the names of events, and takes this for a change, learns nothing wrong
    */
-  public static ObjectNode present(DistributedData store, String prefix) {
-    return store.keys(prefix, "", 1).stream()
-        .filter(first -> first.key().equals(prefix))
-        .map(first -> (ObjectNode) shown(first).tree())
-        .findFirst()
-        .orElseGet(() -> absent(prefix));
+  public static Subscription subscribe(
+      DistributedData store,
+      String prefix,
+      Consumer<Change> listener,
+      ObjIntConsumer<Supplier<ObjectNode>> present) {
+    AtomicReference<Change> exact = new AtomicReference<>(new Change(prefix, Optional.empty()));
+    Supplier<ObjectNode> data =
+        () -> (ObjectNode) shown(Objects.requireNonNull(exact.get())).tree();
+    return store.subscribePrefix(
+        prefix,
+        change -> {
+          if (change.key().equals(prefix)) {
+            exact.set(change);
+          }
+          listener.accept(change);
+        },
+        keys -> present.accept(data, keys));
   }
 
   /** Renders a change like a GET response, or as absent. */

@@ -9,6 +9,7 @@ import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.EventStream;
+import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.LargeAnswers;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
@@ -21,6 +22,7 @@ import dev.converge.node.json.LazyJson;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
+import dev.converge.node.store.RegionStore;
 import dev.converge.node.store.StoreType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +71,7 @@ public final class StoreRoutes {
             "/v1/data/{key}",
             Access.WRITE,
             call -> requests.once(call, () -> writes.post(call)))
-        .add("GET", "/v1/data/{key}", Access.READ, this::get)
+        .add("GET", "/v1/data/{key}", Access.READ, this::hostOf, this::get)
         .add(
             "DELETE",
             "/v1/data/{key}",
@@ -84,6 +86,13 @@ public final class StoreRoutes {
         .add(
             "POST", "/v1/data", Access.WRITE, call -> requests.once(call, () -> writes.batch(call)))
         .add("GET", "/v1/data", Access.READ, this::keys);
+  }
+
+  /** A value is rendered at its host, so that a large one is never decoded on another worker. */
+  private int hostOf(Call call) {
+    return store instanceof RegionStore region
+        ? region.partitionOf(call.key("key"))
+        : HostedAt.HERE;
   }
 
   private CompletionStage<HttpResponse> get(Call call) {
@@ -143,15 +152,31 @@ public final class StoreRoutes {
     call.onlyQuery("prefix", "after", "limit", "values", NumbersAsText.PARAMETER);
     boolean values = call.query("values", "false").equals("true");
     int limit = call.number("limit", 1_000, 1, MAX_PAGE);
+    List<String> prefixes = call.who().scopes().keysWithin(call.query("prefix", ""));
+    if (store instanceof RegionStore region) {
+      return region
+          .page(prefixes, call.query("after", ""), limit, values ? MAX_PAGE_CHARS : 0)
+          .handle(StoreProblems.orElse(page -> list(call, page.entries(), page.next(), values)))
+          .thenCompose(Function.identity());
+    }
     List<Entry> entries = new ArrayList<>();
-    for (String part : call.who().scopes().keysWithin(call.query("prefix", ""))) {
+    for (String part : prefixes) {
       if (entries.size() < limit) {
         entries.addAll(store.keys(part, call.query("after", ""), limit - entries.size()));
       }
     }
+    Optional<String> end =
+        entries.size() < limit ? Optional.empty() : Optional.of(entries.get(limit - 1).key());
+    return list(call, entries, end, values);
+  }
+
+  /** Renders a page; {@code end} is the key after which there may be more than these entries. */
+  private static CompletionStage<HttpResponse> list(
+      Call call, List<Entry> entries, Optional<String> end, boolean values) {
     List<Entry> page = values ? fitting(entries) : entries;
-    boolean isLast = page.size() == entries.size() && entries.size() < limit;
-    JsonNode next = isLast ? NullNode.instance : Json.text(page.get(page.size() - 1).key());
+    Optional<String> last =
+        page.size() == entries.size() ? end : Optional.of(page.get(page.size() - 1).key());
+    JsonNode next = last.<JsonNode>map(Json::text).orElse(NullNode.instance);
     Map<String, LazyJson> body = new LinkedHashMap<>();
     // Each form is made when it is written, as it takes several times the heap of its entry.
     body.put(

@@ -32,11 +32,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /** Operations on the store: one, a removal, or a batch of them. */
 final class StoreWrites {
   private static final int MAX_BATCH = 1_000;
-  private static final String DELETED = "deleted";
 
   private final DistributedData store;
 
@@ -56,9 +56,16 @@ final class StoreWrites {
 
   CompletionStage<Outcome> post(Call call) {
     Consistency consistency = level(call);
-    return operation(call.who(), call.key("key"), call.fields())
-        .run(store, consistency)
-        .thenApply(done -> answer(call, done));
+    String key = call.key("key");
+    JsonNode body = call.json();
+    Operation<?> operation = operation(call.who(), key, Fields.of("the body", body));
+    HostedWrites hosted = HostedWrites.of(store, List.of(body));
+    if (hosted == null) {
+      return operation.run(store, consistency).thenApply(done -> answer(call, done));
+    }
+    CompletionStage<WriteDone> written = hosted.update(operation.key(), body);
+    hosted.send(call, consistency);
+    return written.thenApply(done -> answer(call, done));
   }
 
   CompletionStage<Outcome> delete(Call call) {
@@ -88,11 +95,10 @@ final class StoreWrites {
         .handle(
             (wasThere, error) -> {
               QuorumNotReachedException late = StoreProblems.late(error);
-              if (late == null ? !wasThere : late.result().filter(TRUE::equals).isEmpty()) {
-                throw StoreProblems.noKey(key);
-              }
-              return new WriteDone(
-                  key, Json.object().put("key", key).put(DELETED, true), null, late);
+              return WriteDone.deleted(
+                  key,
+                  late == null ? wasThere : late.result().filter(TRUE::equals).isPresent(),
+                  late);
             });
   }
 
@@ -101,7 +107,7 @@ final class StoreWrites {
     ObjectNode result = ShownValues.results(call, List.of(done)).get(0);
     if (done.late() == null) {
       HttpResponse answer =
-          result.has(DELETED) ? Answers.noContent() : Answers.afterWrite(call, result);
+          result.has(WriteDone.DELETED) ? Answers.noContent() : Answers.afterWrite(call, result);
       return Outcome.done(Answers.seen(call, answer, seen));
     }
     HttpResponse answer =
@@ -121,22 +127,26 @@ final class StoreWrites {
   /**
    * Runs operations in order; a failure does not stop later ones. An operation that waits for other
    * nodes finishes before the next starts; the others are saved together, since a transaction each
-   * would dominate the time.
+   * would dominate the time. In a region, all start at once, in order for each key.
    */
   CompletionStage<Outcome> batch(Call call) {
     Consistency consistency = level(call);
-    boolean isLocal = consistency.equals(Consistency.LOCAL);
     List<CompletableFuture<WriteDone>> results = new ArrayList<>();
     CompletionStage<?> last = CompletableFuture.completedFuture(null);
     List<JsonNode> operations = Batches.of(call, "operations", MAX_BATCH);
+    HostedWrites hosted = HostedWrites.of(store, operations);
+    boolean isAtOnce = hosted != null || consistency.equals(Consistency.LOCAL);
     for (int i = 0; i < operations.size(); i++) {
       String where = "operation " + i;
       JsonNode each = operations.get(i);
       CompletableFuture<WriteDone> done =
-          last.thenCompose(before -> one(call.who(), where, each, consistency))
+          last.thenCompose(before -> one(call.who(), where, each, consistency, hosted))
               .toCompletableFuture();
       results.add(done);
-      last = isLocal ? last : done;
+      last = isAtOnce ? last : done;
+    }
+    if (hosted != null) {
+      hosted.send(call, consistency);
     }
     return all(results).thenApply(done -> answer(call, done));
   }
@@ -147,7 +157,11 @@ final class StoreWrites {
   }
 
   private CompletionStage<WriteDone> one(
-      Principal who, String where, JsonNode node, Consistency consistency) {
+      Principal who,
+      String where,
+      JsonNode node,
+      Consistency consistency,
+      @Nullable HostedWrites hosted) {
     CompletionStage<WriteDone> result;
     try {
       Fields fields = Fields.of(where, node);
@@ -155,9 +169,13 @@ final class StoreWrites {
       ScopeCheck.key(who, key);
       if (fields.flag("delete", false)) {
         fields.end();
-        result = delete(key, consistency);
+        result = hosted == null ? delete(key, consistency) : hosted.delete(key);
       } else {
-        result = operation(who, key, fields).run(store, consistency);
+        Operation<?> operation = operation(who, key, fields);
+        result =
+            hosted == null
+                ? operation.run(store, consistency)
+                : hosted.update(operation.key(), node);
       }
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
@@ -214,11 +232,7 @@ final class StoreWrites {
               (value, error) -> {
                 QuorumNotReachedException late = StoreProblems.late(error);
                 V written = late == null ? value : written(late);
-                return new WriteDone(
-                    key.name(),
-                    Json.object().put("key", key.name()).put("type", key.type().name()),
-                    key.type().lazyJson(written),
-                    late);
+                return WriteDone.updated(key, key.type().lazyJson(written), late);
               });
     }
 

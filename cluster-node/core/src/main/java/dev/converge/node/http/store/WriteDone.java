@@ -3,7 +3,9 @@ package dev.converge.node.http.store;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
+import dev.converge.node.store.Key;
 import dev.converge.node.store.QuorumNotReachedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +24,21 @@ record WriteDone(
     ObjectNode result,
     @Nullable LazyJson value,
     @Nullable QuorumNotReachedException late) {
+  static final String DELETED = "deleted";
+
+  static WriteDone updated(Key<?> key, LazyJson value, @Nullable QuorumNotReachedException late) {
+    ObjectNode result = Json.object().put("key", key.name()).put("type", key.type().name());
+    return new WriteDone(key.name(), result, value, late);
+  }
+
+  /** Returns a deletion; throws a {@link Problem} 404 if the key was not there. */
+  static WriteDone deleted(String key, boolean wasThere, @Nullable QuorumNotReachedException late) {
+    if (!wasThere) {
+      throw StoreProblems.noKey(key);
+    }
+    return new WriteDone(key, Json.object().put("key", key).put(DELETED, true), null, late);
+  }
+
   static WriteDone problem(Problem problem) {
     return new WriteDone(null, problem.json(), null, null);
   }

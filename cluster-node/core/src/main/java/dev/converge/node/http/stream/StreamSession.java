@@ -234,26 +234,36 @@ final class StreamSession {
 
   private Runnable key(Followed of, String key) {
     of.loaded.complete(null);
-    return store.subscribe(
-            key, change -> tell(of, "", () -> EventStream.event(StoreChanges.shown(change))))
-        ::close;
+    return follow(
+        of,
+        store.subscribe(
+            key, change -> tell(of, "", () -> EventStream.event(StoreChanges.shown(change)))));
   }
 
   /** Subscribes to a prefix, with one subject per key so that each key's newest value is sent. */
   private Runnable prefix(Followed of, String prefix) {
-    return store.subscribePrefix(
+    return follow(
+        of,
+        StoreChanges.subscribe(
+            store,
             prefix,
             change -> tell(of, change.key(), () -> EventStream.event(StoreChanges.shown(change))),
-            keys -> {
-              put(of, "", () -> List.of(LazyJson.of(present(of, prefix, keys))));
+            (data, keys) -> {
+              put(of, "", () -> List.of(LazyJson.of(present(of, data.get(), keys))));
               of.loaded.complete(null);
-            })
-        ::close;
+            }));
   }
 
-  private ObjectNode present(Followed of, String prefix, int keys) {
-    ObjectNode node =
-        (ObjectNode) of.message(EventStream.event(StoreChanges.present(store, prefix))).tree();
+  /** Tells the client if the store ends a subscription; returns the action that closes it. */
+  private Runnable follow(Followed of, DistributedData.Subscription subscription) {
+    subscription
+        .ended()
+        .thenRun(() -> ended(of, Problem.unavailable("the store is unavailable; subscribe again")));
+    return subscription::close;
+  }
+
+  private static ObjectNode present(Followed of, ObjectNode data, int keys) {
+    ObjectNode node = (ObjectNode) of.message(EventStream.event(data)).tree();
     node.putObject("present").put("keys", keys);
     return node;
   }

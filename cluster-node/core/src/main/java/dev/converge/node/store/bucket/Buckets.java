@@ -35,6 +35,11 @@ public final class Buckets {
     return hash & COUNT - 1;
   }
 
+  /** Returns the partition that holds a bucket in a region: each has a contiguous range. */
+  public static int partitionOf(int bucket, int partitions) {
+    return bucket * partitions / COUNT;
+  }
+
   /** Returns the delta of {@code store}, which has also seen {@code replaced}. */
   public static ORMap<String, Variant> delta(
       DotMap<String, DotStore> store, Collection<Dot> replaced) {

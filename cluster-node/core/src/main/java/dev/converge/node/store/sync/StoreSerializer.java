@@ -6,6 +6,7 @@ import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
@@ -58,6 +59,9 @@ public final class StoreSerializer extends SerializerWithStringManifest {
   private static final int CLOSE = 10;
   private static final int CLOSED = 11;
 
+  /** Sent only between the partitions of regions, so releases without regions never see it. */
+  private static final int RANGE_DIGESTS = 12;
+
   @Override
   public int identifier() {
     return IDENTIFIER;
@@ -73,16 +77,21 @@ public final class StoreSerializer extends SerializerWithStringManifest {
 
   @Override
   public byte[] toBinary(Object o) {
+    return toBinary(o, BucketRange.ALL);
+  }
+
+  /** Encodes a message of a store that holds only these buckets. */
+  public byte[] toBinary(Object o, BucketRange buckets) {
     StoreMessage message = (StoreMessage) o;
     BinaryWriter out = new BinaryWriter(256);
     Sender from = message.from();
     StoreForm.write(out).writeString(from.name()).writeVarint(from.process());
     out.writeLong(from.system());
-    write(out, message.body());
+    write(out, message.body(), buckets);
     return out.toByteArray();
   }
 
-  private static void write(BinaryWriter out, Body body) {
+  private static void write(BinaryWriter out, Body body, BucketRange buckets) {
     if (body instanceof Push push) {
       out.writeByte(PUSH).writeVarint(push.batch()).writeBoolean(push.isAwaited());
       writeAll(out, push.parts(), StoreSerializer::writePart);
@@ -93,8 +102,12 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     } else if (body instanceof Equal equal) {
       out.writeByte(EQUAL).writeBoolean(equal.isAll());
     } else if (body instanceof Digests digests) {
-      out.writeByte(DIGESTS);
-      for (long digest : digests.digests()) {
+      if (buckets.equals(BucketRange.ALL)) {
+        out.writeByte(DIGESTS);
+      } else {
+        out.writeByte(RANGE_DIGESTS).writeVarint(buckets.first()).writeVarint(buckets.end());
+      }
+      for (long digest : digests.digests().subList(buckets.first(), buckets.end())) {
         out.writeLong(digest);
       }
       out.writeBytes(digests.partial().toByteArray());
@@ -180,7 +193,8 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       case PUSH_ACK -> new PushAck(in.readNatural());
       case COMPARE -> new Compare(in.readLong());
       case EQUAL -> new Equal(in.readBoolean());
-      case DIGESTS -> digests(in);
+      case DIGESTS -> digests(in, BucketRange.ALL);
+      case RANGE_DIGESTS -> digests(in, new BucketRange(bucket(in), in.readInt(Buckets.COUNT)));
       case ASK -> new Ask(in.readNatural(), readAll(in, 2, i -> new Place(bucket(i), dot(i))));
       case PAGES -> new Pages(in.readNatural(), readAll(in, 4, StoreSerializer::page));
       case WANT -> new Want(in.readNatural(), readAll(in, 2, StoreSerializer::wanted));
@@ -196,10 +210,10 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     };
   }
 
-  private static Digests digests(BinaryReader in) {
+  private static Digests digests(BinaryReader in, BucketRange buckets) {
     List<Long> digests = new ArrayList<>(Buckets.COUNT);
     for (int i = 0; i < Buckets.COUNT; i++) {
-      digests.add(in.readLong());
+      digests.add(buckets.contains(i) ? in.readLong() : 0L);
     }
     return new Digests(digests, BitSet.valueOf(in.readBytes()));
   }

@@ -1,0 +1,250 @@
+package dev.converge.node.store;
+
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds a worker's subscriptions from one partition. One long poll brings the names of the changed
+ * keys, and the values of those with subscribers are then read, one request at a time so that none
+ * goes back. If the poll cannot resume, as after a move, all subscribed keys are read again, and
+ * the {@link Audience} reports those that differ. Thread-safe; the state belongs to the lane.
+ */
+final class Follower {
+  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+  private static final String SERVICE = "store-changes/1";
+  private static final Duration POLL = Duration.ofSeconds(10);
+
+  /** Changes that follow each other more closely are reported together. */
+  private static final Duration COALESCING = Duration.ofMillis(10);
+
+  private static final Duration RETRY = Duration.ofMillis(250);
+
+  /** Subscriptions end after an outage of this length, instead of silently going stale. */
+  private static final Duration OUTAGE_LIMIT = Duration.ofSeconds(30);
+
+  private static final int PAGE = 500;
+
+  /** The listing of a prefix, for a new subscription or for all. */
+  private static final class Scan {
+    final String prefix;
+    final List<Watch> newcomers;
+    String after = "";
+    int keys;
+
+    Scan(String prefix, List<Watch> newcomers) {
+      this.prefix = prefix;
+      this.newcomers = newcomers;
+    }
+  }
+
+  private final int partition;
+  private final StoreCalls calls;
+  private final RegionReads reads;
+  private final RegionLists lists;
+  private final Lane lane;
+  private final Audience audience = new Audience();
+
+  /** The keys to read, each with the subscriptions that wait for its first value. */
+  private final Map<String, List<Watch>> due = new LinkedHashMap<>();
+
+  private final Deque<Scan> scans = new ArrayDeque<>();
+  private ChangeLog.Token token = ChangeLog.Token.NONE;
+  private boolean isPolling;
+  private boolean isReading;
+
+  /** When the poll and the reads last succeeded or began, in {@link StoreLoop#now} time. */
+  private long polledAt;
+
+  private long readAt;
+
+  Follower(int partition, StoreCalls calls, RegionReads reads, RegionLists lists, Lane lane) {
+    this.partition = partition;
+    this.calls = calls;
+    this.reads = reads;
+    this.lists = lists;
+    this.lane = lane;
+  }
+
+  /** Registers the hosts' side of the poll. */
+  static void serve(StoreCalls calls) {
+    calls.serve(
+        SERVICE,
+        (share, in) -> {
+          ChangeLog.Token after = token(in);
+          return share
+              .whileOpen(share.changes.await(after, POLL))
+              .thenApply(hasNews -> out -> write(out, share.changes.after(after)));
+        });
+  }
+
+  void add(Watch watch) {
+    lane.execute(
+        () -> {
+          audience.add(watch);
+          if (watch.isPrefix) {
+            scans.add(new Scan(watch.name, List.of(watch)));
+          } else {
+            mark(watch.name).add(watch);
+          }
+          if (!isPolling) {
+            isPolling = true;
+            polledAt = StoreLoop.now();
+            poll();
+          }
+          startReading();
+        });
+    watch.ended().thenRun(() -> lane.execute(() -> remove(watch)));
+  }
+
+  private void remove(Watch watch) {
+    audience.remove(watch);
+    scans.removeIf(scan -> scan.newcomers.contains(watch));
+    if (audience.isEmpty()) {
+      scans.clear();
+      due.clear();
+    }
+  }
+
+  private List<Watch> mark(String key) {
+    return due.computeIfAbsent(key, it -> new ArrayList<>(0));
+  }
+
+  private void poll() {
+    if (audience.isEmpty()) {
+      isPolling = false;
+      token = ChangeLog.Token.NONE;
+      return;
+    }
+    calls
+        .await(partition, SERVICE, write(new BinaryWriter(), token), POLL)
+        .thenApply(Follower::news)
+        .whenCompleteAsync(
+            (news, error) -> {
+              if (error == null) {
+                polledAt = StoreLoop.now();
+                take(news);
+              } else {
+                failed(polledAt, error);
+              }
+              lane.after(error == null ? COALESCING : RETRY, this::poll);
+            },
+            lane);
+  }
+
+  private void take(ChangeLog.News news) {
+    if (news.isComplete()) {
+      news.keys().stream().filter(audience::wants).forEach(this::mark);
+    } else if (!token.equals(ChangeLog.Token.NONE)) {
+      audience.keys().forEach(this::mark);
+      scans.removeIf(scan -> scan.newcomers.isEmpty());
+      audience.prefixes().forEach(prefix -> scans.add(new Scan(prefix, List.of())));
+    }
+    token = news.next();
+    startReading();
+  }
+
+  private void startReading() {
+    if (!isReading) {
+      isReading = true;
+      readAt = StoreLoop.now();
+      lane.execute(this::read);
+    }
+  }
+
+  /** Reads a page of changes and a page of a listing, so that neither holds up the other. */
+  private void read() {
+    // Without a token, a change after the read would be missed.
+    if (token.equals(ChangeLog.Token.NONE) || (due.isEmpty() && scans.isEmpty())) {
+      isReading = false;
+      return;
+    }
+    try {
+      report(due.keySet().stream().limit(PAGE).toList(), List.of());
+      scan();
+      readAt = StoreLoop.now();
+      lane.execute(this::read);
+    } catch (RuntimeException e) {
+      failed(readAt, e);
+      lane.after(RETRY, this::read);
+    }
+  }
+
+  private void scan() {
+    Scan scan = scans.peek();
+    if (scan == null) {
+      return;
+    }
+    List<String> keys =
+        StoreCalls.join(lists.names(partition, List.of(scan.prefix), scan.after, PAGE, false))
+            .stream()
+            .map(RegionLists.Listed::key)
+            .toList();
+    report(keys, scan.newcomers);
+    scans.remove();
+    scan.keys += keys.size();
+    if (keys.size() == PAGE) {
+      scan.after = keys.get(PAGE - 1);
+      scans.add(scan);
+    } else {
+      scan.newcomers.forEach(watch -> watch.listed(scan.keys));
+    }
+  }
+
+  private void report(List<String> keys, List<Watch> newcomers) {
+    int done = 0;
+    while (done < keys.size()) {
+      for (DistributedData.Change change :
+          StoreCalls.join(reads.first(partition, keys.subList(done, keys.size())))) {
+        List<Watch> waiting = new ArrayList<>(newcomers);
+        waiting.addAll(Objects.requireNonNullElse(due.remove(change.key()), List.of()));
+        audience.tell(change, waiting);
+        done++;
+      }
+    }
+  }
+
+  private void failed(long since, Throwable error) {
+    if (StoreLoop.now() - since > OUTAGE_LIMIT.toMillis() && !audience.isEmpty()) {
+      LOG.warn(
+          "ending the subscriptions to the store in partition {}: {}",
+          partition,
+          Failures.cause(error).getMessage());
+      audience.all().forEach(Watch::close);
+    }
+  }
+
+  /** Stops reading. The caller ends the subscriptions. */
+  void close() {
+    lane.close();
+  }
+
+  private static BinaryWriter write(BinaryWriter out, ChangeLog.Token token) {
+    return out.writeLong(token.opening()).writeVarint(token.count());
+  }
+
+  private static ChangeLog.Token token(BinaryReader in) {
+    return new ChangeLog.Token(in.readLong(), in.readNatural());
+  }
+
+  private static void write(BinaryWriter out, ChangeLog.News news) {
+    write(out, news.next()).writeBoolean(news.isComplete());
+    StoreWire.writeAll(out, news.keys(), out::writeString);
+  }
+
+  private static ChangeLog.News news(BinaryReader in) {
+    return new ChangeLog.News(
+        token(in), in.readBoolean(), new LinkedHashSet<>(StoreWire.readAll(in, in::readString)));
+  }
+}

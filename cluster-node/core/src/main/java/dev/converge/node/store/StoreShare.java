@@ -1,0 +1,227 @@
+package dev.converge.node.store;
+
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.node.store.bucket.BucketRange;
+import dev.converge.node.store.bucket.Buckets;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.PartitionTables;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of a region's store that one opening of a partition holds. It reads only what is
+ * committed, and only under the partition's lease. Thread-safe.
+ */
+final class StoreShare {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreShare.class);
+  private static final Duration SEAL_CHECK = Duration.ofSeconds(1);
+  private static final Duration DATABASE_CHECK = Duration.ofSeconds(10);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+
+  /** Differs for each opening of the partition. */
+  final long opening;
+
+  final BucketRange buckets;
+  final ReplicatedStore store;
+  final ChangeLog changes;
+
+  /** Orders the writes to each bucket, so that a caller can reserve one. */
+  final Turns<Integer> turns;
+
+  private final Partition partition;
+  private final Partitions partitions;
+  private final PartitionTables tables;
+  private final Lane sealing;
+  private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+  private volatile boolean isSealStored;
+  private volatile boolean isClosed;
+
+  /**
+   * A write that was applied in memory.
+   *
+   * @param isSaved completes with false if the commit fails
+   */
+  record Write(int bucket, LocalBucket.Step step, CompletionStage<Boolean> isSaved) {}
+
+  /** Claims the partition's tables and loads them. O(bytes). */
+  StoreShare(
+      Partition partition,
+      Partitions partitions,
+      RegionStore.Settings settings,
+      int regions,
+      WorkerThreads threads,
+      BooleanSupplier isHeapFull)
+      throws SQLException {
+    this.partition = partition;
+    this.partitions = partitions;
+    opening = settings.incarnations().getAsLong();
+    buckets = BucketRange.of(partition.id().number(), partition.id().count());
+    changes = new ChangeLog(opening, partition.id().count());
+    turns = new Turns<>(threads.calls());
+    tables =
+        new PartitionTables(
+            partition.database(),
+            types -> List.of(StoreRows.partTable(types), IdleTable.table(types), StoreRun.TABLE));
+    StoreRun run = StoreRun.begin(tables, opening);
+    store =
+        new ReplicatedStore(
+            new Writer(ReplicaId.of(settings.region()), settings.clock(), run.life()),
+            regions,
+            settings.limits(),
+            Runnable::run,
+            StoreDatabase.in(tables),
+            settings.expiry(),
+            new Resources(buckets, threads, isHeapFull, opening));
+    store.local().onKeyChange(changes::add);
+    sealing = threads.database("the store of " + partition.id(), new CompletableFuture<>());
+    isSealStored = run.isSealed();
+    if (run.isSealed()) {
+      buckets.stream().forEach(bucket -> store.local().seal(bucket, store.writer()));
+    } else {
+      sealing.repeat(SEAL_CHECK, SEAL_CHECK, this::storeSeal);
+    }
+  }
+
+  /** The writer's life can continue, so the requests of its earlier hosts need other numbers. */
+  private record Resources(
+      BucketRange buckets, WorkerThreads threads, BooleanSupplier heap, long firstRequest)
+      implements StoreResources {
+    @Override
+    public Lane exchange(String name, CompletableFuture<Throwable> ended) {
+      return threads.exchange(name, ended);
+    }
+
+    @Override
+    public Lane database(String name, CompletableFuture<Throwable> ended) {
+      return threads.database(name, ended);
+    }
+
+    @Override
+    public Duration checkInterval() {
+      return DATABASE_CHECK;
+    }
+  }
+
+  private void storeSeal() {
+    if (!isSealStored && buckets.stream().allMatch(it -> store.local().bucket(it).isSealed())) {
+      try {
+        StoreRun.markSealed(tables);
+        isSealStored = true;
+        sealing.close();
+      } catch (SQLException | JournalException e) {
+        LOG.debug("cannot record that the store of {} has met all regions", partition.id(), e);
+      }
+    }
+  }
+
+  int number() {
+    return partition.id().number();
+  }
+
+  /** Returns whether no other worker can be hosting the partition. */
+  boolean isServing() {
+    return !isClosed
+        && !store.ended().toCompletableFuture().isDone()
+        && partitions
+            .find(number())
+            .filter(it -> it.database() == partition.database())
+            .isPresent();
+  }
+
+  void requireServing() {
+    if (!isServing()) {
+      throw unavailable();
+    }
+  }
+
+  private PartitionUnavailableException unavailable() {
+    return new PartitionUnavailableException(number(), "its store is closed on this worker");
+  }
+
+  /** Applies an update. Call it in the turn of the key's bucket. */
+  <V extends CausalCrdt<V>> Write update(Key<V> key, Mutation<V> mutation) {
+    return written(key.name(), () -> store.apply(key, mutation, false));
+  }
+
+  /** Deletes a key. Call it in the turn of the key's bucket. */
+  Write delete(String key) {
+    return written(key, () -> store.remove(key, false));
+  }
+
+  private Write written(String key, Supplier<LocalBucket.Step> change) {
+    requireServing();
+    int bucket = Buckets.of(key);
+    if (!buckets.contains(bucket)) {
+      throw new IllegalArgumentException("key '" + key + "' is not in " + partition.id());
+    }
+    LocalBucket.Step step = change.get();
+    return new Write(bucket, step, store.whenSaved(bucket));
+  }
+
+  /** Runs a step that does not wait, in the turn of a key's bucket. */
+  <T> CompletionStage<T> inTurn(String key, Supplier<T> step) {
+    return turns.run(Buckets.of(key), () -> CompletableFuture.completedFuture(step.get()));
+  }
+
+  /**
+   * Returns what was just read from these buckets once it is committed, because the next host would
+   * not have it otherwise. The lease is checked after the read, since a pause may precede it.
+   */
+  <T> CompletionStage<T> committed(T read, IntStream from) {
+    requireServing();
+    CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
+    for (int bucket : from.distinct().toArray()) {
+      if (!store.local().bucket(bucket).isAllShown()) {
+        all = all.thenCombine(store.whenSaved(bucket), Boolean::logicalAnd);
+      }
+    }
+    return all.thenApply(
+        isSaved -> {
+          if (!isSaved) {
+            requireServing();
+            throw new StoreDatabaseException(
+                "the store's database cannot commit in " + partition.id() + "; retry");
+          }
+          return read;
+        });
+  }
+
+  /** Returns a stage that also fails when the share closes, so that its caller finds the next. */
+  <T> CompletionStage<T> whileOpen(CompletionStage<T> stage) {
+    CompletableFuture<T> result = stage.toCompletableFuture().copy();
+    waiting.add(result);
+    var unused = result.whenComplete((value, error) -> waiting.remove(result));
+    if (isClosed) {
+      result.completeExceptionally(unavailable());
+    }
+    return result;
+  }
+
+  /** Commits what is left and releases the memory. Idempotent. */
+  synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    waiting.forEach(it -> it.completeExceptionally(unavailable()));
+    store.close();
+    sealing.close();
+    if (sealing.awaitIdle(STOP_LIMIT) && partition.database().isConfirmed()) {
+      storeSeal();
+    }
+  }
+}

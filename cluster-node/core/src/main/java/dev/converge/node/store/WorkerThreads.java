@@ -1,0 +1,65 @@
+package dev.converge.node.store;
+
+import dev.converge.pekko.threads.BlockingPool;
+import dev.converge.pekko.threads.TaskGroup;
+import dev.converge.pekko.threads.Worker;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The threads that all of a worker's partitions share for the store. They start on demand. */
+final class WorkerThreads implements AutoCloseable {
+  private static final Duration SLOW = Duration.ofMillis(100);
+
+  /** Leaves most of a server's connections to the journals. */
+  private static final int SAVING = 3;
+
+  private static final int ACTIVE = 4;
+  private static final int MOST_CALLS = 16;
+
+  private final CompletableFuture<Throwable> ended;
+  private final Worker timer;
+  private final Worker exchange;
+  private final BlockingPool database;
+  private final BlockingPool following;
+  private final BlockingPool serving;
+  private final TaskGroup calls;
+
+  WorkerThreads(CompletableFuture<Throwable> ended) {
+    this.ended = ended;
+    int cores = Runtime.getRuntime().availableProcessors();
+    timer = new Worker("converge-store-timer", 1, ended);
+    exchange = new Worker("converge-store-exchange", Math.min(cores, ACTIVE), ended);
+    database = new BlockingPool("converge-store-saver", SAVING, SLOW, timer);
+    following = new BlockingPool("converge-store-subscriptions", ACTIVE, SLOW, timer);
+    serving = new BlockingPool("converge-store-calls", Math.min(cores, ACTIVE), SLOW, timer);
+    calls = new TaskGroup("converge-store-calls", serving, MOST_CALLS, ended);
+  }
+
+  Lane exchange(String name, CompletableFuture<Throwable> failed) {
+    return new Lane(name, exchange, timer, failed);
+  }
+
+  Lane database(String name, CompletableFuture<Throwable> failed) {
+    return new Lane(name, database, timer, failed);
+  }
+
+  /** Returns a lane for tasks that wait for {@link #calls}. */
+  Lane following(String name) {
+    return new Lane(name, following, timer, ended);
+  }
+
+  /** Returns the executor that serves calls, and encodes and decodes values of any size. */
+  Executor calls() {
+    return calls;
+  }
+
+  @Override
+  public void close() {
+    exchange.shutdownNow();
+    database.close();
+    following.close();
+    serving.close();
+    timer.shutdownNow();
+  }
+}

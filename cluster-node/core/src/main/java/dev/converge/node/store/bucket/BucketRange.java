@@ -1,0 +1,26 @@
+package dev.converge.node.store.bucket;
+
+import java.util.stream.IntStream;
+
+/**
+ * The buckets from {@code first} up to, but not including, {@code end}.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public record BucketRange(int first, int end) {
+  public static final BucketRange ALL = new BucketRange(0, Buckets.COUNT);
+
+  /** Returns the buckets of a partition; see {@link Buckets#partitionOf}. */
+  public static BucketRange of(int partition, int count) {
+    int size = Buckets.COUNT / count;
+    return new BucketRange(partition * size, (partition + 1) * size);
+  }
+
+  public boolean contains(int bucket) {
+    return bucket >= first && bucket < end;
+  }
+
+  public IntStream stream() {
+    return IntStream.range(first, end);
+  }
+}

@@ -1,0 +1,139 @@
+package dev.converge.pekko.journal;
+
+import dev.converge.pekko.journal.database.Rollback;
+import dev.converge.pekko.journal.database.SchemaTables;
+import dev.converge.pekko.sql.ColumnTypes;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * {@link Tables} in the schema of an open journal on PostgreSQL. They use the journal's
+ * connections, and each write checks the journal's owner, so a host that has lost the partition
+ * cannot write. A schema can have only one open instance.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class PartitionTables implements TableAccess {
+  private final JournalConnections connections;
+  private final TablesOwner owner = new TablesOwner();
+  private final long previousOwner;
+
+  /**
+   * Creates the missing tables and claims them.
+   *
+   * @throws FencedException if another process has opened the journal
+   */
+  public PartitionTables(JournalDatabase journal, Function<ColumnTypes, List<String>> ddl)
+      throws SQLException {
+    connections = journal.connections();
+    previousOwner =
+        connections
+            .writing()
+            .transaction(
+                connection -> {
+                  enterSchema(connection);
+                  try (Statement statement = connection.createStatement()) {
+                    for (String table : ddl.apply(connections.backend().types())) {
+                      statement.execute(table);
+                    }
+                    statement.execute(TablesOwner.TABLE);
+                  }
+                  return owner.claim(connection);
+                });
+  }
+
+  /** Returns the number of the claim before this one, by any process; 0 if there was none. */
+  public long previousOwner() {
+    return previousOwner;
+  }
+
+  /** Returns the number of this claim. */
+  public long owner() {
+    return owner.number();
+  }
+
+  /** Selects the schema until the transaction ends, because partitions share the connections. */
+  private void enterSchema(Connection connection) throws SQLException {
+    String schema = connections.address().schema();
+    if (schema != null) {
+      try (PreparedStatement select =
+          connection.prepareStatement("SELECT set_config('search_path', ?, true)")) {
+        select.setString(1, SchemaTables.quoted(schema));
+        select.execute();
+      }
+    }
+  }
+
+  @Override
+  public <T> T write(Tables.Work<T> work) throws SQLException {
+    long[] number = {0};
+    try {
+      T result =
+          connections
+              .writing()
+              .transaction(
+                  connection -> {
+                    enterSchema(connection);
+                    number[0] = owner.begin(connection);
+                    return work.run(connection);
+                  });
+      owner.committed(number[0]);
+      return result;
+    } catch (SQLException e) {
+      connections.renew(e);
+      throw e;
+    }
+  }
+
+  @Override
+  public <T> T readAll(Tables.Work<T> work) throws SQLException {
+    return read(
+        connection -> {
+          connections.backend().unlimited(connection);
+          return work.run(connection);
+        });
+  }
+
+  private <T> T read(Tables.Work<T> work) throws SQLException {
+    try (Connection connection = connections.pool().getConnection()) {
+      connection.setAutoCommit(false);
+      try {
+        enterSchema(connection);
+        T result = work.run(connection);
+        connection.rollback();
+        return result;
+      } catch (SQLException | RuntimeException e) {
+        Rollback.after(e, connection);
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public boolean takeLost(boolean isAsked) throws SQLException {
+    if (isAsked) {
+      read(
+          connection -> {
+            owner.look(connection);
+            return true;
+          });
+    }
+    return owner.takeLost();
+  }
+
+  @Override
+  public CompletionStage<Void> scrub() {
+    return CompletableFuture.completedFuture(null); // only files are scrubbed
+  }
+
+  @Override
+  public void close() {
+    // The connections belong to the journal.
+  }
+}
