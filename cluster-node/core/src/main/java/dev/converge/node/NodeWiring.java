@@ -244,7 +244,7 @@ final class NodeWiring {
 
     StoreMembers members = new StoreMembers(partitions);
     files = FileWiring.startAttachments(base, members);
-    store = new StoreWiring(worker.isEmpty() ? base : volatileStore(base), members);
+    store = new StoreWiring(base, members);
     cluster = new ClusterRuntime(config, hasHttp, link.secret(), partitions, connections, ended);
     parts.add("discovery", cluster::close);
     cluster.start();
@@ -271,32 +271,6 @@ final class NodeWiring {
         .getWhenTerminated()
         .thenRun(
             () -> ended.complete(new IllegalStateException("its actor system has terminated")));
-  }
-
-  // Until the store is divided, workers must not open the same tables.
-  private static NodeBase volatileStore(NodeBase b) {
-    NodeSetup s = b.setup();
-    return new NodeBase(
-        new NodeSetup(
-            s.config().toBuilder().storeDurable(false).build(),
-            s.raw(),
-            s.ownTypes(),
-            s.servedTypes(),
-            s.wallMillis(),
-            s.hasHttp(),
-            s.runsActorPlugins(),
-            s.region()),
-        b.system(),
-        b.partitions(),
-        b.connections(),
-        b.shared(),
-        b.types(),
-        b.hosted(),
-        b.clock(),
-        b.incarnations(),
-        b.metrics(),
-        b.parts(),
-        b.ended());
   }
 
   /** Compiles the rules and schemas, which only HTTP callers and devices are subject to. */

@@ -54,7 +54,6 @@ final class RegionReads {
     return calls.hereOrElse(
         key,
         share -> findIn(share, key, sources),
-        CompletableFuture::completedFuture,
         () -> {
           BinaryWriter request =
               StoreWire.write(new BinaryWriter().writeString(key), sources.level())

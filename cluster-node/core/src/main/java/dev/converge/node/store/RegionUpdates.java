@@ -8,6 +8,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.pekko.region.CallException;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,20 +90,27 @@ final class RegionUpdates {
       Key<V> key, Mutation<V> mutation, boolean isAwaited) {
     return calls.<Done<V>>hereOrElse(
         key.name(),
-        share ->
-            share.inTurn(
-                key.name(),
-                () -> {
-                  StoreShare.Write write = share.update(key, mutation);
-                  return new Done<>(
-                      ReplicatedStore.valueAfter(write.step(), key),
-                      Receipt.of(share, write, isAwaited));
-                }),
-        Done::receipt,
+        share -> applyHere(share, key, mutation, isAwaited),
         () ->
             calls
                 .read(calls.partitionOf(key.name()), COPY, request(key))
                 .thenComposeAsync(in -> attempt(key, mutation, isAwaited, in, 1), calls.executor));
+  }
+
+  private <V extends CausalCrdt<V>> CompletionStage<Done<V>> applyHere(
+      StoreShare share, Key<V> key, Mutation<V> mutation, boolean isAwaited) {
+    Region.Hold hold = calls.hold(share.number());
+    CompletionStage<Done<V>> applied =
+        share.inTurn(
+            key.name(),
+            () -> {
+              StoreShare.Write write = share.update(key, mutation);
+              return new Done<>(
+                  ReplicatedStore.valueAfter(write.step(), key),
+                  Receipt.of(share, write, isAwaited));
+            });
+    applied.thenCompose(Done::receipt).whenComplete((receipt, error) -> hold.close());
+    return applied;
   }
 
   private <V extends CausalCrdt<V>> CompletionStage<Done<V>> attempt(

@@ -53,28 +53,32 @@ final class StoreCalls {
     return Buckets.partitionOf(Buckets.of(key), count);
   }
 
-  /**
-   * Runs an operation on a key's share if it is here and not about to move, and otherwise runs the
-   * alternative. A handover waits for the stage that {@code end} returns for the result.
-   */
+  /** Runs an operation on a key's share if it is here and stays open; else runs the alternative. */
   <T> CompletionStage<T> hereOrElse(
       String key,
       Function<StoreShare, CompletionStage<T>> here,
-      Function<T, CompletionStage<?>> end,
       Supplier<CompletionStage<T>> elsewhere) {
-    int partition = partitionOf(key);
-    Optional<StoreShare> share = shares.find(partition);
-    Optional<Region.Hold> hold = share.flatMap(it -> region.hold(partition));
-    if (share.isEmpty() || hold.isEmpty()) {
+    Optional<StoreShare> share = shares.find(partitionOf(key));
+    if (share.isEmpty()) {
       return elsewhere.get();
     }
-    CompletionStage<T> result = ReplicatedStore.attempt(() -> here.apply(share.get()));
-    result.thenCompose(it -> end.apply(it)).whenComplete((done, error) -> hold.get().close());
-    return result.exceptionallyCompose(
-        error ->
-            Failures.cause(error) instanceof PartitionUnavailableException
-                ? elsewhere.get()
-                : CompletableFuture.failedFuture(error));
+    return ReplicatedStore.attempt(() -> here.apply(share.get()))
+        .exceptionallyCompose(
+            error ->
+                Failures.cause(error) instanceof PartitionUnavailableException
+                    ? elsewhere.get()
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  /**
+   * Delays the handover of a partition that is here.
+   *
+   * @throws PartitionUnavailableException if it is already leaving
+   */
+  Region.Hold hold(int partition) {
+    return region
+        .hold(partition)
+        .orElseThrow(() -> new PartitionUnavailableException(partition, "it is moving"));
   }
 
   void serve(String service, Handler handler) {

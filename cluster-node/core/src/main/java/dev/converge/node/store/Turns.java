@@ -27,7 +27,8 @@ final class Turns<K> {
     CompletableFuture<T> result = new CompletableFuture<>();
     Runnable turn =
         () ->
-            ReplicatedStore.attempt(task)
+            CompletableFuture.completedFuture(task)
+                .thenCompose(Supplier::get) // whatever the task throws, its turn ends
                 .whenComplete(
                     (value, error) -> {
                       startNext(key);
