@@ -76,6 +76,7 @@ final class ChangeLog {
         .whenComplete((hasNews, error) -> forget(news));
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
   private synchronized void forget(CompletableFuture<Boolean> news) {
     waiting.remove(news);
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * partitions write under the region's name, which is safe because every bucket has its own dots. So
  * session tokens, rights and stored rows are those of an undivided store.
  *
- * <p>Operations fail with a {@link PartitionUnavailableException} if a partition has no host, and
+ * <p>Operations fail with a {@code PartitionUnavailableException} if a partition has no host, and
  * have then changed nothing. Thread-safe.
  *
  * <p>For Converge's own modules; not part of the API.

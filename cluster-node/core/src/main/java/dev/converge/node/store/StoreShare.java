@@ -201,6 +201,7 @@ final class StoreShare {
   }
 
   /** Returns a stage that also fails when the share closes, so that its caller finds the next. */
+  @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
   <T> CompletionStage<T> whileOpen(CompletionStage<T> stage) {
     CompletableFuture<T> result = stage.toCompletableFuture().copy();
     waiting.add(result);

@@ -92,7 +92,7 @@ class RegionDataTest {
       assertThat(replicaOf(region, 1)).isEqualTo(replica);
 
       assertThat(run(0, "backup", "--url", region.http(2), "--out", ofRegion, "--complete"))
-          .contains("48 events of 24 entities in 4 partitions", "taken from eu");
+          .contains("48 events of 24 entities in 4 partitions", "and 24 keys", "taken from eu");
       region.stop(2);
     }
     return ofRegion;
@@ -151,6 +151,7 @@ class RegionDataTest {
     for (String id : IDS) {
       api.increment(id, "first").expect(200);
       assertThat(api.value(id)).isEqualTo(value);
+      assertThat(api.get("/v1/data/" + id).json().path("value").asText()).isEqualTo(id);
     }
   }
 }

@@ -62,6 +62,7 @@ class RegionStoreTest {
     String expiry = "converge.store.expiry = [{ prefix = \"brief/\", after = 1s }]";
     eu = new TestRegion(directory, "eu", PARTITIONS).settings(expiry);
     us = new TestRegion(directory, "us", PARTITIONS).settings(expiry);
+    StoreRunTest.commitSynchronously(eu.databases().get(0));
     TestRegion.connect(eu, us);
     eu.launch(1);
     eu.launch(2);

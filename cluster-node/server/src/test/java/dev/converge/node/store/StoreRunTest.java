@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,17 @@ class StoreRunTest {
   private final String url = TestPostgres.newDatabase();
   private final DatabaseAddress address = DatabaseAddress.postgresql(url, "postgres", "");
   private final List<JournalDatabase> journals = new ArrayList<>();
+
+  @BeforeEach
+  void commitSynchronously() {
+    commitSynchronously(url);
+  }
+
+  /** Restores PostgreSQL's default, which the embedded server turns off. */
+  static void commitSynchronously(String url) {
+    String name = url.substring(url.lastIndexOf('/') + 1);
+    TestPostgres.execute(url, "ALTER DATABASE " + name + " SET synchronous_commit = on");
+  }
 
   @AfterEach
   void close() {
@@ -67,6 +79,8 @@ class StoreRunTest {
     long life = StoreRun.begin(tables, FIRST).life();
     for (Runnable doubt : doubts) {
       StoreRun.markSealed(tables);
+      tables = claim(journal);
+      assertThat(StoreRun.begin(tables, 1)).isEqualTo(new StoreRun(life, true));
       doubt.run();
       tables = claim(journal);
 
