@@ -16,9 +16,10 @@ public interface ActorPlugin {
   }
 
   /**
-   * Starts the plugin's actors, once the node is ready and before the system joins the cluster. It
-   * is called again with each replacement of the system; see {@link ConvergeNode#startActors}. An
-   * exception is logged, and affects neither the node nor other plugins.
+   * Starts the plugin's actors, once the node is ready and before the system joins the cluster. A
+   * worker calls it before it is ready. It is called again with each replacement of the system; see
+   * {@link ConvergeNode#startActors}. An exception is logged, and affects neither the node nor
+   * other plugins.
    */
   void start(ActorSystem<Void> system, ConvergeNode node);
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.node.ConvergeNode;
@@ -19,6 +20,8 @@ import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.config.PartitionSettings;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.json.Json;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.SessionToken;
@@ -239,7 +242,19 @@ public final class ClockedCluster implements AutoCloseable {
   void restore(Path file, Deployment deployment) throws Exception {
     close();
     storage.clear();
-    OfflineRestore.run(config(0, deployment), file, BackupContents.check(file), null);
+    NodeConfig first = config(0, deployment);
+    if (regions.isEmpty()) {
+      OfflineRestore.run(first, file, BackupContents.check(file), null);
+    } else {
+      Config settings = regions.get().settings(first);
+      OfflineRestore.run(
+          first,
+          RegionSettings.from(settings, first),
+          PartitionSettings.from(settings),
+          file,
+          BackupContents.check(file),
+          null);
+    }
     for (int node = 0; node < peers.size(); node++) {
       start(deployment, node);
     }
