@@ -32,7 +32,7 @@ class LargeRegionStoreTest {
   @TempDir private Path directory;
 
   @Test
-  void aMillionKeysSpreadOverFourWorkersAndSurviveTheLossOfOne() throws Exception {
+  void aMillionKeysSpreadOverFourWorkersAndMoveWhenOneStops() throws Exception {
     try (TestRegion region = new TestRegion(directory, "eu", 16).start(1, 2, 3, 4)) {
       RegionStore store = (RegionStore) region.node(1).store();
       JsonNode increment = Json.object().put("type", "pncounter").put("op", "increment");
