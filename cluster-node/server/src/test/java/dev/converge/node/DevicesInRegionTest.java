@@ -16,6 +16,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.LeaseTable;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -274,6 +275,8 @@ class DevicesInRegionTest {
     FutureTask<RuledDevice> traffic = new FutureTask<>(() -> writeAndRead(isOver));
     new Thread(traffic).start();
 
+    Path mark = region.workers.dataDir(2).resolve("groups-mark");
+    Files.createLink(mark, groupsFile(2, moving));
     region.workers.stop(2);
     assertThat(online.send(online.patch("job", changed, "'title':'moved'")).get(0).is())
         .isEqualTo(Verdict.Is.APPLIED);
@@ -292,6 +295,10 @@ class DevicesInRegionTest {
       assertThat(received(operator)).containsExactlyInAnyOrder(changed, departed);
     }
 
+    assertThat(Files.isSameFile(mark, groupsFile(1, moving)))
+        .as("the index has moved along")
+        .isTrue();
+
     // The partitions return to a worker that has hosted them before.
     FutureTask<Frame> waiting = poll(dispatcher);
     region.workers.start(2);
@@ -304,6 +311,10 @@ class DevicesInRegionTest {
     }
     isOver.set(true);
     assertThat(traffic.get(40, TimeUnit.SECONDS).held).hasSize(4);
+  }
+
+  private static Path groupsFile(int worker, int partition) {
+    return region.workers.dataDir(worker).resolve("partitions/" + partition + "/groups.db");
   }
 
   /** Writes to every partition in one session, and requires each write in the next changes. */

@@ -59,6 +59,14 @@ public final class WorkerTestNode implements TestNode {
     return true;
   }
 
+  /** The harness repeats a heal for each resumed process; cuts of workers drop real packets. */
+  @Override
+  public void cut(String peer, boolean cut) {
+    if (cut) {
+      throw new UnsupportedOperationException("the link to a single worker cannot be cut");
+    }
+  }
+
   @Override
   public void stop() {
     if (node != null) {

@@ -73,7 +73,9 @@ final class HostedIndexes {
   private void attach(Partition partition, Path folder, Worker updates, long bytes) {
     int number = partition.id().number();
     Optional<IndexHandover> handover =
-        partitions.region().map(region -> new IndexHandover(region.sharedDir(), number, folder));
+        partitions
+            .region()
+            .map(region -> new IndexHandover(region.sharedDir(), IndexFile.NAME, number, folder));
     if (types.isEmpty()) {
       deleteUnused(folder);
       handover.ifPresent(IndexHandover::discard);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * but the getters block.
  */
 final class IndexFile implements AutoCloseable {
-  private static final String NAME = "indexes";
+  static final String NAME = "indexes";
   private static final int FORMAT = 1;
 
   private static final List<String> TABLES =
@@ -98,15 +98,14 @@ final class IndexFile implements AutoCloseable {
     return folder.resolve(NAME + ".db");
   }
 
-  /** Returns whether a closed file exists, and has all its data without a log. */
-  static boolean isSelfContained(Path folder) {
-    return exists(folder) && folder.resolve(NAME + ".db-wal").toFile().length() == 0;
-  }
-
   /** Deletes a closed file; the main file first, as it is not valid without its log. */
   static void delete(Path folder) throws IOException {
+    delete(folder, NAME);
+  }
+
+  static void delete(Path folder, String name) throws IOException {
     for (String ending : List.of(".db", ".db-wal", ".db-shm")) {
-      Files.deleteIfExists(folder.resolve(NAME + ending));
+      Files.deleteIfExists(folder.resolve(name + ending));
     }
   }
 

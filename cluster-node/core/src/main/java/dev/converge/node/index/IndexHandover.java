@@ -21,42 +21,45 @@ import org.slf4j.LoggerFactory;
  * that were made elsewhere, and it would keep the states of entities that were erased there. Each
  * host takes the file that it finds, so only that of the previous host is ever used. Any failure
  * costs a rebuild and nothing else.
+ *
+ * <p>For Converge's own modules; not part of the API.
  */
-final class IndexHandover {
+public final class IndexHandover {
   private static final Logger LOG = LoggerFactory.getLogger(IndexHandover.class);
 
   /** The partition takes no writes during the copy, so a larger file is rebuilt instead. */
   private static final long MAX_BYTES = 256L << 20;
 
+  private final String name;
   private final Path shared;
   private final Path folder;
 
-  /** Creates the handover of a partition whose local files are in {@code folder}. */
-  IndexHandover(Path sharedDir, int partition, Path folder) {
-    this.shared = sharedDir.resolve("indexes").resolve(Integer.toString(partition));
+  /**
+   * Creates the handover of the SQLite file {@code name.db} in a partition's local {@code folder}.
+   */
+  public IndexHandover(Path sharedDir, String name, int partition, Path folder) {
+    this.name = name;
+    this.shared = sharedDir.resolve(name).resolve(Integer.toString(partition));
     this.folder = folder;
   }
 
   /** Replaces the local file by that of the previous host, or by none. */
-  void take() throws IOException {
-    IndexFile.delete(folder);
+  public void take() throws IOException {
+    deleteLocal();
     try {
-      if (IndexFile.exists(shared)) {
+      if (Files.exists(path(shared))) {
         Files.createDirectories(folder);
-        Files.move(IndexFile.path(shared), IndexFile.path(folder));
+        Files.move(path(shared), path(folder));
       }
     } catch (IOException e) {
-      LOG.warn(
-          "rebuilding the indexes in {}; their file cannot be taken over: {}",
-          folder,
-          e.toString());
-      IndexFile.delete(folder);
+      LOG.warn("rebuilding {}; it cannot be taken over: {}", path(folder), e.toString());
+      deleteLocal();
     }
     discard();
   }
 
   /** Deletes what earlier hosts have left. */
-  void discard() {
+  public void discard() {
     if (!Files.isDirectory(shared)) {
       return;
     }
@@ -74,35 +77,46 @@ final class IndexHandover {
    *
    * @param isHost whether this worker still holds the partition
    */
-  void leave(BooleanSupplier isHost) {
+  public void leave(BooleanSupplier isHost) {
     try {
       try {
-        if (IndexFile.isSelfContained(folder)
-            && Files.size(IndexFile.path(folder)) <= MAX_BYTES
-            && isHost.getAsBoolean()) {
+        if (isSelfContained() && Files.size(path(folder)) <= MAX_BYTES && isHost.getAsBoolean()) {
           publish(isHost);
         }
       } finally {
-        IndexFile.delete(folder);
+        deleteLocal();
       }
     } catch (IOException e) {
-      LOG.warn("the next host will rebuild the indexes in {}: {}", folder, e.toString());
+      LOG.warn("the next host will rebuild {}: {}", path(folder), e.toString());
     }
   }
 
   private void publish(BooleanSupplier isHost) throws IOException {
     Path temporary = Files.createDirectories(shared).resolve(UUID.randomUUID() + ".tmp");
     try {
-      Files.move(IndexFile.path(folder), temporary);
+      Files.move(path(folder), temporary);
       try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
         file.force(true);
       }
       // A host that comes after this check deletes the temporary file, or takes the renamed one.
       if (isHost.getAsBoolean()) {
-        Files.move(temporary, IndexFile.path(shared), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, path(shared), StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
       Files.deleteIfExists(temporary);
     }
+  }
+
+  private Path path(Path directory) {
+    return directory.resolve(name + ".db");
+  }
+
+  /** Returns whether the closed file exists, and has all its data without a log. */
+  private boolean isSelfContained() {
+    return Files.exists(path(folder)) && folder.resolve(name + ".db-wal").toFile().length() == 0;
+  }
+
+  private void deleteLocal() throws IOException {
+    IndexFile.delete(folder, name);
   }
 }

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * getters block.
  */
 final class GroupFile implements AutoCloseable {
-  private static final String NAME = "groups";
+  static final String NAME = "groups";
   private static final int FORMAT = 1;
 
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */

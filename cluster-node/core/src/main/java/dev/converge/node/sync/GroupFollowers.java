@@ -2,6 +2,7 @@ package dev.converge.node.sync;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.index.IndexHandover;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +32,7 @@ final class GroupFollowers implements AutoCloseable {
 
   private final NodeConfig config;
   private final AccessRules rules;
-  private final boolean isWorker;
+  private final Optional<Path> sharedDir;
   private final NavigableMap<String, EntityType<?, ?, ?>> types = new TreeMap<>();
   private final Worker updates;
   private final Worker queries;
@@ -39,17 +41,17 @@ final class GroupFollowers implements AutoCloseable {
   /**
    * Creates the threads' pools.
    *
-   * @param isWorker whether partitions are hosted elsewhere between their openings here
+   * @param sharedDir present on a worker, which passes each file on to the next host
    */
   GroupFollowers(
       NodeConfig config,
       Collection<HostedType<?, ?, ?>> hosted,
       AccessRules rules,
-      boolean isWorker,
+      Optional<Path> sharedDir,
       CompletableFuture<Throwable> ended) {
     this.config = config;
     this.rules = rules;
-    this.isWorker = isWorker;
+    this.sharedDir = sharedDir;
     this.updates = new Worker("group-index", 1, ended);
     this.queries = new Worker("group-queries", 2, ended);
     updates.setRemoveOnCancelPolicy(true);
@@ -64,14 +66,15 @@ final class GroupFollowers implements AutoCloseable {
   /** Indexes a partition until it closes, and reports its changes to {@code news}. */
   void attach(Partition partition, GroupNews news) {
     Path folder = NodeStorage.localDir(config, partition.id());
+    int number = partition.id().number();
+    Optional<IndexHandover> handover =
+        sharedDir.map(shared -> new IndexHandover(shared, GroupFile.NAME, number, folder));
     if (!rules.isEnabled()) {
       discard(folder); // erasures would no longer reach it
+      handover.ifPresent(IndexHandover::discard);
       return;
     }
-    if (isWorker) {
-      clear(folder);
-    }
-    int number = partition.id().number();
+    handover.ifPresent(it -> take(it, folder));
     long pendingBytes = PENDING_BYTES / partition.id().count();
     GroupFollower follower =
         new GroupFollower(partition, folder, rules, types, news, updates, pendingBytes);
@@ -81,17 +84,15 @@ final class GroupFollowers implements AutoCloseable {
         () -> {
           followers.remove(number, follower);
           follower.close();
-          if (isWorker) {
-            discard(folder);
-          }
+          handover.ifPresent(it -> it.leave(partition.database()::isConfirmed));
         });
   }
 
   /** No log records the repairs at another host, so a file from before could grant too much. */
-  private static void clear(Path folder) {
+  private static void take(IndexHandover handover, Path folder) {
     try {
       Files.createDirectories(folder);
-      GroupFile.delete(folder);
+      handover.take();
     } catch (IOException e) {
       throw new UncheckedIOException(
           "the outdated groups.db in " + folder + " cannot be deleted; delete it by hand", e);

@@ -63,7 +63,9 @@ public final class UserGroups implements AutoCloseable {
     this.rules = rules;
     this.layout = partitions.layout();
     Region region = partitions.region().orElse(null);
-    this.followers = new GroupFollowers(config, hosted, rules, region != null, ended);
+    this.followers =
+        new GroupFollowers(
+            config, hosted, rules, partitions.region().map(Region::sharedDir), ended);
     if (region == null || !rules.isEnabled()) {
       this.index = new LocalGroups(partitions, followers, executor);
     } else {

@@ -14,7 +14,7 @@ class IndexHandoverTest {
   @TempDir private Path root;
 
   private IndexHandover at(String worker) {
-    return new IndexHandover(root.resolve("shared"), 3, root.resolve(worker));
+    return new IndexHandover(root.resolve("shared"), IndexFile.NAME, 3, root.resolve(worker));
   }
 
   private Path file(String worker) {

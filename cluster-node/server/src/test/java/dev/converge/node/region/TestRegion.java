@@ -91,6 +91,10 @@ public final class TestRegion implements AutoCloseable {
     return directory.resolve("shared");
   }
 
+  public Path dataDir(int worker) {
+    return directory.resolve("worker-" + worker);
+  }
+
   public int remotePort(int worker) {
     return firstPort + MOST + worker - 1;
   }
@@ -116,7 +120,7 @@ public final class TestRegion implements AutoCloseable {
             .formatted(
                 name,
                 worker,
-                ConfigUtil.quoteString(directory.resolve("worker-" + worker).toString()),
+                ConfigUtil.quoteString(dataDir(worker).toString()),
                 http(worker).getPort(),
                 remotePort(worker),
                 remotePort(worker) + MOST,
