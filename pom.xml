@@ -55,7 +55,7 @@
     <!-- Tests with the tag any-partitions run a second time, on nodes with four partitions. -->
     <tests.skip-partitioned>true</tests.skip-partitioned>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
-    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</waiting.jvm>
+    <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
     <!-- For those that compute for long: the default collector's barriers and threads slow them down. -->
     <computing.jvm>-XX:+UseParallelGC</computing.jvm>

@@ -2,6 +2,7 @@ package dev.converge.node.cli;
 
 import static dev.converge.node.cli.TestCli.run;
 import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -13,6 +14,7 @@ import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.region.TestPostgres;
 import dev.converge.node.region.TestRegion;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -48,6 +50,25 @@ class RegionDataTest {
       run(0, "restore-from", backup, "--config", restored.configFile(1));
       restored.start(1);
       assertData(new TestApi(restored.http(1)), 2);
+    }
+  }
+
+  @Test
+  void theDatabaseOfTheFirstFormatOpens() throws Exception {
+    try (TestRegion region = new TestRegion(directory, "eu", 2);
+        InputStream dump = TestRegion.class.getResourceAsStream("region-1.sql")) {
+      String url = region.databases().get(0);
+      TestPostgres.execute(url, new String(dump.readAllBytes(), UTF_8));
+      region.databases().set(0, url + "?currentSchema=converge_region_eu");
+
+      region.start(2);
+
+      TestApi api = new TestApi(region.http(2));
+      for (String id : IDS.subList(0, 6)) {
+        api.increment(id, "first").expect(200);
+        assertThat(api.value(id)).isEqualTo(1);
+        assertThat(api.get("/v1/data/" + id).json().path("value").asText()).isEqualTo(id);
+      }
     }
   }
 
