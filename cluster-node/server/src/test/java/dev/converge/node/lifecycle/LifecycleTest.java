@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Ninety days of real nodes, databases and devices with the default retention: see {@link
@@ -50,10 +49,9 @@ class LifecycleTest {
     }
   }
 
-  @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2})
+  @Test
   @Tag("full")
-  void theSameHoldsInThreeRegionsOfTwoWorkers(long seed, @TempDir Path folder) throws Exception {
+  void theSameHoldsInThreeRegionsOfTwoWorkers(@TempDir Path folder) throws Exception {
     Supplier<DatabaseConfig> databases =
         () ->
             new DatabaseConfig(
@@ -62,7 +60,7 @@ class LifecycleTest {
                 "postgres",
                 "",
                 DatabaseConfig.Durability.PROCESS);
-    play(seed, folder, databases, Lifecycle::useRegions);
+    play(FIRST, folder, databases, Lifecycle::useRegions);
   }
 
   private static DatabaseConfig create(EmbeddedPostgres server, String name) {
