@@ -101,6 +101,27 @@ class ExpensiveRequestsTest {
   }
 
   @Test
+  void aConnectionThatIsResetInTheMiddleOfABodyIsNoError() throws Exception {
+    try (LogCapture log = new LogCapture()) {
+      for (int i = 0; i < 20; i++) {
+        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+          socket.setSoLinger(true, 0);
+          String head =
+              "POST %s HTTP/1.1\r\nHost: %s\r\nContent-Length: 100000\r\nExpect: 100-continue\r\n\r\n";
+          socket.getOutputStream().write(head.formatted(NOTE, url.getAuthority()).getBytes(UTF_8));
+          assertThat(socket.getInputStream().read())
+              .as("the node is reading the body")
+              .isEqualTo('H');
+          socket.getOutputStream().write('{');
+        }
+      }
+      write("/v1/entities/note/after", "{'command':'patch','fields':{'n':1}}");
+
+      assertThat(log.containing("unexpected error")).isEmpty();
+    }
+  }
+
+  @Test
   void aBatchOmitsTheStatesThatDoNotFitItsResponseAndRunsEveryCommand() throws Exception {
     List<String> commands =
         IntStream.range(0, 100)

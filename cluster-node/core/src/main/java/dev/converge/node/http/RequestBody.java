@@ -14,13 +14,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongPredicate;
 import java.util.zip.GZIPInputStream;
+import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.AbruptStageTerminationException;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamTcpException;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -117,6 +120,11 @@ public final class RequestBody {
     Throwable cause = Failures.cause(error);
     if (cause instanceof EntityStreamSizeException) {
       return tooLarge();
+    }
+    if (cause instanceof StreamTcpException
+        || cause instanceof AbruptStageTerminationException
+        || cause instanceof SSLException) {
+      return Problem.badRequest("the request body is incomplete"); // the client has gone
     }
     return cause instanceof TimeoutException
         ? new Problem(
