@@ -7,12 +7,15 @@ import dev.converge.node.region.LeaseTable;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.pekko.journal.BaseSchema;
 import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.membership.CopiedJournal;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** The creation of a region's placement, in empty databases or for the data of a node. */
 final class RegionSetup {
@@ -51,14 +54,18 @@ final class RegionSetup {
       return;
     }
     Placement placement = Placement.even(first, region.databases(), layout.count());
-    placement.servers().forEach(server -> prepare(server, first));
-    for (int number = 0; number < layout.count(); number++) {
-      DatabaseAddress server = placement.serverOf(layout.id(number));
-      if (!server.equals(first) && LayoutTable.hasJournal(server, layout.id(number))) {
+    for (String url : region.databases()) {
+      boolean isFirst = url.equals(region.databases().get(0));
+      DatabaseAddress server = isFirst ? first : placement.at(ServerUrl.stored(url));
+      prepare(server, first);
+      // A reordered list must not start a second, empty region beside the data.
+      if (Placement.read(server).exists()
+          || IntStream.range(0, layout.count())
+              .anyMatch(number -> LayoutTable.hasJournal(server, layout.id(number)))) {
         throw new StartupException(
-            ("%s cannot start: its first database is empty, but %s already has data of partition"
-                    + " %d; correct converge.region.databases")
-                .formatted(config.name(), server, number));
+            ("%s cannot start: its first database has no record of the region, but %s already has"
+                    + " data; correct converge.region.databases, whose first entry must not change")
+                .formatted(config.name(), server));
       }
     }
     lock.transaction(
@@ -83,6 +90,14 @@ final class RegionSetup {
                 .formatted(config.name(), first, some.nodeName(owner)));
       }
     }
+    // Dividing the store cannot be undone, and a running node holds no lease that would show it.
+    if (layout.isPartitioned()
+        && !Sql.transaction(first, (c, base) -> wasClosed(c, first, some, base))) {
+      throw new StartupException(
+          ("%s cannot start: the node whose data is in %s is running, or has crashed. Stop it"
+                  + " gracefully before turning it into a region. Nothing was changed.")
+              .formatted(config.name(), first));
+    }
     prepare(first, first);
     lock.transaction(
         (connection, base) -> {
@@ -92,6 +107,21 @@ final class RegionSetup {
           Placement.even(first, List.of(first.url()), layout.count()).create(connection);
           return base;
         });
+  }
+
+  private static boolean wasClosed(
+      Connection connection, DatabaseAddress server, PartitionId partition, String base)
+      throws SQLException {
+    String schema = Sql.schemaOf(server, partition, base);
+    String table = "converge_state";
+    if (!Sql.hasTable(connection, schema, table)) {
+      return true;
+    }
+    String sql =
+        "SELECT encode(content, 'hex') FROM " + Sql.quoted(schema, table) + " WHERE name = ?";
+    return Sql.strings(connection, sql, CopiedJournal.STATE).stream()
+        .map(HexFormat.of()::parseHex)
+        .allMatch(CopiedJournal::wasClosed);
   }
 
   private static List<String> owners(

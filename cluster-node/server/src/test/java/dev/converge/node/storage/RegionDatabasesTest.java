@@ -82,6 +82,9 @@ class RegionDatabasesTest {
         .hasMessageContaining("converge.partitions.count is 1, but");
     assertThatThrownBy(() -> StoredLayout.require(loaded.node(), FOUR))
         .hasMessageContaining("belongs to a region");
+    region.databases().set(0, second + "?currentSchema=other");
+    region.databases().set(1, first);
+    assertThatThrownBy(() -> require(region, FOUR)).hasMessageContaining("must not change");
   }
 
   @Test
@@ -98,6 +101,11 @@ class RegionDatabasesTest {
 
     assertThatThrownBy(() -> require(misnamed, FOUR))
         .hasMessageContaining("set converge.region.name = eu");
+    // CBOR: format version 1, the boot id "x", not closed.
+    TestPostgres.execute(
+        first, "INSERT INTO public_p0.converge_state VALUES ('boot', '\\x9f016178f4ff')");
+    assertThatThrownBy(() -> require(region, FOUR)).hasMessageContaining("Stop it gracefully");
+    TestPostgres.execute(first, "DELETE FROM public_p0.converge_state WHERE name = 'boot'");
     require(region, FOUR);
 
     assertThat(RegionDatabases.placement(node))

@@ -14,6 +14,11 @@ public final class CopiedJournal {
 
   private CopiedJournal() {}
 
+  /** Returns whether the value says that the last process closed the journal. */
+  public static boolean wasClosed(byte[] stored) {
+    return DiskCheck.isClean(stored);
+  }
+
   /** Returns the new value, given the timeline of the original's server. */
   public static byte[] state(byte[] stored, @Nullable String timeline) {
     return DiskCheck.forCopy(stored, timeline);

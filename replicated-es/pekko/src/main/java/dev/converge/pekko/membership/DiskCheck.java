@@ -105,6 +105,10 @@ final class DiskCheck {
     return (SERVER + timeline).equals(written) ? encode(written, true) : record;
   }
 
+  static boolean isClean(byte[] stored) {
+    return decode(stored).clean();
+  }
+
   private static byte[] encode(@Nullable String id, boolean clean) {
     return FormWriter.write(FORM, out -> out.text(id).flag(clean));
   }

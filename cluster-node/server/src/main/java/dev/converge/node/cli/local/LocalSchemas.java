@@ -18,7 +18,7 @@ import java.util.List;
  */
 record LocalSchemas(String owner, List<String> names, String pattern) {
   /** The suffixes of partitions and former incarnations. */
-  private static final String SUFFIXES = "(_p[0-9]+)?(_(attic|done)_[0-9]+)?";
+  private static final String SUFFIXES = "(_p[0-9]+|_actors)?(_(attic|done|moved)_[0-9]+)?";
 
   /**
    * Creates the schemas that are missing.
