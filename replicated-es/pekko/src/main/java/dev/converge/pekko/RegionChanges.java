@@ -19,11 +19,15 @@ import org.jspecify.annotations.Nullable;
  * blocks.
  */
 final class RegionChanges {
+  /** Bounds the polls that outlast their subscribers, which no caller's quota counts. */
+  private static final int MOST_ABANDONED = 5_000;
+
   private final Executor executor;
 
   /** Guarded by this, like all state of the watches. */
   private final Map<String, Watch<?>> watches = new HashMap<>();
 
+  private final Set<Watch<?>> abandoned = new HashSet<>();
   private boolean isStopped;
 
   /** Creates the subscriptions, whose subscribers run on {@code executor}. */
@@ -55,7 +59,16 @@ final class RegionChanges {
         feed.ended().complete(Done.getInstance());
         return;
       }
+      if (abandoned.size() >= MOST_ABANDONED && !watches.containsKey(ref.key())) {
+        feed.ended()
+            .completeExceptionally(
+                new EntityUnavailableException(
+                    "too many subscriptions have just ended on this worker; retry in a few seconds",
+                    null));
+        return;
+      }
       watch = (Watch<S>) watches.computeIfAbsent(ref.key(), key -> created);
+      abandoned.remove(watch);
       watch.advance(present);
       watch.feeds.add(feed);
       feed.offer(watch.latest);
@@ -68,6 +81,9 @@ final class RegionChanges {
 
   private synchronized void leave(Watch<?> watch, Feed<?> feed) {
     watch.feeds.remove(feed);
+    if (watch.feeds.isEmpty() && watches.get(watch.ref.key()) == watch) {
+      abandoned.add(watch);
+    }
   }
 
   /** Completes the subscriptions, because the worker is stopping. */
@@ -114,6 +130,7 @@ final class RegionChanges {
 
     void end(@Nullable Throwable error) {
       watches.remove(ref.key(), this);
+      abandoned.remove(this);
       for (Feed<S> feed : List.copyOf(feeds)) {
         if (error == null) {
           feed.ended().complete(Done.getInstance());

@@ -39,8 +39,9 @@ final class ForwardedRequests implements Region.Service {
     int partition = request.partition();
     return CompletableFuture.completedFuture(envelope)
         .thenCompose(it -> admitted(it, partition))
-        .thenCompose(worker.bodies()::begin)
-        .exceptionallyCompose(error -> worker.bodies().begin(problem(error, partition)))
+        .thenCompose(response -> worker.bodies().begin(response, envelope.caller()))
+        .exceptionallyCompose(
+            error -> worker.bodies().begin(problem(error, partition), envelope.caller()))
         .thenApply(ResponseEnvelope::encode);
   }
 

@@ -164,14 +164,43 @@ public final class Forwarding {
             ? OPERATOR_TIMEOUT
             : call.duration("timeout", worker.askTimeout()).multipliedBy(2).plusSeconds(1);
     byte[] request = RequestEnvelope.of(call, route, worker.spans().current(), body).encode();
-    Region.Delivery delivery = isRepeatable ? Region.Delivery.REPEATABLE : Region.Delivery.ONCE;
     boolean isRead = route.method().equals("GET");
-    return worker
-        .region()
-        .call(partition, SERVICE, request, delivery, timeout)
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Region region = worker.region();
+    return region
+        .call(
+            partition,
+            SERVICE,
+            request,
+            isRead && isRepeatable ? Region.Delivery.REPEATABLE : Region.Delivery.ONCE,
+            timeout)
         .thenApply(ResponseEnvelope::decode)
         .exceptionallyCompose(
+            error ->
+                isRepeatable
+                        && !isRead
+                        && Failures.cause(error) instanceof CallException first
+                        && first.isUnanswered()
+                    ? again(region, partition, request, deadline, first)
+                    : CompletableFuture.failedFuture(error))
+        .exceptionallyCompose(
             error -> CompletableFuture.failedFuture(lost(Failures.cause(error), isRead)));
+  }
+
+  /** Repeats a write whose host was lost. A refusal now says nothing about the first attempt. */
+  private static CompletionStage<ResponseEnvelope> again(
+      Region region, int partition, byte[] request, long deadline, CallException first) {
+    Duration left = Duration.ofNanos(deadline - System.nanoTime());
+    return region
+        .call(partition, SERVICE, request, Region.Delivery.REPEATABLE, left)
+        .thenApply(ResponseEnvelope::decode)
+        .handle(
+            (response, error) -> {
+              if (error != null || response.status() == 429 || response.status() == 503) {
+                throw first;
+              }
+              return response;
+            });
   }
 
   private static Throwable lost(Throwable error, boolean isRead) {

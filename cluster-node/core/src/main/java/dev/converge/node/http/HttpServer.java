@@ -262,9 +262,9 @@ public final class HttpServer {
         .serve(match.route(), call, size, handling)
         .exceptionallyCompose(
             error -> {
-              if (Failures.cause(error) instanceof CallerTurns.NoTurnException noTurn) {
+              if (Failures.cause(error) instanceof CallerTurns.NoTurnException) {
                 metrics.overloaded("caller");
-                throw Problem.overloaded(String.valueOf(noTurn.getMessage()), 1);
+                throw Problem.of(error);
               }
               return CompletableFuture.failedFuture(error);
             });

@@ -9,6 +9,7 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
+import dev.converge.node.load.CallerTurns;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.InvalidDocumentException;
@@ -194,6 +195,9 @@ public final class Problem extends RuntimeException {
       Problem problem = badRequest(String.valueOf(e.getMessage()));
       String field = bad.field();
       return field == null ? problem : problem.with("field", TextNode.valueOf(field));
+    }
+    if (e instanceof CallerTurns.NoTurnException) {
+      return overloaded(String.valueOf(e.getMessage()), 1);
     }
     if (e instanceof StaleContextException) {
       return new Problem(ProblemType.STALE_CONTEXT, String.valueOf(e.getMessage()));

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.node.http.listener.HttpListener;
 import dev.converge.pekko.region.Region;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,6 +14,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -34,12 +38,13 @@ final class StreamedBodies {
   private static final String CANCEL = "http-body-cancel/1";
   private static final int PIECE = 128 << 10;
 
-  /** Bounds the memory of bodies whose clients have stopped reading; the idlest is dropped. */
+  /** Bounds the memory of bodies whose clients have stopped reading; see {@link #evict}. */
   private static final int MAX_OPEN = 256;
 
   /** The HTTP server closes an idle connection after the same time. */
   private static final Duration IDLE = Duration.ofSeconds(150);
 
+  private static final Duration UNREAD = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Region region;
@@ -48,7 +53,7 @@ final class StreamedBodies {
   /** Least recently read first. Guarded by this. */
   private final Map<String, Open> open = new LinkedHashMap<>();
 
-  private record Open(SinkQueueWithCancel<ByteString> pieces, long readAt) {}
+  private record Open(SinkQueueWithCancel<ByteString> pieces, String caller, long readAt) {}
 
   StreamedBodies(Region region, ActorSystem<?> system) {
     this.region = region;
@@ -59,7 +64,7 @@ final class StreamedBodies {
   }
 
   /** Returns a response with its whole body if that is in memory, or with the first piece. */
-  CompletionStage<ResponseEnvelope> begin(HttpResponse response) {
+  CompletionStage<ResponseEnvelope> begin(HttpResponse response, String caller) {
     if (response.entity() instanceof HttpEntity.Strict whole) {
       return CompletableFuture.completedFuture(
           ResponseEnvelope.of(response, whole.getData().toArrayUnsafe(), "", ""));
@@ -74,7 +79,7 @@ final class StreamedBodies {
             .runWith(
                 Sink.<ByteString>queue().withAttributes(Attributes.inputBuffer(1, 1)),
                 materializer);
-    return pull(id, pieces)
+    return pull(id, pieces, caller)
         .thenApply(
             first ->
                 ResponseEnvelope.of(response, first, region.worker(), isLast(first) ? "" : id));
@@ -84,7 +89,8 @@ final class StreamedBodies {
     return piece.length < PIECE;
   }
 
-  private CompletionStage<byte[]> pull(String id, SinkQueueWithCancel<ByteString> pieces) {
+  private CompletionStage<byte[]> pull(
+      String id, SinkQueueWithCancel<ByteString> pieces, String caller) {
     return pieces
         .pull()
         .thenApply(
@@ -93,14 +99,14 @@ final class StreamedBodies {
               if (isLast(piece)) {
                 pieces.cancel();
               } else {
-                keep(id, pieces);
+                keep(id, new Open(pieces, caller, System.nanoTime()));
               }
               return piece;
             });
   }
 
-  private synchronized void keep(String id, SinkQueueWithCancel<ByteString> pieces) {
-    open.put(id, new Open(pieces, System.nanoTime()));
+  private synchronized void keep(String id, Open body) {
+    open.put(id, body);
     evict();
   }
 
@@ -108,15 +114,25 @@ final class StreamedBodies {
     return open.remove(id);
   }
 
+  /** Drops idle bodies. Beyond the limit, the caller with the most bodies loses its idlest. */
   private synchronized void evict() {
+    String greediest = open.size() > MAX_OPEN ? callerWithMost() : null;
     for (Iterator<Open> all = open.values().iterator(); all.hasNext(); ) {
       Open idlest = all.next();
-      if (open.size() <= MAX_OPEN && System.nanoTime() - idlest.readAt() < IDLE.toNanos()) {
+      if (System.nanoTime() - idlest.readAt() >= IDLE.toNanos()
+          || (open.size() > MAX_OPEN && idlest.caller().equals(greediest))) {
+        all.remove();
+        idlest.pieces().cancel();
+      } else if (open.size() <= MAX_OPEN) {
         return;
       }
-      all.remove();
-      idlest.pieces().cancel();
     }
+  }
+
+  private String callerWithMost() {
+    Map<String, Integer> counts = new HashMap<>();
+    open.values().forEach(body -> counts.merge(body.caller(), 1, Integer::sum));
+    return Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
   private CompletionStage<byte[]> next(String id) {
@@ -124,7 +140,7 @@ final class StreamedBodies {
     return body == null
         ? CompletableFuture.failedFuture(
             new IllegalStateException("the response was dropped because it was not being read"))
-        : pull(id, body.pieces());
+        : pull(id, body.pieces(), body.caller());
   }
 
   private CompletionStage<byte[]> cancel(String id) {
@@ -139,6 +155,16 @@ final class StreamedBodies {
   Source<ByteString, NotUsed> rest(ResponseEnvelope response) {
     String worker = response.worker();
     byte[] id = response.rest().getBytes(UTF_8);
+    AtomicBoolean isStarted = new AtomicBoolean();
+    // The body of a HEAD or of a 304 is never read.
+    CompletableFuture.delayedExecutor(
+            UNREAD.toMillis(), TimeUnit.MILLISECONDS, materializer.executionContext()::execute)
+        .execute(
+            () -> {
+              if (!isStarted.get()) {
+                region.callWorker(worker, CANCEL, id, TIMEOUT);
+              }
+            });
     return Source.<Boolean, ByteString>unfoldAsync(
             false,
             isOver ->
@@ -147,6 +173,7 @@ final class StreamedBodies {
                     : region.callWorker(worker, NEXT, id, TIMEOUT).thenApply(StreamedBodies::step))
         .watchTermination(
             (none, ended) -> {
+              isStarted.set(true);
               StreamEnd.then(ended, () -> region.callWorker(worker, CANCEL, id, TIMEOUT));
               return none;
             });

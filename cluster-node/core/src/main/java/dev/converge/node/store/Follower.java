@@ -136,7 +136,8 @@ final class Follower {
                 polledAt = StoreLoop.now();
                 take(news);
               } else {
-                failed(polledAt, error);
+                // The outage may have begun at the end of the poll's wait.
+                failed(polledAt + POLL.toMillis(), error);
               }
               lane.after(error == null ? COALESCING : RETRY, this::poll);
             },

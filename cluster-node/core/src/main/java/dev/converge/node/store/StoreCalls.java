@@ -132,8 +132,12 @@ final class StoreCalls {
         .exceptionally(
             error -> {
               Throwable cause = Failures.cause(error);
-              throw cause instanceof CallException lost && lost.isUnanswered()
-                  ? new PartitionUnavailableException(partition, "its host did not respond")
+              throw cause instanceof CallException lost
+                  ? new PartitionUnavailableException(
+                      partition,
+                      lost.isUnanswered()
+                          ? "its host did not respond"
+                          : String.valueOf(lost.getMessage()))
                   : new CompletionException(cause);
             });
   }
