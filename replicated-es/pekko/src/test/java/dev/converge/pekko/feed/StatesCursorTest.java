@@ -2,6 +2,7 @@ package dev.converge.pekko.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -68,10 +69,16 @@ class StatesCursorTest {
         "s1.4.0.0.11.2..k",
         "s1.4.0.100.-1.2..k",
         "s1.4.0.100.11.2..k!",
-        "s1.1.0.100.11.0..k",
         "s1.4.1.100.11.0..k"
       })
   void a_malformed_cursor_and_one_of_another_feed_are_rejected(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> StatesCursor.parse(FOUR, text));
+  }
+
+  @Test
+  void a_cursor_from_before_a_split_is_gone() {
+    assertThatThrownBy(() -> StatesCursor.parse(FOUR, "s1.1.0.100.11.0..k"))
+        .isInstanceOf(FeedGoneException.class)
+        .hasMessageContaining("split into 4 partitions");
   }
 }
