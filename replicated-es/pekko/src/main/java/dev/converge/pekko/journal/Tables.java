@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Every method blocks on the database.
  */
-public final class Tables implements TableAccess {
+public final class Tables implements TableAccess, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
   /**
