@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>For Converge's own modules; not part of the API.
  */
-public interface TableAccess extends AutoCloseable {
+public interface TableAccess {
   /** See {@link Tables#write}. */
   <T> T write(Tables.Work<T> work) throws SQLException;
 
@@ -21,6 +21,5 @@ public interface TableAccess extends AutoCloseable {
   /** See {@link Tables#scrub}. */
   CompletionStage<Void> scrub();
 
-  @Override
   void close();
 }
