@@ -146,7 +146,7 @@ public final class StoreDatabase implements AutoCloseable {
                           IdleTable.table(types),
                           StoreRows.logTable(types))
                       : List.of(StoreRows.partTable(types), IdleTable.table(types)));
-      StoreDatabase database = new StoreDatabase(tables, isLogging);
+      StoreDatabase database = new StoreDatabase(TableAccess.of(tables), isLogging);
       if (isLogging) {
         database.mark();
       }

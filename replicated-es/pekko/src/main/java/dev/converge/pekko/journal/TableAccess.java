@@ -8,7 +8,37 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>For Converge's own modules; not part of the API.
  */
-public interface TableAccess {
+public interface TableAccess extends AutoCloseable {
+  /** Returns the access to tables with connections of their own, which closing it closes. */
+  static TableAccess of(Tables tables) {
+    return new TableAccess() {
+      @Override
+      public <T> T write(Tables.Work<T> work) throws SQLException {
+        return tables.write(work);
+      }
+
+      @Override
+      public <T> T readAll(Tables.Work<T> work) throws SQLException {
+        return tables.readAll(work);
+      }
+
+      @Override
+      public boolean takeLost(boolean isAsked) throws SQLException {
+        return tables.takeLost(isAsked);
+      }
+
+      @Override
+      public CompletionStage<Void> scrub() {
+        return tables.scrub();
+      }
+
+      @Override
+      public void close() {
+        tables.close();
+      }
+    };
+  }
+
   /** See {@link Tables#write}. */
   <T> T write(Tables.Work<T> work) throws SQLException;
 
@@ -21,5 +51,6 @@ public interface TableAccess {
   /** See {@link Tables#scrub}. */
   CompletionStage<Void> scrub();
 
+  @Override
   void close();
 }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Every method blocks on the database.
  */
-public final class Tables implements TableAccess, AutoCloseable {
+public final class Tables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
   /**
@@ -187,7 +187,6 @@ public final class Tables implements TableAccess, AutoCloseable {
    * @throws SQLException if the transaction failed or, with PostgreSQL, if its outcome is unknown
    * @throws FencedException if another process has since opened the tables; nothing is written
    */
-  @Override
   public <T> T write(Work<T> work) throws SQLException {
     try {
       if (!isAtServer()) {
@@ -217,7 +216,6 @@ public final class Tables implements TableAccess, AutoCloseable {
    *     writes detected
    * @throws FencedException if another process has since opened the tables
    */
-  @Override
   public boolean takeLost(boolean isAsked) throws SQLException {
     if (isAsked && isAtServer()) {
       read(
@@ -230,7 +228,6 @@ public final class Tables implements TableAccess, AutoCloseable {
   }
 
   /** Removes the bytes of deleted rows from an SQLite file, in the background. */
-  @Override
   public CompletionStage<Void> scrub() {
     return scrubber.scrub();
   }
@@ -253,7 +250,6 @@ public final class Tables implements TableAccess, AutoCloseable {
   /**
    * Runs a long read, such as a full scan, during which the server may not respond for a long time.
    */
-  @Override
   public <T> T readAll(Work<T> work) throws SQLException {
     return read(
         connection -> {
