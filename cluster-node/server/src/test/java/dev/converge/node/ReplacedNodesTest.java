@@ -54,6 +54,32 @@ class ReplacedNodesTest {
     }
   }
 
+  @Test
+  @Tag("full")
+  void aNodeThatJoinsACompactedClusterRaisesNoAlarm(@TempDir Path folder) {
+    try (ClockedCluster cluster =
+        new ClockedCluster(folder, 3, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT)) {
+      cluster.start(Deployment.BUILT_IN, 0, 1, 2);
+      cluster.writeAll(0, "counter/c", Collections.nCopies(110, json("{'command':'increment'}")));
+      cluster.settle();
+      cluster.read(0, "counter/c");
+      cluster.awaitRelease(0);
+      cluster.stop(0);
+      cluster.start(Deployment.BUILT_IN, 0);
+      cluster.pass(Duration.ofHours(4));
+      cluster.pass(Duration.ofDays(7));
+      cluster.awaitCompaction(0, "counter/c");
+
+      cluster.stop(2);
+      cluster.wipe(2);
+      cluster.start(Deployment.BUILT_IN, 2);
+
+      assertThat(cluster.read(2, "counter/c").body().at("/state/value").asInt()).isEqualTo(110);
+      assertThat(cluster.get(0, "/v1/status").expect(200).body().toString())
+          .doesNotContain("link-compacted");
+    }
+  }
+
   private static JsonNode price(int price) {
     return json("{'command':'patch','fields':{'price':%d}}", price);
   }

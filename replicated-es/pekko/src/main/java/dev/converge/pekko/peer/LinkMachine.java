@@ -118,7 +118,7 @@ final class LinkMachine {
     this.recent = new RecentRows(settings.limits().recentBytes());
     this.receiver = new LogReceiver(log, membership, recent, settings, effects::report);
     this.fetches = new Fetches(self, receiver, membership, settings);
-    this.server = new LogServer(log, recent, effects, settings.limits());
+    this.server = new LogServer(log, membership, recent, effects, settings.limits());
     this.questions = new RequestRouter(settings.limits().asks(), effects);
     this.greeter = new GreetingDriver(this, log, server, questions, effects, session);
   }
@@ -488,7 +488,7 @@ final class LinkMachine {
               pump(peer, millis.getAsLong());
             });
       } else if (step instanceof LogSender.Step.Compacted gone) {
-        server.compacted(peer.name, self, gone.after());
+        server.compacted(peer, self, gone.after());
       }
     }
   }

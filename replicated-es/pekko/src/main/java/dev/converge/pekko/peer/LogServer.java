@@ -2,6 +2,7 @@ package dev.converge.pekko.peer;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.PeerMessage;
 import dev.converge.pekko.wire.PeerMessage.Rows;
@@ -18,12 +19,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogServer {
   private final ReplicaLog log;
+  private final MembershipSide membership;
   private final RecentRows recent;
   private final LinkEffects effects;
   private final LinkSettings.Limits limits;
 
-  LogServer(ReplicaLog log, RecentRows recent, LinkEffects effects, LinkSettings.Limits limits) {
+  LogServer(
+      ReplicaLog log,
+      MembershipSide membership,
+      RecentRows recent,
+      LinkEffects effects,
+      LinkSettings.Limits limits) {
     this.log = log;
+    this.membership = membership;
     this.recent = recent;
     this.effects = effects;
     this.limits = limits;
@@ -60,7 +68,7 @@ final class LogServer {
             page -> {
               List<LogRow> read = page == null ? List.of() : within(page, upTo);
               if (page != null && (read.isEmpty() || read.get(0).lsn() != after + 1)) {
-                compacted(peer.name, origin, after);
+                compacted(peer, origin, after);
                 read = List.of();
               }
               send(peer, read);
@@ -103,14 +111,25 @@ final class LogServer {
     }
   }
 
-  void compacted(String peer, ReplicaId origin, long after) {
+  /**
+   * Reports that a member lacks compacted rows. A peer that is joining, or was retired and will
+   * rejoin, gets a copy of the data instead. A member keeps fetching what it lacks, so no fault is
+   * missed while its membership is in doubt.
+   */
+  void compacted(Peer peer, ReplicaId origin, long after) {
+    ReplicaId replica = peer.peering.replica();
+    boolean isMember =
+        replica != null && peer.peering.hasJoined() && membership.mayStore(replica, Long.MAX_VALUE);
+    if (!isMember || peer.peering.held().get(origin) > after) {
+      return;
+    }
     effects.report(
         new LinkReport(
             LinkReport.Kind.COMPACTED,
-            peer,
+            peer.name,
             origin,
             after + 1,
-            peer
+            peer.name
                 + " needs row "
                 + (after + 1)
                 + " of "

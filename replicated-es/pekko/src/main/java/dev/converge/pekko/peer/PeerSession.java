@@ -51,6 +51,7 @@ final class PeerSession {
   private long lastHello = Long.MIN_VALUE;
   private int attempts;
   private VersionVector held = VersionVector.empty();
+  private long epoch = -1;
 
   PeerSession(LinkSettings settings, RandomGenerator random) {
     this.timing = settings.timing();
@@ -135,6 +136,7 @@ final class PeerSession {
     }
     toldNumber = hello.state().number();
     held = hello.state().held();
+    epoch = hello.state().epoch();
     lsn = hello.ownLsn();
     lastHeard = now;
     return true;
@@ -192,6 +194,7 @@ final class PeerSession {
     }
     toldNumber = told.number();
     held = told.held();
+    epoch = told.epoch();
     return true;
   }
 
@@ -253,6 +256,11 @@ final class PeerSession {
   /** Returns the end of the peer's own log as of its last Hello. */
   long lsn() {
     return lsn;
+  }
+
+  /** Returns whether the peer reported that it belongs to a replica set, and is not joining one. */
+  boolean hasJoined() {
+    return epoch >= 0;
   }
 
   /** Returns the positions that the peer reported as stored. */

@@ -41,6 +41,7 @@ final class FakeMembership implements MembershipSide {
   final List<String> lost = new CopyOnWriteArrayList<>();
   final List<String> came = new CopyOnWriteArrayList<>();
   final Map<ReplicaId, VersionVector> told = new TreeMap<>();
+  volatile long epoch = 3;
   volatile Forms forms = new Forms(1, Forms.NEWEST);
   final Map<ReplicaId, Forms> heard = new ConcurrentHashMap<>();
   private VersionVector stored = VersionVector.empty();
@@ -52,7 +53,7 @@ final class FakeMembership implements MembershipSide {
 
   @Override
   public long epoch() {
-    return 3;
+    return epoch;
   }
 
   @Override

@@ -437,6 +437,54 @@ class LinkSimulationTest {
   }
 
   @Test
+  void a_joining_peer_lacks_compacted_rows_without_a_report_and_gets_the_rows_after_its_copy() {
+    LinkWorld world = compactedWithoutSecondNode();
+    ReplicaId origin = world.node(0).log.self();
+    Node joiner = world.node(1);
+    joiner.membership.epoch = -1;
+    joiner.membership.mayNotStore.add(origin);
+    world.run(30_000);
+    assertThat(joiner.isUp(0)).isTrue();
+
+    // A real copy has snapshots in place of the compacted rows.
+    world.node(0).log.compact(origin, 0);
+    joiner.log.copyFrom(world.node(0).log, origin, 900);
+    world.node(0).log.compact(origin, 500);
+    joiner.membership.epoch = 3;
+    joiner.membership.mayNotStore.clear();
+    joiner.machine().changed();
+    assertThat(world.runUntilEqual(5_000)).isTrue();
+    assertThat(world.node(0).reports).isEmpty();
+  }
+
+  @Test
+  void a_peer_that_lacks_compacted_rows_is_reported_only_once_it_is_a_member() {
+    LinkWorld world = compactedWithoutSecondNode();
+    Node holder = world.node(0);
+    holder.membership.mayNotStore.add(world.node(1).log.self());
+    world.run(30_000);
+    assertThat(holder.isUp(1)).isTrue();
+    assertThat(holder.reports).isEmpty();
+
+    holder.membership.mayNotStore.clear();
+    world.run(60_000);
+    assertThat(holder.reports).extracting(LinkReport::kind).contains(LinkReport.Kind.COMPACTED);
+  }
+
+  /** Returns two nodes, of which the second has just started without the first one's rows. */
+  private static LinkWorld compactedWithoutSecondNode() {
+    LinkWorld world = calm(2);
+    Node holder = world.node(0);
+    world.node(1).loseDatabase();
+    holder.crash();
+    holder.fill(1_000);
+    holder.log.compact(holder.log.self(), 500);
+    world.run(100);
+    world.nodes.forEach(Node::start);
+    return world;
+  }
+
+  @Test
   void a_row_that_is_damaged_at_one_node_comes_from_another() {
     LinkWorld world = calm(3);
     ReplicaId origin = world.node(0).log.self();
