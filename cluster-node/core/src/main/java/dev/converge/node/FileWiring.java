@@ -8,7 +8,9 @@ import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.partition.PartitionId;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /** The services that keep files beside the journals: telemetry and attachments. */
 final class FileWiring {
@@ -54,5 +56,18 @@ final class FileWiring {
         .archive()
         .map(archive -> setup.region().map(it -> it.sharedDir().resolve(archive)).orElse(archive))
         .map(archive -> NodeStorage.below(archive, partition));
+  }
+
+  /**
+   * Returns the archive directories of the partitions that contain this one at each lower count.
+   * Nothing records earlier counts, and a node that joined after a split may have kept its archive.
+   */
+  static Set<Path> formerArchives(NodeSetup setup, PartitionId partition) {
+    Set<Path> former = new HashSet<>();
+    for (int parts = 2; parts <= partition.count(); parts *= 2) {
+      archive(setup, new PartitionId(partition.number() / parts, partition.count() / parts))
+          .ifPresent(former::add);
+    }
+    return former;
   }
 }

@@ -98,6 +98,7 @@ final class PartitionHost implements Partition {
             entities,
             config.entities().retention(),
             FileWiring.archive(node.setup(), id),
+            FileWiring.formerArchives(node.setup(), id),
             node.release(),
             node.shared());
     parts.add("housekeeping", housekeeping::close);

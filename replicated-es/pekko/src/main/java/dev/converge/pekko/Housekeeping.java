@@ -71,6 +71,7 @@ public final class Housekeeping implements AutoCloseable {
       Entities entities,
       Duration retention,
       Optional<Path> archive,
+      Set<Path> formerArchives,
       BiPredicate<String, Long> release,
       SharedResources shared) {
     this.release = release;
@@ -85,7 +86,9 @@ public final class Housekeeping implements AutoCloseable {
     this.idlePauseMillis = STEP.toMillis() * Math.max(1, shared.layout().count() / IDLE_STEPS);
     this.archive =
         archive
-            .map(folder -> new JournalArchive(folder, ARCHIVE_FILE_BYTES, wallMillis))
+            .map(
+                folder ->
+                    new JournalArchive(folder, formerArchives, ARCHIVE_FILE_BYTES, wallMillis))
             .orElse(null);
   }
 
@@ -112,19 +115,27 @@ public final class Housekeeping implements AutoCloseable {
       Duration retention,
       Optional<Path> archive,
       BiPredicate<String, Long> release) {
-    return start(replication, entities, retention, archive, release, replication.shared());
+    return start(
+        replication, entities, retention, archive, Set.of(), release, replication.shared());
   }
 
-  /** Starts the background work of a partition, on the node's threads. */
+  /**
+   * Starts the background work of a partition, on the node's threads.
+   *
+   * @param formerArchives the directories in which its entities may have been archived before a
+   *     split
+   */
   public static Housekeeping start(
       Replication replication,
       Entities entities,
       Duration retention,
       Optional<Path> archive,
+      Set<Path> formerArchives,
       BiPredicate<String, Long> release,
       SharedResources shared) {
     Housekeeping housekeeping =
-        new Housekeeping(replication, entities, retention, archive, release, shared);
+        new Housekeeping(
+            replication, entities, retention, archive, formerArchives, release, shared);
     housekeeping.stopPolling = shared.poll(housekeeping::stepIfDue);
     return housekeeping;
   }
@@ -146,13 +157,13 @@ public final class Housekeeping implements AutoCloseable {
     VersionVector held = database.held();
     boolean isIdle = false;
     try {
-      eraseFromArchive();
+      boolean isErased = eraseFromArchive();
       boolean hasCompacted = typesExchanged() && compact();
       entities.compareNext();
       if (batch.isDone()) {
         batch = entities.compareBatch().toCompletableFuture();
       }
-      isIdle = !hasCompacted && batch.isDone();
+      isIdle = isErased && !hasCompacted && batch.isDone();
     } catch (JournalException | UncheckedIOException e) {
       LOG.warn("housekeeping{} failed and will be retried: {}", label, e.getMessage());
     } finally {
@@ -182,14 +193,20 @@ public final class Housekeeping implements AutoCloseable {
   /**
    * Removes erased entities from the archive. Runs on the compaction thread, so any archiving of
    * them is already done.
+   *
+   * @return false if the next step must try again
    */
-  private void eraseFromArchive() {
+  private boolean eraseFromArchive() {
     Set<String> keys = archive == null ? Set.of() : database.toEraseInArchive();
     if (archive != null && !keys.isEmpty()) {
-      archive.erase(keys);
+      if (!archive.erase(keys)) {
+        LOG.info("erasure from the archive{} is postponed while a shared file is locked", label);
+        return false;
+      }
       database.archiveErased(keys);
       LOG.info("removed {} erased entities from the archive{}", keys.size(), label);
     }
+    return true;
   }
 
   /** Returns whether rows were removed. */

@@ -94,6 +94,7 @@ class SharedResourcesTest {
               entities,
               Duration.ofDays(1),
               Optional.empty(),
+              Set.of(),
               (key, position) -> true,
               shared);
       open.add(this);

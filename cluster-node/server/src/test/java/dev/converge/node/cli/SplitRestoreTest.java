@@ -10,6 +10,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.ContentHash;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
@@ -19,6 +25,15 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.pekko.journal.JournalArchive;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Erased;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -150,6 +165,68 @@ class SplitRestoreTest {
       after.post(path, patch("signed"), "Converge-Context", tokens.get(i)).expect(200);
       assertThat(after.get(path).json().at("/state/fields/status").asText()).isEqualTo("signed");
     }
+  }
+
+  @Test
+  void erasureReachesTheArchivesOfEarlierPartitionCounts() throws Exception {
+    Path archive = folder.resolve("archive");
+    List<Path> directories = new ArrayList<>();
+    for (int count : new int[] {1, 2, 4}) {
+      PartitionLayout layout = new PartitionLayout(count, 1);
+      for (int number = 0; number < count; number++) {
+        Path directory = NodeStorage.below(archive, layout.id(number));
+        directories.add(directory);
+        try (JournalArchive old = new JournalArchive(directory, 1 << 20, () -> 0)) {
+          for (String id : IDS) {
+            if (layout.partitionOf(id) == number) {
+              old.append(List.of(archivedRow(id)));
+            }
+          }
+        }
+      }
+    }
+    Path config = config("north", 0, 8, "entities.archive = \"" + archive + "\"");
+    run(0, "restore-from", backup, "--config", config, "--partitions", 8);
+    TestApi api = start(config, 0);
+    await("the restored data").untilAsserted(() -> assertRestored(api));
+    assertThat(archivedIds(directories)).hasSameElementsAs(IDS);
+
+    List<String> kept = IDS.subList(0, 4);
+    for (String id : IDS.subList(kept.size(), IDS.size())) {
+      api.post("/v1/entities/counter/" + id + "/erase", "{'reason':'request'}").expect(200);
+    }
+
+    await("erasure from the archives")
+        .untilAsserted(
+            () ->
+                assertThat(archivedIds(directories))
+                    .hasSameElementsAs(kept)
+                    .hasSize(3 * kept.size()));
+  }
+
+  private static LogRow archivedRow(String id) {
+    Dot dot = Dot.of(ReplicaId.of("old"), 1);
+    HybridTimestamp time = new HybridTimestamp(1_000, 0);
+    byte[] payload = {1};
+    byte[] hash = ContentHash.of(dot, time, CausalContext.empty(), 1, null, payload).bytes();
+    EventRecord event = new EventRecord(dot, time, CausalContext.empty(), 1, null, hash, payload);
+    LogEntry entry = new LogEntry.Event(Keys.key("counter", id), EventRecordCodec.encode(event));
+    return new LogRow(ReplicaId.of("old"), 1, VersionVector.empty(), entry, 1);
+  }
+
+  /** Returns the entity id of each archived event that still has its contents. */
+  private static List<String> archivedIds(List<Path> directories) {
+    List<LogRow> rows = new ArrayList<>();
+    directories.stream()
+        .distinct()
+        .flatMap(directory -> JournalArchive.files(directory).stream())
+        .forEach(file -> JournalArchive.read(file, rows::add));
+    return rows.stream()
+        .map(row -> (LogEntry.Event) row.entry())
+        .filter(event -> !Erased.shows(event))
+        .map(event -> Keys.idOf(event.key()))
+        .filter(IDS::contains)
+        .toList();
   }
 
   @Test

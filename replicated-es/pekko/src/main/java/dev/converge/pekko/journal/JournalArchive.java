@@ -31,6 +31,9 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -58,7 +61,11 @@ public final class JournalArchive implements AutoCloseable {
   /** The number of rows per block when a file is rewritten. */
   private static final int BLOCK_ROWS = 500;
 
+  /** Held around the file lock, which a process loses when it closes any channel to that file. */
+  private static final Lock REWRITING = new ReentrantLock();
+
   private final Path folder;
+  private final Set<Path> former;
   private final long maxFileBytes;
   private final LongSupplier wallMillis;
   private @Nullable FileChannel file;
@@ -71,7 +78,18 @@ public final class JournalArchive implements AutoCloseable {
    * @param wallMillis milliseconds since the epoch, for the names of the files
    */
   public JournalArchive(Path folder, long maxFileBytes, LongSupplier wallMillis) {
+    this(folder, Set.of(), maxFileBytes, wallMillis);
+  }
+
+  /**
+   * Creates the archive of one of several partitions.
+   *
+   * @param former the directories that may hold its entities from before a split. Other partitions
+   *     erase from these too, and from {@code folder}
+   */
+  public JournalArchive(Path folder, Set<Path> former, long maxFileBytes, LongSupplier wallMillis) {
     this.folder = folder;
+    this.former = Set.copyOf(former);
     this.maxFileBytes = maxFileBytes;
     this.wallMillis = wallMillis;
   }
@@ -140,16 +158,47 @@ public final class JournalArchive implements AutoCloseable {
    * of their events, and take the place of the old ones. What cannot be read of such a file,
    * because it is cut short or damaged, goes with it: it may be theirs. O(bytes of the archive).
    *
+   * @return false if the call must be repeated, because another process is rewriting files
    * @throws UncheckedIOException if a file cannot be read or written; it is as it was then
    */
-  public void erase(Set<String> keys) {
+  public boolean erase(Set<String> keys) {
     close(); // a file that is written anew is not appended to
-    for (Path old : files(folder)) {
+    Set<Path> all = new TreeSet<>(files(folder));
+    // The file to which another partition appends has none of these keys, so it is only read.
+    former.forEach(directory -> all.addAll(files(directory)));
+    for (Path old : all) {
       boolean[] has = {false};
       read(old, row -> has[0] |= isOf(row, keys));
-      if (has[0]) {
+      if (has[0] && former.isEmpty()) {
         rewrite(old, keys);
+      } else if (has[0] && !rewriteShared(old, keys)) {
+        return false;
       }
+    }
+    return true;
+  }
+
+  /** Rewrites a file under a lock; otherwise one partition could undo the erasure of another. */
+  private static boolean rewriteShared(Path old, Set<String> keys) {
+    try {
+      REWRITING.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    Path lock = old.resolveSibling("erasure.lock");
+    try (FileChannel channel =
+        FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      // The holder may be a paused worker, and waiting for it would stop compaction.
+      if (channel.tryLock() == null) {
+        return false;
+      }
+      rewrite(old, keys);
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot lock " + lock + ": " + e.getMessage(), e);
+    } finally {
+      REWRITING.unlock();
     }
   }
 

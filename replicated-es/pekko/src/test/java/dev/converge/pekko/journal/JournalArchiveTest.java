@@ -7,14 +7,20 @@ import static dev.converge.pekko.journal.Samples.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +83,76 @@ class JournalArchiveTest {
     List<Long> lsns = new ArrayList<>();
     JournalArchive.files(folder).forEach(f -> read(f, true).forEach(row -> lsns.add(row.lsn())));
     assertThat(lsns).containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void partitions_that_erase_from_a_former_archive_at_once_keep_each_others_erasures() {
+    try (JournalArchive whole = open(1_000_000)) {
+      whole.append(IntStream.range(0, 2_000).mapToObj(i -> row(TWO, i + 1, "k" + i % 9)).toList());
+    }
+    List<CompletableFuture<Boolean>> erasures = new ArrayList<>();
+    for (int number = 0; number < 8; number++) {
+      Set<String> keys = Set.of("k" + number);
+      JournalArchive part =
+          new JournalArchive(folder.resolve("p" + number), Set.of(folder), 1_000_000, () -> now);
+      erasures.add(
+          CompletableFuture.supplyAsync(() -> part.erase(keys), task -> new Thread(task).start()));
+    }
+
+    assertThat(erasures.stream().map(CompletableFuture::join)).containsOnly(true);
+    assertThat(read(JournalArchive.files(folder).get(0), true))
+        .hasSize(2_000)
+        .map(row -> (LogEntry.Event) row.entry())
+        .filteredOn(event -> !Erased.shows(event))
+        .extracting(LogEntry.Event::key)
+        .containsOnly("k8");
+  }
+
+  @Test
+  void erasure_from_a_former_archive_is_postponed_while_another_process_has_the_lock()
+      throws Exception {
+    try (JournalArchive whole = open(1_000_000)) {
+      whole.append(List.of(row(TWO, 1, "a")));
+    }
+    Path file = JournalArchive.files(folder).get(0);
+    byte[] before = Files.readAllBytes(file);
+    JournalArchive part = new JournalArchive(folder.resolve("p"), Set.of(folder), 1_000, () -> now);
+    Process other =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                Path.of(
+                        LockHolder.class
+                            .getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI())
+                    .toString(),
+                LockHolder.class.getName(),
+                folder.resolve("erasure.lock").toString())
+            .start();
+    try {
+      assertThat(other.getInputStream().read()).isNotNegative();
+      assertThat(part.erase(Set.of("a"))).isFalse();
+      assertThat(file).hasBinaryContent(before);
+    } finally {
+      other.destroyForcibly().waitFor();
+    }
+
+    assertThat(part.erase(Set.of("a"))).isTrue();
+    assertThat(Erased.shows((LogEntry.Event) read(file, true).get(0).entry())).isTrue();
+  }
+
+  /** A process that locks a file, prints a line, and waits for the end of its input. */
+  static final class LockHolder {
+    private LockHolder() {}
+
+    public static void main(String[] args) throws IOException {
+      try (FileOutputStream file = new FileOutputStream(args[0])) {
+        System.out.println(file.getChannel().lock());
+        System.in.readAllBytes();
+      }
+    }
   }
 
   @Test
