@@ -111,7 +111,8 @@ function linkBytes(regions) {
 }
 
 async function bytesPerWrite(workers) {
-  const regions = await startRegions({ names, workers });
+  // Eight optimizing compilers would leave two cores no time for the load.
+  const regions = await startRegions({ names, workers, jit: '-XX:TieredStopAtLevel=1' });
   const ledger = new Ledger();
   const loads = regions.map((region) => new Load(region, ledger, sizes));
   await loads[0].until(() => ledger.acknowledged >= sizes.writes / 5);

@@ -1,6 +1,6 @@
 // Each worker's share of a region's memory and CPU time, and the cost of a hop.
 //
-//   node benchmarks/regions/shares.mjs [capacity] [shares] [hop] [entities=150000] [keys=1000000] [rate=300] [seconds=60]
+//   node benchmarks/regions/shares.mjs [shares] [capacity] [overflow] [hop] [entities=150000] [keys=1000000] [rate=600] [seconds=30]
 //   node benchmarks/regions/shares.mjs hop rate=100 seconds=2       a short trial
 import { setTimeout as pause } from 'node:timers/promises';
 import { stopAll } from '../documents/servers.mjs';
@@ -12,6 +12,7 @@ import {
   inParallel,
   json,
   Ledger,
+  Load,
   PARTITIONS,
   range,
   row,
@@ -22,7 +23,7 @@ import {
   until,
 } from './workers.mjs';
 
-const sizes = { entities: 150_000, keys: 1_000_000, rate: 300, seconds: 60 };
+const sizes = { entities: 150_000, keys: 1_000_000, rate: 600, seconds: 30 };
 const BATCH = 250;
 /** An entity that was used only once or twice is evicted early. */
 const USES = 3;
@@ -33,7 +34,9 @@ const keyUrl = (region, i) => `${region.next().url}/v1/data/k${i}`;
 const percent = (part, whole) => Math.round((100 * part) / whole);
 
 async function startRegion(workers, heapMb) {
-  const settings = `converge.entities { idle-time = 2h, max-live = ${2 * sizes.entities + 10_000} }`;
+  // The default budget, half of the heap, would evict a seventh of the entities.
+  const settings = `converge.memory.budget = ${Math.round((2 * heapMb) / 3)}MiB
+    converge.entities { idle-time = 2h, max-live = ${2 * sizes.entities + 10_000} }`;
   return (await startRegions({ workers, heap: `${heapMb}m`, settings }))[0];
 }
 
@@ -85,28 +88,55 @@ async function checkSample(region) {
   });
 }
 
+/** Prints how much of the data is in memory. */
+async function printFit(region, heapMb) {
+  const { entities, keys } = await held(region);
+  const fits = entities >= sizes.entities && keys >= sizes.keys;
+  const mustFit = region.workers.length * heapMb > HEAP_MB;
+  const title = `${region.workers.length} × ${heapMb} MB: live entities; keys`;
+  figure(title, `${entities}; ${keys}`, mustFit ? 'fit' : 'do not fit', fits === mustFit);
+}
+
+/** Gives one worker the data that `shares` gives to four of its size. */
 async function capacity() {
   header(`${sizes.entities} live entities and ${sizes.keys} keys`, 'Measured', 'Target');
-  for (const workers of [4, 1]) {
-    const region = await startRegion(workers, HEAP_MB);
-    const title = `${workers} × ${HEAP_MB} MB: live entities; keys`;
-    const target = workers === 1 ? 'do not fit' : 'fit';
-    const refusal = await fill(region).catch((error) => error);
-    if (refusal) {
-      if (workers > 1) throw refusal;
-      figure(
-        title,
-        region.workers[0].isRunning ? `refused: ${(refusal.cause ?? refusal).message}` : 'the worker exited',
-        target,
-      );
-    } else {
-      const { entities, keys } = await held(region);
-      const fits = entities >= sizes.entities && keys >= sizes.keys;
-      figure(title, `${entities}; ${keys}`, target, fits === workers > 1);
-      await checkSample(region);
-    }
-    await stop(region);
+  const region = await startRegion(1, HEAP_MB);
+  const refusal = await fill(region).catch((error) => error);
+  if (refusal) {
+    const outcome = region.workers[0].isRunning ? `refused: ${(refusal.cause ?? refusal).message}` : 'it exited';
+    figure(`1 × ${HEAP_MB} MB`, outcome, 'do not fit');
+  } else {
+    await printFit(region, HEAP_MB);
+    await checkSample(region);
   }
+}
+
+/** Writes far more entities than two small workers can keep in memory, with default settings, and kills one worker. */
+async function overflow() {
+  const count = 2 * sizes.entities;
+  header(`${count} entities in 2 × 256 MB`, 'Measured', 'Target');
+  const [region] = await startRegions({ workers: 2, heap: '256m' });
+  const began = performance.now();
+  await inBatches(count, (numbers) =>
+    incrementAll(
+      region.next().url,
+      numbers.map((i) => ({ id: entityId(i), key: 'first' })),
+    ),
+  );
+  figure('New entities per second', Math.round(count / since(began)));
+  const ledger = new Ledger();
+  const load = new Load(region, ledger, { rate: 50 });
+  await load.secondsUntilWritable();
+  await region.byAge()[0].end('SIGKILL');
+  const seconds = await load.secondsUntilWritable();
+  figure('Writable after a kill, s', seconds.toFixed(1), 'at most 20', seconds <= 20);
+  await load.stop();
+  await inParallel(count / 50, 8, async (n) => {
+    const { state } = await json(`${region.next().url}/v1/entities/counter/${entityId(50 * n)}`);
+    if (state.value !== 1) throw new Error(`${entityId(50 * n)} is ${state.value} after one write`);
+  });
+  figure(`The survivor's live heap after reading ${count / 50} of them, MB`, region.next().liveHeap());
+  await ledger.verify(region);
 }
 
 /** Calls `task` at a constant rate, and returns the CPU microseconds per second of each worker and of PostgreSQL. */
@@ -125,10 +155,11 @@ async function cpuAtRate(region, task) {
 
 async function measureShares(workers) {
   // The total heap is the same, so that one worker can hold everything.
-  const region = await startRegion(workers, (4 * HEAP_MB) / workers);
+  const heapMb = (4 * HEAP_MB) / workers;
+  const region = await startRegion(workers, heapMb);
   const empty = region.workers.map((worker) => worker.liveHeap());
   await fill(region);
-  const { entities } = await held(region);
+  await printFit(region, heapMb);
   const heaps = region.workers.map((worker, i) => worker.liveHeap() - empty[i]);
   await checkSample(region);
   const ledger = new Ledger();
@@ -138,13 +169,14 @@ async function measureShares(workers) {
     (i) => json(keyUrl(region, (i * 7919) % sizes.keys)),
   ];
   const request = (i) => requests[i % requests.length](i);
-  await cpuAtRate(region, request); // warm-up
+  for (const _ of range(2)) await cpuAtRate(region, request); // warm-up
   const cpu = await cpuAtRate(region, request);
+  const idle = await cpuAtRate(region, () => {});
   await ledger.verify(region);
   const partitions = await Promise.all(region.workers.map((worker) => region.partitionsOf(worker)));
   await stop(region);
   const withDatabase = cpu.workers.map((own, i) => own + (cpu.postgresql * partitions[i].length) / PARTITIONS);
-  return { entities, heaps, cpu, withDatabase };
+  return { heaps, cpu, idle, withDatabase };
 }
 
 async function shares() {
@@ -159,11 +191,10 @@ async function shares() {
       figure(`Workers: ${workers}. Largest share of a lone worker's ${title}, %`, largest, ...target);
     };
     const millis = (micros) => (micros / 1000).toFixed(0);
-    figure(`Workers: ${workers}. Live entities; live data of each, MB`, `${own.entities}; ${own.heaps.join(', ')}`);
-    figure(
-      `Workers: ${workers}. CPU of each; of PostgreSQL, ms/s`,
-      `${own.cpu.workers.map(millis).join(', ')}; ${millis(own.cpu.postgresql)}`,
-    );
+    const times = (cpu) => `${cpu.workers.map(millis).join(', ')}; ${millis(cpu.postgresql)}`;
+    figure(`Workers: ${workers}. Live data of each, MB`, own.heaps.join(', '));
+    figure(`Workers: ${workers}. CPU of each; of PostgreSQL, ms/s`, times(own.cpu));
+    figure(`Workers: ${workers}. The same without requests`, times(own.idle));
     share('live data', own.heaps, lone.heaps[0], 35);
     share('CPU, without PostgreSQL', own.cpu.workers, lone.cpu.workers[0]);
     share('CPU, with PostgreSQL', own.withDatabase, lone.withDatabase[0], 45);
@@ -197,4 +228,4 @@ async function hop() {
   await ledger.verify(region);
 }
 
-await runParts({ capacity, shares, hop }, sizes);
+await runParts({ shares, capacity, overflow, hop }, sizes);

@@ -12,6 +12,8 @@ import { startPostgresql } from '../partitions/nodes.mjs';
 export const PARTITIONS = 16;
 export const isRoot = process.getuid() === 0;
 const TABLE = `inet converge_benchmark_${process.pid}`;
+/** The options of `converge local`. With the default inlining, JVMs that share two cores compile for many minutes. */
+const LESS_INLINING = '-XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6';
 const RETRIABLE = [0, 429, 503];
 const agent = new http.Agent({ keepAlive: true });
 const running = new Set();
@@ -152,14 +154,23 @@ export function heal() {
   isDropping = false;
 }
 
+function isCompiler(thread) {
+  try {
+    return /^C[12] Compiler/.test(fs.readFileSync(`${thread}/comm`, 'utf8'));
+  } catch {
+    return false; // the thread has just ended
+  }
+}
+
 class Worker {
   /** Whether a load balancer would send requests to it. */
   isInRotation = false;
+  #compilers;
 
-  constructor(name, port, heap) {
+  constructor(name, port, options) {
     Object.assign(this, {
       name,
-      heap,
+      options,
       httpPort: port,
       remotePort: port + 1,
       actorsPort: port + 2,
@@ -177,11 +188,12 @@ class Worker {
   async start() {
     const name = `${this.name}-run-${++started}`;
     this.gcLog = path.join(folder, `gc-${name}.log`);
-    const options = `-Xmx${this.heap} -XX:+UseG1GC -Xlog:gc:file=${this.gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
+    const options = `${this.options} -XX:+UseG1GC -Xlog:gc:file=${this.gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
     const group = isRoot ? ['setpriv', `--regid=${this.group}`, '--keep-groups'] : [];
     const [command, ...args] = [...group, launcher, 'node', '--config', this.config];
     this.child = await start(name, command, args, { CONVERGE_JAVA_OPTS: options }, async () => true);
     this.startedAt = performance.now();
+    this.#compilers = undefined;
     running.add(this);
     this.closed = once(this.child, 'close').then(() => running.delete(this));
     await until(`${this.name} is ready`, async () => !this.isRunning || (await this.isReady()));
@@ -200,9 +212,11 @@ class Worker {
     await this.closed;
   }
 
-  /** Returns the CPU time of the process in microseconds. */
+  /** Returns the CPU time of the process in microseconds, without that of the JIT compilers. */
   cpu() {
-    return cpu(this.child.pid);
+    const threads = `/proc/${this.child.pid}/task`;
+    this.#compilers ??= fs.readdirSync(threads).filter((id) => isCompiler(`${threads}/${id}`));
+    return cpu(this.child.pid) - sum(this.#compilers.map((id) => cpu(`${this.child.pid}/task/${id}`)));
   }
 
   /** Forces a full collection, and returns the MB of heap that it leaves. */
@@ -270,14 +284,16 @@ class Region {
 /**
  * Starts the database servers of regions, and writes their workers' configuration.
  *
- * @param options the regions' `names`; the `workers` and `servers` of each; a worker's `heap`; further `settings` in HOCON
+ * @param options the regions' `names`; the `workers` and `servers` of each; a worker's `heap` and `jit` options;
+ *     further `settings` in HOCON
  */
-export async function createRegions({ names = ['eu'], workers, servers = 1, heap = '512m', settings = '' }) {
+export async function createRegions({ names = ['eu'], workers, servers = 1, heap = '512m', jit = LESS_INLINING, settings = '' }) {
+  const options = `-Xmx${heap} ${jit} -XX:-UseDynamicNumberOfCompilerThreads`;
   const databases = [];
   for (const _ of range(names.length * servers)) databases.push(await startPostgresql('-c', 'max_connections=300'));
   const port = await freePorts(3 * workers * names.length);
   const regions = names.map((name, r) => {
-    const members = range(workers).map((w) => new Worker(`${name}-${w + 1}`, port + 3 * (r * workers + w), heap));
+    const members = range(workers).map((w) => new Worker(`${name}-${w + 1}`, port + 3 * (r * workers + w), options));
     return new Region(name, members, databases.slice(r * servers, (r + 1) * servers));
   });
   const contact = (region) => ({ contact: region.workers.map((worker) => `127.0.0.1:${worker.remotePort}`) });

@@ -97,6 +97,10 @@ public final class StoreSession {
   }
 
   private static NavigableSet<String> union(NavigableSet<String> a, NavigableSet<String> b) {
+    // A batch merges once for each key, and nearly always the same nodes.
+    if (a.containsAll(b)) {
+      return a;
+    }
     NavigableSet<String> all = new TreeSet<>(a);
     all.addAll(b);
     return all;
