@@ -7,7 +7,7 @@ import dev.converge.pekko.EntityTestKit;
 import org.junit.jupiter.api.Test;
 
 class RoomTest {
-  /** Checks random bookings on several replicas, in every delivery order. */
+  /** Checks random bookings on several replicas, in random delivery orders. */
   @Test
   void allNodesEndWithTheSameBookings() {
     EntityLaws.of(new Room().model())
