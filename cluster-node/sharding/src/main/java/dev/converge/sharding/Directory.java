@@ -169,12 +169,14 @@ final class Directory {
         .orElse(member.address().hostPort());
   }
 
-  private void changed(Map<String, String> entries) {
+  /** Parses only the reports that have changed, since each worker changes its own every second. */
+  private void changed(Map<String, String> before, Map<String, String> entries) {
     Map<String, Report> read = new HashMap<>();
     entries.forEach(
         (id, json) -> {
           try {
-            read.put(id, JSON.readValue(json, Report.class));
+            Report known = json.equals(before.get(id)) ? reports.get(id) : null;
+            read.put(id, known != null ? known : JSON.readValue(json, Report.class));
           } catch (JsonProcessingException e) {
             LOG.debug("ignoring an unreadable report of a worker", e);
           }
@@ -183,17 +185,20 @@ final class Directory {
   }
 
   private final class Subscriber extends AbstractActor {
+    private Map<String, String> entries = Map.of();
+
     @Override
     @SuppressWarnings("unchecked") // it subscribes to one key
     public Receive createReceive() {
       return receiveBuilder()
           .match(
               Replicator.Changed.class,
-              change ->
-                  changed(
-                      ((Replicator.Changed<LWWMap<String, String>>) change)
-                          .dataValue()
-                          .getEntries()))
+              change -> {
+                Map<String, String> before = entries;
+                entries =
+                    ((Replicator.Changed<LWWMap<String, String>>) change).dataValue().getEntries();
+                changed(before, entries);
+              })
           .matchAny(other -> {})
           .build();
     }
