@@ -8,7 +8,8 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
-  minReadySeconds: 10
+  # A worker that lacks a migration exits when it gets a partition, which must stop the rollout.
+  minReadySeconds: 20
   selector:
     matchLabels: { app.kubernetes.io/name: converge-worker }
   template:
