@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 
 class HallTest {
   /**
-   * Checks convergence for random histories in every delivery order. Every entity type should have
-   * this test.
+   * Checks convergence for random histories in random delivery orders. Every entity type should
+   * have this test.
    */
   @Test
   void allReplicasConverge() {
