@@ -156,7 +156,7 @@ final class NodeWiring {
     telemetry = Telemetry.of(config.name());
     parts.add("traces", telemetry::close);
     if (setup.region().isPresent()) {
-      worker = Optional.of(new WorkerWiring(setup, layout, parts, ended));
+      worker = Optional.of(new WorkerWiring(setup, network, layout, parts, ended));
     } else {
       worker = Optional.empty();
       StoredLayout.require(config, layout);
@@ -422,7 +422,7 @@ final class NodeWiring {
 
   /** Joins the region, and waits for a while until its partitions accept writes. */
   void joinRegion(ConvergeNode node) throws StartupException {
-    worker.orElseThrow().join(node, network, plugins, parts);
+    worker.orElseThrow().join(node, plugins, parts);
     long end = System.nanoTime() + JOIN_GRACE.toNanos();
     while (!monitor.health(worker.flatMap(WorkerWiring::absence)).isReady()
         && cluster.mismatchThatPreventsStartup().isEmpty()

@@ -7,14 +7,10 @@ import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +60,7 @@ final class PluginActors {
       join();
       thread.shutdown();
     } catch (ServiceConfigurationError | LinkageError e) {
-      warn(e + "; check the jars in " + setup.config().entities().plugins());
+      warn(ActorPlugins.brokenJar(e, setup.config()));
       thread.shutdown();
     } catch (Exception e) { // Scala throws checked exceptions without declaring them
       if (polls == 1) {
@@ -79,41 +75,28 @@ final class PluginActors {
       warn(missing.get());
       return;
     }
-    List<ActorPlugin> plugins = new ArrayList<>();
-    ServiceLoader.load(ActorPlugin.class, wiring.plugins).forEach(plugins::add);
+    ActorPlugins plugins = ActorPlugins.load(wiring.plugins);
     Optional<Config> own = ActorSettings.ofPlugins(setup.config(), wiring.network, setup.raw());
     if (own.isEmpty()) {
       String cause = "its peers are on other hosts; enable TLS or set converge.actors.host";
-      if (plugins.isEmpty()) {
+      if (plugins.all().isEmpty()) {
         LOG.info("{} does not join a Pekko cluster: {}", node.name(), cause);
       } else {
         warn(cause);
       }
       return;
     }
-    Config settings = own.get();
-    for (ActorPlugin plugin : plugins) {
-      settings = settings.withFallback(plugin.settings());
-    }
     ActorCluster started =
         ActorCluster.start(
             node.name(),
             new NodeQuestions(wiring.partitions),
             wiring.store::nodes,
-            settings,
-            system -> plugins.forEach(plugin -> run(plugin, system, node)),
+            own.get().withFallback(plugins.settings()),
+            system -> plugins.start(system, node),
             wiring.plugins,
             ended);
     cluster = started;
     wiring.cluster.showActors(started::members);
-  }
-
-  static void run(ActorPlugin plugin, ActorSystem<Void> system, ConvergeNode node) {
-    try {
-      plugin.start(system, node);
-    } catch (Exception | LinkageError e) { // Scala and Kotlin do not declare exceptions
-      LOG.warn("{}: the plugin {} failed to start", node.name(), plugin.getClass().getName(), e);
-    }
   }
 
   private void warn(String cause) {

@@ -17,12 +17,10 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceLoader;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +43,7 @@ final class WorkerWiring implements Hosting {
   private final PartitionLayout layout;
   private final RegionProvider provider;
   private final Config remoting;
+  private final boolean runsPlugins;
   private final CompletableFuture<Throwable> ended;
 
   /** The partitions that have just opened, with the time at which they did. */
@@ -56,6 +55,7 @@ final class WorkerWiring implements Hosting {
   /** Prepares the region's databases and its shared directory. */
   WorkerWiring(
       NodeSetup setup,
+      NetworkConfig network,
       PartitionLayout layout,
       StartedParts parts,
       CompletableFuture<Throwable> ended)
@@ -65,7 +65,8 @@ final class WorkerWiring implements Hosting {
     this.layout = layout;
     this.ended = ended;
     provider = RegionProvider.load();
-    remoting = ActorSettings.ofWorker(setup.config(), NetworkConfig.from(setup.raw()), setup.raw());
+    remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
+    runsPlugins = setup.runsActorPlugins() && network.startsActors();
     if (!Files.isDirectory(settings.sharedDir()) || !Files.isWritable(settings.sharedDir())) {
       // Creating it would hide a volume that is not mounted.
       throw new StartupException(
@@ -102,23 +103,30 @@ final class WorkerWiring implements Hosting {
   }
 
   /** Joins the cluster, once all services are registered. Applications' plugins run in it. */
-  void join(ConvergeNode node, NetworkConfig network, ClassLoader loader, StartedParts parts)
-      throws StartupException {
-    List<ActorPlugin> plugins = new ArrayList<>();
-    if (setup.runsActorPlugins() && network.startsActors()) {
-      ServiceLoader.load(ActorPlugin.class, loader).forEach(plugins::add);
-    }
-    Config config = remoting;
-    for (ActorPlugin plugin : plugins) {
-      config = config.withFallback(plugin.settings());
-    }
+  void join(ConvergeNode node, ClassLoader loader, StartedParts parts) throws StartupException {
+    ActorPlugins plugins = runsPlugins ? loadPlugins(loader) : ActorPlugins.NONE;
+    Config config = remoting.withFallback(plugins.settings()).withFallback(actorJournal);
     parts.add("handover", member()::handOver);
-    member()
-        .join(
-            config.withFallback(actorJournal),
-            loader,
-            system -> plugins.forEach(plugin -> PluginActors.run(plugin, system, node)));
+    try {
+      member().join(config, loader, system -> plugins.start(system, node));
+    } catch (ServiceConfigurationError | LinkageError e) {
+      // Unlike a node, a worker cannot do without this actor system.
+      throw new StartupException(
+          settings.worker() + " cannot start: " + ActorPlugins.brokenJar(e, setup.config()), e);
+    }
     LOG.info("{} is joining the region {}", settings.worker(), settings.name());
+  }
+
+  private ActorPlugins loadPlugins(ClassLoader loader) {
+    try {
+      return ActorPlugins.load(loader);
+    } catch (Exception | ServiceConfigurationError | LinkageError e) {
+      LOG.warn(
+          "{} runs without its actor plugins; its partitions are not affected: {}",
+          settings.worker(),
+          ActorPlugins.brokenJar(e, setup.config()));
+      return ActorPlugins.NONE;
+    }
   }
 
   /** Returns why the worker serves nothing; empty if it is a working member. */
