@@ -121,8 +121,9 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       List<? extends EntityType<?, ?, ?>> ownTypes,
       LongSupplier wallMillis)
       throws StartupException {
-    return start(
-        new NodeSetup(config, raw, List.copyOf(ownTypes), List.of(), wallMillis, true, false));
+    NodeBuilder builder = builder(config).settings(raw).clock(wallMillis);
+    ownTypes.forEach(builder::host);
+    return builder.start();
   }
 
   /**
@@ -166,11 +167,10 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
         .join();
   }
 
-  static ConvergeNode startIncarnation(NodeSetup given) throws StartupException {
-    NodeConfig config = given.config();
+  static ConvergeNode startIncarnation(NodeSetup setup) throws StartupException {
+    NodeConfig config = setup.config();
     StartedParts parts = new StartedParts(config.name());
     try {
-      NodeSetup setup = given.withRegion();
       NodeWiring wiring = new NodeWiring(setup, parts);
       ConvergeNode node = new ConvergeNode(setup, parts, wiring);
       node.departure = wiring.serve(node::transition, node::isLeaving, node::leave);

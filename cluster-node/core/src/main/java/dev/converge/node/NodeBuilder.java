@@ -3,11 +3,13 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RegionSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.EntityType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -117,10 +119,22 @@ public final class NodeBuilder {
     return RestartingNode.start(setup());
   }
 
-  private NodeSetup setup() {
+  NodeSetup setup() throws StartupException {
     List<EntityType<?, ?, ?>> unserved = new ArrayList<>(hosted);
     served.forEach(type -> unserved.remove(type.type()));
-    return new NodeSetup(
-        config, settings, unserved, List.copyOf(served), wallMillis, hasHttp, runsActorPlugins);
+    try {
+      Optional<RegionSettings> region = RegionSettings.from(settings, config);
+      return new NodeSetup(
+          region.map(it -> it.applyTo(config)).orElse(config),
+          settings,
+          unserved,
+          List.copyOf(served),
+          wallMillis,
+          hasHttp,
+          runsActorPlugins,
+          region);
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
+    }
   }
 }

@@ -29,48 +29,8 @@ record NodeSetup(
     boolean runsActorPlugins,
     Optional<RegionSettings> region) {
 
-  /** Creates a setup whose region has not been read yet. */
-  NodeSetup(
-      NodeConfig config,
-      Config raw,
-      List<EntityType<?, ?, ?>> ownTypes,
-      List<HostedType<?, ?, ?>> servedTypes,
-      LongSupplier wallMillis,
-      boolean hasHttp,
-      boolean runsActorPlugins) {
-    this(
-        config,
-        raw,
-        ownTypes,
-        servedTypes,
-        wallMillis,
-        hasHttp,
-        runsActorPlugins,
-        Optional.empty());
-  }
-
   /** Returns the name of this process: the node's, or the worker's. */
   String name() {
     return region.map(RegionSettings::worker).orElse(config.name());
-  }
-
-  /**
-   * Returns the setup of a worker if the settings name a region, and otherwise this one.
-   *
-   * @throws IllegalArgumentException if those settings are invalid
-   */
-  NodeSetup withRegion() {
-    Optional<RegionSettings> found = RegionSettings.from(raw, config);
-    return found.isEmpty()
-        ? this
-        : new NodeSetup(
-            found.get().applyTo(config),
-            raw,
-            ownTypes,
-            servedTypes,
-            wallMillis,
-            hasHttp,
-            runsActorPlugins,
-            found);
   }
 }

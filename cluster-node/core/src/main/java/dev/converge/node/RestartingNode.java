@@ -5,7 +5,6 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.threads.Daemon;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -49,7 +48,7 @@ public final class RestartingNode implements RunningNode, AutoCloseable {
    */
   public static RestartingNode start(NodeConfig config, Config raw, LongSupplier wallMillis)
       throws StartupException {
-    return start(new NodeSetup(config, raw, List.of(), List.of(), wallMillis, true, false));
+    return ConvergeNode.builder(config).settings(raw).clock(wallMillis).startRestarting();
   }
 
   static RestartingNode start(NodeSetup setup) throws StartupException {

@@ -19,7 +19,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.platform.Sha256;
 import dev.converge.node.backup.BackupReader;
 import dev.converge.node.config.ConfigLoader;
-import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.files.DirectoryStore;
@@ -370,11 +369,9 @@ class RegionServicesTest {
 
   @Test
   void aRelativeArchiveIsBelowTheSharedDirectory() throws Exception {
-    LoadedConfig loaded = ConfigLoader.load(eu.configFile(1));
-    NodeSetup setup =
-        new NodeSetup(loaded.node(), loaded.raw(), List.of(), List.of(), () -> 0, true, false);
+    NodeSetup setup = ConvergeNode.builder(ConfigLoader.load(eu.configFile(1))).setup();
 
-    assertThat(FileWiring.archive(setup.withRegion(), eu.layout().id(3)))
+    assertThat(FileWiring.archive(setup, eu.layout().id(3)))
         .contains(eu.sharedDir().resolve("archive/partitions/3"));
   }
 
