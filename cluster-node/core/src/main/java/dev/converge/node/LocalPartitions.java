@@ -1,7 +1,6 @@
 package dev.converge.node;
 
 import dev.converge.node.OpenPartitions.State;
-import dev.converge.node.region.PartitionLeases;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaHome;
@@ -9,7 +8,6 @@ import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
@@ -18,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -34,42 +31,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions that a node hosts: all of them, or on a worker those that are assigned to it. One
- * that fails is closed and opened again, with backoff, while the others serve. Except on a worker,
- * the end of a single partition is the node's.
+ * The partitions that a node hosts: all of them, unless they are {@link WorkerPartitions}. One of
+ * several that fails is closed and opened again, with backoff, while the others serve. The end of a
+ * single partition is the node's.
  *
  * <p>Call {@link #openJournals}, {@link #start}, {@link #stop} and {@link #close} in this order.
  * The journals have steps of their own because the actor system runs in between. Thread-safe; locks
  * are taken in the order slot, listeners, this.
  */
-final class LocalPartitions implements Partitions {
+sealed class LocalPartitions implements Partitions permits WorkerPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
 
   /** Opening and closing mostly wait for the disk or the database server. */
   private static final int THREADS = 8;
 
-  private static final Duration LEASE_RETRY = Duration.ofMillis(250);
-  private static final State ELSEWHERE = State.closed("this worker does not host it");
-  private static final String EXPIRED =
-      "its lease has expired, because its database does not respond";
-
-  private final String node;
+  final String node;
   private final PartitionLayout layout;
   private final List<PartitionSlot> slots;
   private final CompletableFuture<Void> over;
   private final CompletableFuture<Throwable> ended;
   private final Worker worker;
 
-  /** Null except on a worker. */
-  private final @Nullable PartitionLeases leases;
-
   /** Whether a partition can close while the node runs. */
   private final boolean reopens;
-
-  /** The partitions that belong here. Changed while holding this. */
-  private final Set<Integer> assigned = ConcurrentHashMap.newKeySet();
-
-  private volatile Optional<Region> region = Optional.empty();
 
   /** Guarded by itself, also while they run. */
   private final List<Consumer<Partition>> listeners = new ArrayList<>();
@@ -92,14 +76,21 @@ final class LocalPartitions implements Partitions {
       String node,
       PartitionLayout layout,
       Function<PartitionId, ReplicaHome> journals,
-      @Nullable PartitionLeases leases,
       CompletableFuture<Void> over,
       CompletableFuture<Throwable> ended) {
-    this.leases = leases;
-    this.reopens = layout.isPartitioned() || leases != null;
-    if (leases == null) {
-      IntStream.range(0, layout.count()).forEach(assigned::add);
-    }
+    this(node, layout, journals, layout.isPartitioned(), "the node is starting", over, ended);
+  }
+
+  /** Creates the partitions, all closed for {@code reason}. */
+  LocalPartitions(
+      String node,
+      PartitionLayout layout,
+      Function<PartitionId, ReplicaHome> journals,
+      boolean reopens,
+      String reason,
+      CompletableFuture<Void> over,
+      CompletableFuture<Throwable> ended) {
+    this.reopens = reopens;
     this.node = node;
     this.layout = layout;
     this.over = over;
@@ -107,40 +98,33 @@ final class LocalPartitions implements Partitions {
     slots =
         IntStream.range(0, layout.count())
             .mapToObj(
-                number -> new PartitionSlot(layout.id(number), journals, () -> release(number)))
+                number -> new PartitionSlot(layout.id(number), journals, () -> closed(number)))
             .toList();
-    states =
-        OpenPartitions.none(
-            layout.count(), leases == null ? "the node is starting" : ELSEWHERE.reason());
+    states = OpenPartitions.none(layout.count(), reason);
     worker = new Worker("converge-partitions", THREADS, ended);
     worker.setKeepAliveTime(1, TimeUnit.SECONDS);
     worker.allowCoreThreadTimeOut(true);
   }
 
-  private void release(int number) {
-    if (leases != null) {
-      leases.release(number);
-    }
+  /** Returns whether a partition belongs here. The result changes only while holding this. */
+  boolean isAssigned(int number) {
+    return true;
   }
 
-  void belongTo(Region owner) {
-    region = Optional.of(owner);
-  }
+  /** Runs after a partition's journal has closed, or has failed to open. */
+  void closed(int number) {}
 
-  /** See {@link Hosting#assign}. */
-  synchronized void assign(int number) {
-    if (assigned.add(number)) {
-      PartitionSlot slot = slots.get(number);
-      set(slot.id, State.closed("it is opening"));
-      later(Duration.ZERO, () -> reopen(slot));
-    }
-  }
-
-  /** See {@link Hosting#revoke}. */
-  synchronized CompletionStage<Void> revoke(int number) {
+  /** Opens a partition in the background; until then it has the state {@code meanwhile}. */
+  final void openLater(int number, State meanwhile, Duration delay) {
     PartitionSlot slot = slots.get(number);
-    set(slot.id, ELSEWHERE);
-    assigned.remove(number);
+    set(slot.id, meanwhile);
+    later(delay, () -> reopen(slot));
+  }
+
+  /** Takes a partition out of service at once, and completes when its journal has closed. */
+  final synchronized CompletionStage<Void> closeLater(int number, State closed) {
+    PartitionSlot slot = slots.get(number);
+    set(slot.id, closed);
     Runnable close =
         () -> {
           synchronized (slot) {
@@ -176,8 +160,12 @@ final class LocalPartitions implements Partitions {
         states = OpenPartitions.none(layout.count(), "the node is stopping");
       }
     }
-    // A worker has no actors on its journals, and other workers are waiting for the leases.
-    forAll(leases == null ? PartitionSlot::stopHost : PartitionSlot::close);
+    forAll(this::stopSlot);
+  }
+
+  /** Stops a host, but leaves its journal to the actor system, which stops later. */
+  void stopSlot(PartitionSlot slot) {
+    slot.stopHost();
   }
 
   /** Closes the journals. */
@@ -217,7 +205,7 @@ final class LocalPartitions implements Partitions {
 
   private void openOrRetry(PartitionSlot slot) {
     synchronized (slot) {
-      if (isStopping || !assigned.contains(slot.id.number()) || slot.hasHost()) {
+      if (isStopping || !isAssigned(slot.id.number()) || slot.hasHost()) {
         return;
       }
       try {
@@ -225,22 +213,27 @@ final class LocalPartitions implements Partitions {
         publish(host);
         host.over().thenRun(() -> hostOver(host));
         host.ended().thenAccept(cause -> hostEnded(host, cause));
-        if (leases != null) {
-          LOG.info("{}: {} is open", node, slot.id);
-          State lost = State.closed("another worker or a move has taken its lease");
-          leases.lost(slot.id.number()).thenRun(() -> withdraw(host, lost, it -> LEASE_RETRY));
-        }
-      } catch (PartitionLeases.TakenException e) {
-        set(slot.id, State.closed(String.valueOf(e.getMessage())));
-        later(LEASE_RETRY, () -> reopen(slot));
-        throw e;
+        opened(host);
       } catch (RuntimeException e) {
-        slot.close();
-        if (reopens) {
-          retry(slot, e);
-        }
+        failedToOpen(slot, e);
         throw e;
       }
+    }
+  }
+
+  /** Runs when a host has begun to serve, while holding its slot. */
+  void opened(Partition host) {}
+
+  /** Runs after an attempt in the background to open a partition has succeeded. */
+  void reopened(PartitionId id) {
+    LOG.info("{}: {} is open again", node, id);
+  }
+
+  /** Runs when a partition has failed to open, while holding its slot. */
+  void failedToOpen(PartitionSlot slot, RuntimeException cause) {
+    slot.close();
+    if (reopens) {
+      retry(slot, cause);
     }
   }
 
@@ -255,7 +248,7 @@ final class LocalPartitions implements Partitions {
   }
 
   private synchronized void set(PartitionId id, State state) {
-    if (!isStopping && assigned.contains(id.number())) {
+    if (!isStopping && isAssigned(id.number())) {
       states = states.with(id.number(), state);
     }
   }
@@ -278,8 +271,8 @@ final class LocalPartitions implements Partitions {
     CompletableFuture<Void> restart = restarts.getOrDefault(slot.id.number(), done());
     try {
       openOrRetry(slot);
-      if (!isStopping && leases == null) {
-        LOG.info("{}: {} is open again", node, slot.id);
+      if (!isStopping) {
+        reopened(slot.id);
       }
       restart.complete(null);
     } catch (RuntimeException e) {
@@ -314,20 +307,21 @@ final class LocalPartitions implements Partitions {
     }
   }
 
-  /**
-   * Returns whether a failure concerns the whole node. After an error the state of the JVM is
-   * unknown, and a process that has taken over one journal is about to take all of them, unless it
-   * is another worker.
-   */
   private boolean endsNode(Throwable failure) {
     Throwable cause = failure.getCause();
-    return failure instanceof Error
-        || (failure instanceof FencedException && leases == null)
-        || (cause != null && endsNode(cause));
+    return isFatal(failure) || (cause != null && endsNode(cause));
+  }
+
+  /**
+   * Returns whether a failure concerns the whole node. After an error the state of the JVM is
+   * unknown, and a process that has taken over one journal is about to take all of them.
+   */
+  boolean isFatal(Throwable failure) {
+    return failure instanceof Error || failure instanceof FencedException;
   }
 
   /** Takes a host out of service at once, and replaces it in the background. Does not block. */
-  private synchronized CompletionStage<Void> withdraw(
+  final synchronized CompletionStage<Void> withdraw(
       Partition host, State closed, Function<PartitionSlot, Duration> delay) {
     int number = host.id().number();
     if (states.get(number).partition().orElse(null) == host) {
@@ -360,30 +354,19 @@ final class LocalPartitions implements Partitions {
     return layout;
   }
 
-  @Override
-  public Optional<Region> region() {
-    return region;
+  /** Returns the state of a partition as requests see it. */
+  State state(int number) {
+    return states.get(number);
   }
 
   @Override
   public Optional<Partition> find(int number) {
-    Optional<Partition> partition = states.get(number).partition();
-    return isLeased(number) ? partition : Optional.empty();
-  }
-
-  private boolean isLeased(int number) {
-    return leases == null || leases.isValid(number);
-  }
-
-  private State state(int number) {
-    State state = states.get(number);
-    return state.partition().isEmpty() || isLeased(number) ? state : State.closed(EXPIRED);
+    return state(number).partition();
   }
 
   @Override
   public List<Partition> open() {
-    List<Partition> open = states.open();
-    return leases == null ? open : open.stream().filter(it -> isLeased(it.id().number())).toList();
+    return states.open();
   }
 
   @Override

@@ -77,6 +77,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -171,24 +172,19 @@ final class NodeWiring {
     }
     Incarnations incarnations = new Incarnations(wallMillis);
     DocumentSettings documents = new DocumentSettings(config.documents());
+    Function<PartitionId, ReplicaHome> journals =
+        id -> openJournal(setup, id, incarnations, shared, documents);
     partitions =
-        new LocalPartitions(
-            setup.name(),
-            layout,
-            id -> {
-              worker.ifPresent(it -> it.acquire(id, shared.journals()));
-              return openJournal(setup, id, incarnations, shared, documents);
-            },
-            leases.orElse(null),
-            over,
-            ended);
+        worker.isPresent()
+            ? worker.get().createPartitions(journals, shared.journals(), over)
+            : new LocalPartitions(setup.name(), layout, journals, over, ended);
     parts.add("database", partitions::close);
     Config journal =
         worker.isPresent()
             ? worker.get().actorJournal
             : Entities.config(partitions.openJournals().get(0));
     system = startSystem(setup, shared, journal, parts, over, ended);
-    worker.ifPresent(it -> it.attach(partitions, system.executionContext()::execute, parts));
+    worker.ifPresent(it -> it.attach(system.executionContext()::execute, parts));
 
     plugins = Plugins.in(config.entities().plugins());
     List<HostedType<?, ?, ?>> served =

@@ -11,6 +11,7 @@ import dev.converge.node.region.RegionMember;
 import dev.converge.node.region.RegionProvider;
 import dev.converge.node.storage.RegionDatabases;
 import dev.converge.pekko.Partition;
+import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +51,7 @@ final class WorkerWiring implements Hosting {
   /** The partitions that have just opened, with the time at which they did. */
   private final Map<Integer, Long> settling = new ConcurrentHashMap<>();
 
-  private volatile @Nullable LocalPartitions partitions;
+  private volatile @Nullable WorkerPartitions partitions;
   private volatile @Nullable RegionMember member;
 
   /** Prepares the region's databases and its shared directory. */
@@ -79,22 +81,30 @@ final class WorkerWiring implements Hosting {
     parts.add("leases", leases::close);
   }
 
-  /** Takes the lease of a partition, before its journal is opened. */
-  void acquire(PartitionId partition, JournalGroup group) {
-    leases.acquire(partition.number(), RegionDatabases.serverOf(setup.config(), partition, group));
+  /** Creates the partitions, each of which takes its lease before its journal is opened. */
+  LocalPartitions createPartitions(
+      Function<PartitionId, ReplicaHome> journals,
+      JournalGroup group,
+      CompletableFuture<Void> over) {
+    Function<PartitionId, ReplicaHome> leased =
+        id -> {
+          leases.acquire(id.number(), RegionDatabases.serverOf(setup.config(), id, group));
+          return journals.apply(id);
+        };
+    partitions = new WorkerPartitions(settings.worker(), layout, leased, leases, over, ended);
+    return partitions();
   }
 
   /** Creates the member, and makes it the region of the partitions. */
-  void attach(LocalPartitions hosted, Executor executor, StartedParts parts) {
-    partitions = hosted;
+  void attach(Executor executor, StartedParts parts) {
     DatabaseAddress first = RegionDatabases.first(setup.config());
     RegionMember created =
         provider.create(
             new RegionProvider.Parts(
                 settings, layout, first, leases.at(first), this, executor, ended));
     member = created;
-    hosted.belongTo(created);
-    hosted.onOpen(partition -> settling.put(partition.id().number(), System.nanoTime()));
+    partitions().belongTo(created);
+    partitions().onOpen(partition -> settling.put(partition.id().number(), System.nanoTime()));
     parts.add("cluster membership", created::close);
   }
 
@@ -137,7 +147,7 @@ final class WorkerWiring implements Hosting {
             it -> it == RegionMember.Absence.DATABASE ? Cause.DATABASE_UNAVAILABLE : Cause.JOINING);
   }
 
-  private LocalPartitions partitions() {
+  private WorkerPartitions partitions() {
     return Objects.requireNonNull(partitions);
   }
 
