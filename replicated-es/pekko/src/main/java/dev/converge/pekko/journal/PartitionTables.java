@@ -1,12 +1,11 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.database.Rollback;
 import dev.converge.pekko.journal.database.SchemaTables;
+import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,19 +32,12 @@ public final class PartitionTables implements TableAccess {
       throws SQLException {
     connections = journal.connections();
     previousOwner =
-        connections
-            .writing()
-            .transaction(
-                connection -> {
-                  enterSchema(connection);
-                  try (Statement statement = connection.createStatement()) {
-                    for (String table : ddl.apply(connections.backend().types())) {
-                      statement.execute(table);
-                    }
-                    statement.execute(TablesOwner.TABLE);
-                  }
-                  return owner.claim(connection);
-                });
+        transaction(
+            connection -> {
+              Tables.create(connection, ddl.apply(connections.backend().types()));
+              Tables.create(connection, List.of(TablesOwner.TABLE));
+              return owner.claim(connection);
+            });
   }
 
   /** Returns the number of the claim before this one, by any process; 0 if there was none. */
@@ -59,7 +51,7 @@ public final class PartitionTables implements TableAccess {
   }
 
   /** Selects the schema until the transaction ends, because partitions share the connections. */
-  private void enterSchema(Connection connection) throws SQLException {
+  private Connection inSchema(Connection connection) throws SQLException {
     String schema = connections.address().schema();
     if (schema != null) {
       try (PreparedStatement select =
@@ -68,23 +60,17 @@ public final class PartitionTables implements TableAccess {
         select.execute();
       }
     }
+    return connection;
+  }
+
+  private <T> T transaction(WriteAccess.Work<T> work) throws SQLException {
+    return connections.writing().transaction(connection -> work.run(inSchema(connection)));
   }
 
   @Override
   public <T> T write(Tables.Work<T> work) throws SQLException {
-    long[] number = {0};
     try {
-      T result =
-          connections
-              .writing()
-              .transaction(
-                  connection -> {
-                    enterSchema(connection);
-                    number[0] = owner.begin(connection);
-                    return work.run(connection);
-                  });
-      owner.committed(number[0]);
-      return result;
+      return owner.write(this::transaction, work);
     } catch (SQLException e) {
       connections.renew(e);
       throw e;
@@ -101,18 +87,7 @@ public final class PartitionTables implements TableAccess {
   }
 
   private <T> T read(Tables.Work<T> work) throws SQLException {
-    try (Connection connection = connections.pool().getConnection()) {
-      connection.setAutoCommit(false);
-      try {
-        enterSchema(connection);
-        T result = work.run(connection);
-        connection.rollback();
-        return result;
-      } catch (SQLException | RuntimeException e) {
-        Rollback.after(e, connection);
-        throw e;
-      }
-    }
+    return Tables.readFrom(connections.pool(), connection -> work.run(inSchema(connection)));
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,7 +170,7 @@ public final class Tables implements AutoCloseable {
     return new DatabaseFile(Dialect.H2, folder, name).address(isFlushed);
   }
 
-  private static void create(Connection connection, List<String> ddl) throws SQLException {
+  static void create(Connection connection, List<String> ddl) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String each : ddl) {
         statement.execute(each);
@@ -189,18 +190,9 @@ public final class Tables implements AutoCloseable {
    */
   public <T> T write(Work<T> work) throws SQLException {
     try {
-      if (!isAtServer()) {
-        return writing.transaction(work::run);
-      }
-      long[] number = {0};
-      T result =
-          writing.transaction(
-              connection -> {
-                number[0] = owner.begin(connection);
-                return work.run(connection);
-              });
-      owner.committed(number[0]);
-      return result;
+      return isAtServer()
+          ? owner.write(writing::transaction, work)
+          : writing.transaction(work::run);
     } catch (SQLException e) {
       renew();
       throw e;
@@ -234,7 +226,11 @@ public final class Tables implements AutoCloseable {
 
   /** Runs a read-only transaction. */
   public <T> T read(Work<T> work) throws SQLException {
-    try (Connection connection = readers.getConnection()) {
+    return readFrom(readers, work);
+  }
+
+  static <T> T readFrom(DataSource source, Work<T> work) throws SQLException {
+    try (Connection connection = source.getConnection()) {
       connection.setAutoCommit(false);
       try {
         T result = work.run(connection);

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.WriteAccess;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -25,6 +26,11 @@ final class TablesOwner {
 
   private boolean hasLost;
 
+  /** A way to run and commit a write transaction. */
+  interface Transaction<T> {
+    T commit(WriteAccess.Work<T> work) throws SQLException;
+  }
+
   /**
    * Makes this process the owner, with the transaction of {@code connection}.
    *
@@ -49,12 +55,24 @@ final class TablesOwner {
   }
 
   /**
-   * Begins a transaction that writes.
+   * Runs {@code work} in a write transaction, and counts its commit.
    *
-   * @return its number, for {@link #committed}
    * @throws FencedException if another process is the owner
    */
-  long begin(Connection connection) throws SQLException {
+  <T> T write(Transaction<T> transaction, Tables.Work<T> work) throws SQLException {
+    long[] number = {0};
+    T result =
+        transaction.commit(
+            connection -> {
+              number[0] = begin(connection);
+              return work.run(connection);
+            });
+    committed(number[0]);
+    return result;
+  }
+
+  /** Locks the row, and returns the transaction's number for {@link #committed}. */
+  private long begin(Connection connection) throws SQLException {
     long last = look(connection, READ + " FOR UPDATE");
     LogInserts.run(connection, "UPDATE \"tables_owner\" SET \"commits\" = \"commits\" + 1");
     return last + 1;
@@ -88,7 +106,7 @@ final class TablesOwner {
   }
 
   /** Records that a transaction is confirmed. */
-  synchronized void committed(long number) {
+  private synchronized void committed(long number) {
     commits = Math.max(commits, number);
   }
 
