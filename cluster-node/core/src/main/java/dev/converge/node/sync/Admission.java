@@ -327,7 +327,8 @@ final class Admission {
 
     private Attempt refused(String rule, String why) {
       boolean mayRead = user == null && open.who().scopes().hasEntity(item.type(), item.id());
-      return own -> commands.refuse(types.find(item.type()), item, options, mayRead, rule, why);
+      Commands.Refusal refusal = new Commands.Refusal(mayRead, rule, why);
+      return own -> commands.refuse(types.find(item.type()), item, options, refusal);
     }
 
     private Attempt afterUpgrade(String why) {

@@ -18,6 +18,14 @@ interface Commands {
   }
 
   /**
+   * The reason for which a write is refused unless it is stored.
+   *
+   * @param mayRead whether the entity is within the caller's scopes. If not, the verdict tells only
+   *     that the name is stored and where, and only to the caller that wrote it
+   */
+  record Refusal(boolean mayRead, String rule, String why) {}
+
+  /**
    * Reads a write's command; throws as its type does if it is none.
    *
    * @param user with all groups; null for a caller who is not subject to access rules
@@ -27,17 +35,9 @@ interface Commands {
   /**
    * Refuses a write without running it. One that was sent before may have been applied under other
    * rules, so its name is looked up first.
-   *
-   * @param mayRead whether the entity is within the caller's scopes. If not, the verdict tells only
-   *     that the name is stored and where, and only to the caller that wrote it
    */
   <C, E, S> CompletionStage<Optional<Verdict>> refuse(
-      @Nullable HostedType<C, E, S> type,
-      WriteItem item,
-      RunOptions options,
-      boolean mayRead,
-      String rule,
-      String why);
+      @Nullable HostedType<C, E, S> type, WriteItem item, RunOptions options, Refusal refusal);
 
   /** Runs an action whose writes must reach each entity in the order in which it starts them. */
   default <T> T inOrder(Supplier<T> action) {

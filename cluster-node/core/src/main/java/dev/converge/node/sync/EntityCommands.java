@@ -135,17 +135,19 @@ final class EntityCommands implements Commands {
         "partition "
             + node.layout().partitionOf(item.id())
             + " is unavailable on this node; the write is retried";
+    return undecided(item, why);
+  }
+
+  /** Returns the verdict on a write that may be stored, and that its device must send again. */
+  static Verdict undecided(WriteItem item, String why) {
     return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON);
   }
 
   @Override
   public <C, E, S> CompletionStage<Optional<Verdict>> refuse(
-      @Nullable HostedType<C, E, S> type,
-      WriteItem item,
-      RunOptions options,
-      boolean mayRead,
-      String rule,
-      String why) {
+      @Nullable HostedType<C, E, S> type, WriteItem item, RunOptions options, Refusal refusal) {
+    String rule = refusal.rule();
+    String why = refusal.why();
     HostedPartition partition = node.hosting(item.id()).orElse(null);
     if (partition == null) {
       return completedFuture(
@@ -162,7 +164,7 @@ final class EntityCommands implements Commands {
               // An entity looks for the name before it refuses a decision on no conflict.
               EntityRef<C, E, S> ref = partition.entity(type.type(), item.id());
               Choice<C> none = new Choice.Side<>(NO_EVENT);
-              if (mayRead) {
+              if (refusal.mayRead()) {
                 return ref.decide(NO_EVENT, none, options)
                     .thenCompose(answer -> stands(type.type(), ref, item, answer));
               }
@@ -325,7 +327,7 @@ final class EntityCommands implements Commands {
       LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), cause);
     }
     // A commit that took too long may still succeed.
-    return new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON);
+    return undecided(item, why);
   }
 
   /**

@@ -47,17 +47,10 @@ final class ForwardedCommands implements Commands {
 
   @Override
   public <C, E, S> CompletionStage<Optional<Verdict>> refuse(
-      @Nullable HostedType<C, E, S> type,
-      WriteItem item,
-      RunOptions options,
-      boolean mayRead,
-      String rule,
-      String why) {
+      @Nullable HostedType<C, E, S> type, WriteItem item, RunOptions options, Refusal refusal) {
     return item.tried() == 0
-        ? local.refuse(type, item, options, mayRead, rule, why)
-        : add(
-            new ForwardedWrite(
-                item, options, null, new ForwardedWrite.Refusal(mayRead, rule, why)));
+        ? local.refuse(type, item, options, refusal)
+        : add(new ForwardedWrite(item, options, null, refusal));
   }
 
   private CompletionStage<Optional<Verdict>> add(ForwardedWrite write) {

@@ -9,6 +9,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.User;
+import dev.converge.node.sync.Commands.Refusal;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.remote.Wire;
@@ -29,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 record ForwardedWrite(
     WriteItem item, RunOptions options, @Nullable User user, @Nullable Refusal refusal) {
-  private static final long SOON = 1_000;
-
-  /** The reason for which a write is refused unless it is stored. */
-  record Refusal(boolean mayRead, String rule, String why) {}
-
   /** Runs the attempt at the host. Never fails. */
   CompletableFuture<Optional<Verdict>> run(DeviceTypes types, EntityCommands commands) {
     return CompletableFuture.allOf()
@@ -44,7 +40,7 @@ record ForwardedWrite(
   private CompletionStage<Optional<Verdict>> attempt(DeviceTypes types, EntityCommands commands) {
     HostedType<?, ?, ?> type = types.find(item.type());
     if (refusal != null) {
-      return commands.refuse(type, item, options, refusal.mayRead(), refusal.rule(), refusal.why());
+      return commands.refuse(type, item, options, refusal);
     }
     if (type == null || item.schema() > types.version(type)) {
       throw new EntityUnavailableException(
@@ -57,8 +53,7 @@ record ForwardedWrite(
   /** Returns the verdict for an attempt whose outcome is unknown. */
   Optional<Verdict> undecided(Throwable error) {
     String why = String.valueOf(Failures.cause(error).getMessage());
-    return Optional.of(
-        new Verdict(item.name(), Verdict.Is.WAIT, null, Verdict.UNDECIDED, why, null, SOON));
+    return Optional.of(EntityCommands.undecided(item, why));
   }
 
   /** Leaves out the item's context and checksum, which are part of the options by now. */

@@ -8,7 +8,7 @@ interface GroupIndex extends AutoCloseable {
   /** Returns the changes of all partitions. */
   GroupNews news();
 
-  /** Makes sure that {@link #news} is told of every later change. */
+  /** Makes sure that {@link #news} is notified of every later change. */
   default void follow() {}
 
   /** Works like {@link GroupFollower#catchUp}. */
