@@ -32,12 +32,6 @@ final class Attendance {
   /** Longer than the workers differ in noticing that a database is back. */
   private static final Duration ALONE_WITHOUT_DATABASE = Duration.ofSeconds(4);
 
-  /**
-   * The time that members get to renew their rows after an outage, before another cluster is
-   * founded.
-   */
-  private static final Duration RECONNECTION = Duration.ofSeconds(6);
-
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
   private final RegionProvider.Parts parts;
@@ -53,8 +47,7 @@ final class Attendance {
   private final Lasting unjoined = new Lasting(JOIN_WARNING);
   private final Lasting apart = new Lasting(SECOND_CLUSTER);
   private final Lasting alone = new Lasting(ALONE_WITHOUT_DATABASE);
-  private final Lasting vacant = new Lasting(RECONNECTION);
-  private List<String> seeds = List.of();
+  private final Seeds seeds = new Seeds();
   private Leases.@Nullable Held founding;
   private boolean isRegisteredAsMember;
   private boolean hasWarned;
@@ -130,7 +123,7 @@ final class Attendance {
       }
     } catch (SQLException e) {
       LOG.debug("{} cannot renew its registration", worker, e);
-      vacant.reset();
+      seeds.databaseFailed();
     }
     if (alone.hasLasted(
         isMember && !hasDatabase() && seat.directory.anyHasDatabase(), System.nanoTime())) {
@@ -151,7 +144,7 @@ final class Attendance {
       LOG.warn("{} is no longer a member of its region, and is joining it again", worker);
     }
     releaseFounding();
-    seeds = List.of();
+    seeds.systemReplaced();
     hasWarned = false;
     try {
       seat = seats.get();
@@ -199,21 +192,17 @@ final class Attendance {
     if (founding != null) {
       return;
     }
-    if (!members.isEmpty()) {
-      // Pekko founds a cluster if its own address is the first seed. Another row can have that
-      // address after a crash, or on another host's loopback interface.
-      List<String> others = members.stream().filter(it -> !it.equals(seat.address())).toList();
-      // Pekko repeats an attempt itself, and a new one would interrupt it.
-      if (!others.isEmpty() && !others.equals(seeds)) {
-        seeds = others;
-        seat.join(others);
-      }
-      vacant.reset();
-      return;
+    String own = seat.address();
+    boolean hasExpired = members.isEmpty() && roster.hasExpiredMembers();
+    List<String> chosen = seeds.choose(own, members, hasExpired, System.nanoTime());
+    if (chosen.contains(own)) {
+      found();
+    } else if (!chosen.isEmpty()) {
+      seat.join(chosen);
     }
-    if (roster.hasExpiredMembers() && !vacant.hasLasted(true, System.nanoTime())) {
-      return;
-    }
+  }
+
+  private void found() throws SQLException {
     founding = parts.leases().acquire(FOUNDING).orElse(null);
     if (founding != null) {
       boolean isFirst = false;

@@ -1,0 +1,49 @@
+package dev.converge.sharding;
+
+import java.time.Duration;
+import java.util.List;
+
+/** The choice of the seed nodes through which a worker joins its cluster. Not thread-safe. */
+final class Seeds {
+  /**
+   * The time that members get to renew their rows after an outage, before another cluster is
+   * founded.
+   */
+  private static final Duration RECONNECTION = Duration.ofSeconds(6);
+
+  private final Lasting vacant = new Lasting(RECONNECTION);
+  private List<String> contacted = List.of();
+
+  /**
+   * Returns the members to contact, the worker's own address if it may found a cluster, or nothing
+   * if it must wait.
+   *
+   * @param members the addresses in the roster's live rows
+   * @param hasExpired whether the roster has expired rows of members
+   */
+  List<String> choose(String own, List<String> members, boolean hasExpired, long now) {
+    if (members.isEmpty()) {
+      return !hasExpired || vacant.hasLasted(true, now) ? List.of(own) : List.of();
+    }
+    vacant.reset();
+    // Pekko founds a cluster if its own address is the first seed. Another row can have that
+    // address after a crash, or on another host's loopback interface.
+    List<String> others = members.stream().filter(it -> !it.equals(own)).toList();
+    // Pekko repeats an attempt itself, and a new one would interrupt it.
+    if (others.isEmpty() || others.equals(contacted)) {
+      return List.of();
+    }
+    contacted = others;
+    return others;
+  }
+
+  /** Restarts the wait for members, which cannot renew their rows during an outage either. */
+  void databaseFailed() {
+    vacant.reset();
+  }
+
+  /** Forgets the last attempt, which has ended with its actor system. */
+  void systemReplaced() {
+    contacted = List.of();
+  }
+}
