@@ -1,5 +1,8 @@
 package dev.converge.node.store;
 
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.util.ByteString;
+import dev.converge.node.store.RecentRequests.Name;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -25,10 +28,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes that are data, and so can run at their hosts: deletions, and operations in the JSON of the
- * HTTP API. Each partition gets its operations in one call, and runs them in order. Thread-safe.
+ * HTTP API. Each partition gets its operations in one call, and runs them in order.
+ *
+ * <p>A host remembers its responses to named requests, so that a retry through any worker gets the
+ * same results and receipts. The memory stays behind when a partition moves. Thread-safe.
  */
 final class RegionOperations {
   private static final String SERVICE = "store-write/1";
+  private static final String CHECK = "store-check-name/1";
+
+  /** How long a partition without a host can delay the rest of a named batch. */
+  private static final long CHECK_MILLIS = 1_000;
 
   /** An operation that was applied, or whose outcome is unknown. */
   record Done(RegionStore.Applied result, Receipt receipt) {}
@@ -41,11 +51,28 @@ final class RegionOperations {
       @Nullable LazyJson value,
       Receipt receipt) {}
 
+  /**
+   * A host's encoded response.
+   *
+   * @param isKept whether it uses up the request's name; as on a node, a batch always does
+   */
+  private record Results(ByteString bytes, boolean isKept) {}
+
   private final StoreCalls calls;
+
+  /** For all hosted partitions together, so that its limits are the worker's. */
+  private final RecentRequests<Results> recent =
+      new RecentRequests<>(System::nanoTime, results -> false);
 
   RegionOperations(StoreCalls calls) {
     this.calls = calls;
-    calls.serve(SERVICE, RegionOperations::serve);
+    calls.serve(SERVICE, this::serve);
+    calls.serve(
+        CHECK,
+        (share, in) -> {
+          recent.check(name(share, in));
+          return CompletableFuture.completedFuture(out -> {});
+        });
   }
 
   /**
@@ -53,9 +80,10 @@ final class RegionOperations {
    *
    * @param isAwaited whether the caller will wait for other regions
    * @param valueChars see {@link RegionStore#apply}
+   * @param name see {@link RegionStore#apply}
    */
   List<CompletableFuture<Done>> apply(
-      List<RegionStore.Operation> operations, boolean isAwaited, long valueChars) {
+      List<RegionStore.Operation> operations, boolean isAwaited, long valueChars, @Nullable Name name) {
     List<CompletableFuture<Done>> results = new ArrayList<>();
     Map<Integer, List<Integer>> byPartition = new TreeMap<>();
     for (RegionStore.Operation operation : operations) {
@@ -64,12 +92,22 @@ final class RegionOperations {
           .add(results.size());
       results.add(new CompletableFuture<>());
     }
+    CompletionStage<?> checked =
+        name == null || byPartition.size() == 1
+            ? CompletableFuture.completedFuture(true)
+            : StoreCalls.all(byPartition.keySet().stream().map(it -> check(it, name)));
     byPartition.forEach(
         (partition, places) -> {
-          BinaryWriter request = new BinaryWriter().writeBoolean(isAwaited).writeVarint(valueChars);
+          BinaryWriter request = new BinaryWriter().writeBoolean(name != null);
+          if (name != null) {
+            write(request, name);
+          }
+          request.writeBoolean(operations.size() > 1);
+          request.writeBoolean(isAwaited).writeVarint(valueChars);
           StoreWire.writeAll(request, places, place -> write(request, operations.get(place)));
-          calls
-              .write(partition, SERVICE, request)
+          checked
+              .thenCompose(done -> calls.write(partition, SERVICE, request))
+              .thenApply(in -> StoreWire.reader(in.readBytes()))
               .thenAccept(in -> places.forEach(place -> read(in, results.get(place))))
               .exceptionally(
                   error -> {
@@ -78,6 +116,32 @@ final class RegionOperations {
                   });
         });
     return results;
+  }
+
+  /**
+   * Fails only if a partition knows the key from another request, so that a batch is refused before
+   * its other partitions run their operations.
+   */
+  private CompletionStage<Boolean> check(int partition, Name name) {
+    return calls
+        .read(partition, CHECK, write(new BinaryWriter(), name))
+        .handle(
+            (in, error) -> {
+              if (error != null && Failures.cause(error) instanceof RepeatedRequestException e) {
+                throw e;
+              }
+              return true;
+            })
+        .toCompletableFuture()
+        .completeOnTimeout(true, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private static BinaryWriter write(BinaryWriter out, Name name) {
+    return out.writeString(name.key()).writeString(name.fingerprint());
+  }
+
+  private static Name name(StoreShare share, BinaryReader in) {
+    return new Name(in.readString(), in.readString()).part(share.number());
   }
 
   private static void write(BinaryWriter out, RegionStore.Operation operation) {
@@ -103,25 +167,41 @@ final class RegionOperations {
   }
 
   private static void fail(CompletableFuture<Done> result, Throwable cause) {
-    if (cause instanceof PartitionUnavailableException) {
+    if (cause instanceof PartitionUnavailableException || cause instanceof RepeatedRequestException) {
       result.completeExceptionally(cause);
     } else {
       result.complete(new Done(new RegionStore.Applied(true, Optional.empty()), Receipt.UNKNOWN));
     }
   }
 
-  private static CompletionStage<StoreCalls.Response> serve(StoreShare share, BinaryReader in) {
+  private CompletionStage<StoreCalls.Response> serve(StoreShare share, BinaryReader in) {
+    CompletionStage<Results> results =
+        in.readBoolean()
+            ? recent.once(
+                name(share, in),
+                unfinished -> runAll(share, in),
+                it -> it.isKept() ? it.bytes().size() : RecentRequests.NOT_KEPT)
+            : runAll(share, in);
+    return results.thenApply(it -> out -> out.writeBytes(it.bytes().toArrayUnsafe()));
+  }
+
+  private CompletionStage<Results> runAll(StoreShare share, BinaryReader in) {
+    boolean isBatch = in.readBoolean();
     boolean isAwaited = in.readBoolean();
     long valueChars = in.readNatural();
     List<CompletionStage<Outcome>> started =
         StoreWire.readAll(in, () -> run(share, in.readString(), in.readBytes(), isAwaited));
     return StoreCalls.all(started.stream())
-        .thenApply(
-            outcomes ->
-                out -> {
-                  Predicate<Outcome> isShown = shown(outcomes, valueChars);
-                  outcomes.forEach(it -> write(out, it, isShown.test(it)));
-                });
+        .thenApplyAsync(
+            outcomes -> {
+              BinaryWriter out = new BinaryWriter();
+              Predicate<Outcome> isShown = shown(outcomes, valueChars);
+              outcomes.forEach(it -> write(out, it, isShown.test(it)));
+              boolean isKept =
+                  isBatch || outcomes.stream().anyMatch(it -> it.isChange() || it.value() != null);
+              return new Results(ByteString.fromArrayUnsafe(out.toByteArray()), isKept);
+            },
+            calls.executor);
   }
 
   private static CompletionStage<Outcome> run(

@@ -191,7 +191,7 @@ public final class RegionStore implements DistributedData, AutoCloseable {
             () -> {
               Key.check(key);
               List<Operation> one = List.of(new Operation(key, null));
-              return operations.apply(one, isAwaited(consistency), 0).get(0);
+              return operations.apply(one, isAwaited(consistency), 0, null).get(0);
             })
         .thenCompose(
             done -> confirmations.complete(done.receipt(), consistency, done.result().isChange()));
@@ -203,11 +203,13 @@ public final class RegionStore implements DistributedData, AutoCloseable {
    *
    * @param valueChars the approximate limit for the values from one partition. If they exceed it,
    *     only the last of each key is returned, or none
+   * @param name if present, a host that has run its part under this name returns the same results
+   *     again, or fails them with a {@link RepeatedRequestException}
    */
   public List<CompletionStage<Applied>> apply(
-      List<Operation> all, Consistency consistency, long valueChars) {
+      List<Operation> all, Consistency consistency, long valueChars, RecentRequests.@Nullable Name name) {
     List<CompletionStage<Applied>> results = new ArrayList<>();
-    for (var stage : operations.apply(all, isAwaited(consistency), valueChars)) {
+    for (var stage : operations.apply(all, isAwaited(consistency), valueChars, name)) {
       results.add(
           stage.thenCompose(
               done -> confirmations.complete(done.receipt(), consistency, done.result())));

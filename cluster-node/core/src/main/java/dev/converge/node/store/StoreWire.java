@@ -33,6 +33,7 @@ final class StoreWire {
   private static final int QUORUM = 5;
   private static final int UNAVAILABLE = 6;
   private static final int UNEXPECTED = 7;
+  private static final int REPEATED = 8;
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreWire.class);
 
@@ -111,6 +112,8 @@ final class StoreWire {
       out.writeByte(BAD_INPUT).writeString(Objects.requireNonNullElse(e.field(), ""));
     } else if (cause instanceof QuorumNotReachedException e) {
       out.writeByte(QUORUM).writeVarint(e.reached()).writeVarint(e.required());
+    } else if (cause instanceof RepeatedRequestException e) {
+      out.writeByte(REPEATED).writeBoolean(e.isMismatch());
     } else if (cause instanceof StoreDatabaseException
         || cause instanceof PartitionUnavailableException) {
       out.writeByte(UNAVAILABLE);
@@ -135,6 +138,7 @@ final class StoreWire {
       case QUORUM ->
           new QuorumNotReachedException(
               message, in.readInt(Integer.MAX_VALUE), in.readInt(Integer.MAX_VALUE), null);
+      case REPEATED -> new RepeatedRequestException(in.readBoolean());
       case UNAVAILABLE -> new StoreDatabaseException(message);
       default -> new IllegalStateException("the store failed at the partition's host: " + message);
     };

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.node.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -209,6 +210,73 @@ class RegionStoreTest {
     assertThat(join(at(1).delete(far, ALL))).isTrue();
   }
 
+  private static String once(int worker, String method, String path, String body, String key) {
+    HttpResponse<String> response = http(worker).send(method, path, body, "Idempotency-Key", key);
+    return response.statusCode() + " " + response.body();
+  }
+
+  @Test
+  void aRetryThroughAnotherWorkerCountsOnce() {
+    for (int first = 1; first <= 2; first++) {
+      int second = 3 - first;
+      String key = keyAt(1, "retry-" + first + "-");
+      String path = "/v1/data/" + key;
+      String response = once(first, "POST", path, INCREMENT, key);
+
+      assertThat(once(second, "POST", path, INCREMENT.replace("inc", "dec"), key))
+          .startsWith("422")
+          .contains("/problems/key-reused");
+      assertThat(once(second, "POST", path, INCREMENT, key)).startsWith("200").isEqualTo(response);
+      assertThat(count(at(1), key)).isEqualTo(1);
+
+      assertThat(once(first, "DELETE", path, "", "delete-" + key)).startsWith("204");
+      join(at(1).update(counter(key), ADD_ONE, LOCAL));
+      assertThat(once(second, "DELETE", path, "", "delete-" + key)).startsWith("204");
+      assertThat(count(at(1), key)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aRequestThatItsHostRejectsDoesNotUseUpItsKey() {
+    String key = keyAt(2, "rejected-");
+    String path = "/v1/data/" + key;
+
+    assertThat(once(1, "DELETE", path, "", key)).startsWith("404");
+    assertThat(once(2, "POST", path, "{'type':'boundedcounter','op':'decrement'}", key))
+        .contains("/problems/not-enough-rights");
+    assertThat(once(1, "POST", path, INCREMENT, key)).startsWith("200");
+  }
+
+  @Test
+  void attemptsOfABatchAtBothWorkersCountOnceAndAnotherBatchIsRefusedWhole() {
+    String near = keyAt(1, "twice-");
+    String far = keyAt(2, "twice-");
+    String takeover = "{'key':'" + far + "t','type':'boundedcounter','op':'take-over','from':'us'}";
+    String body = batch(Stream.of(increment(near), increment(far), takeover, increment(far)));
+
+    var other =
+        CompletableFuture.supplyAsync(
+            () -> once(2, "POST", "/v1/data", body, "twice"), task -> new Thread(task).start());
+    assertThat(once(1, "POST", "/v1/data", body, "twice")).startsWith("200").isEqualTo(join(other));
+
+    assertThat(once(1, "POST", "/v1/data/" + near, INCREMENT, "reused")).startsWith("200");
+    assertThat(once(2, "POST", "/v1/data", body, "reused"))
+        .startsWith("422")
+        .contains("/problems/key-reused");
+    assertThat(List.of(count(at(1), near), count(at(1), far))).containsExactly(2, 2);
+  }
+
+  @Test
+  void callersDoNotShareIdempotencyKeysAtAHost() {
+    String key = keyAt(2, "callers-");
+    var one =
+        List.of(new RegionStore.Operation(key, Json.object().put("type", "pncounter").put("op", "increment")));
+    for (String caller : List.of("3 ada", "3 bob", "3 ada")) {
+      join(((RegionStore) at(1)).apply(one, LOCAL, 0, new RecentRequests.Name(caller + "k", "")).get(0));
+    }
+    assertThat(count(at(1), key)).isEqualTo(2);
+  }
+
   @Test
   void mutationsOfABusyKeyCountOnceFromEveryWorkerAndKeepTheirOrder() {
     String hot = keyAt(2, "hot-");
@@ -320,6 +388,7 @@ class RegionStoreTest {
     String lateWrite = "/v1/data/" + late + "?write=all&timeout=";
     assertThat(http(1).send("POST", lateWrite + "100ms", INCREMENT, "Idempotency-Key", "k").body())
         .contains("\"stands\":true");
+    assertThat(once(2, "POST", lateWrite + "100ms", INCREMENT, "k")).contains("\"stands\":true");
     AtomicBoolean isDone = new AtomicBoolean();
     CompletableFuture<Integer> load = incrementUntil(isDone, at(1), List.of(moving));
 

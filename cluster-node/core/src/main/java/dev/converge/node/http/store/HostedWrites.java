@@ -1,5 +1,11 @@
 package dev.converge.node.http.store;
 
+import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicInteger;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.store.RepeatedRequestException;
+import dev.converge.node.store.RecentRequests.Name;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,29 +22,49 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Writes on a worker, which travel to the hosts of their keys as JSON. */
+/**
+ * The writes of one request on a worker, which travel to the hosts of their keys as JSON. Collect
+ * them on one thread, and then call {@link #send}.
+ */
 final class HostedWrites {
   /** Stands for a value that its host has left out, and is too large to be shown. */
   private static final LazyJson OMITTED =
       LazyJson.of(ShownValues.MOST + 1, () -> NullNode.instance);
 
   private final RegionStore store;
-  private final List<RegionStore.Operation> operations = new ArrayList<>();
-  private final List<CompletableFuture<RegionStore.Applied>> results = new ArrayList<>();
+  private final Consistency consistency;
+  private final long valueChars;
+  private final @Nullable Name name;
+  private List<RegionStore.Operation> operations = new ArrayList<>();
+  private List<CompletableFuture<RegionStore.Applied>> results = new ArrayList<>();
 
-  private HostedWrites(RegionStore store) {
+  /** The number of {@link #inOrder} steps so far, which divide the request into parts. */
+  private int steps;
+
+  private CompletionStage<?> last = CompletableFuture.completedFuture(true);
+
+  private HostedWrites(RegionStore store, Call call, @Nullable Name name, Consistency consistency) {
     this.store = store;
+    this.consistency = consistency;
+    this.valueChars = call.wantsMinimal() ? 0 : ShownValues.MOST;
+    this.name = name;
   }
 
-  /**
-   * Returns an empty batch for these operations, for one thread. Returns null if they must run as
-   * mutations: outside a region, and if one may be a takeover, which has several steps.
-   */
-  static @Nullable HostedWrites of(DistributedData store, List<JsonNode> operations) {
+  /** Returns an empty collection, or null outside a region. */
+  static @Nullable HostedWrites of(
+      DistributedData store, Call call, @Nullable Name name, Consistency consistency) {
     return store instanceof RegionStore region
-            && operations.stream().noneMatch(it -> it.findValuesAsText("op").contains("take-over"))
-        ? new HostedWrites(region)
+        ? new HostedWrites(region, call, name, consistency)
         : null;
+  }
+
+  /** Adds a write that runs on this worker, after the earlier ones and before the later ones. */
+  CompletionStage<WriteDone> inOrder(Supplier<CompletionStage<WriteDone>> write) {
+    CompletionStage<?> before = send();
+    CompletionStage<WriteDone> result = before.thenCompose(done -> write.get());
+    last = before.thenCompose(done -> result.handle((value, error) -> true));
+    steps++;
+    return result;
   }
 
   /** Adds a valid operation; its stage fails if nothing was done. */
@@ -54,7 +80,11 @@ final class HostedWrites {
   }
 
   CompletionStage<WriteDone> delete(String key) {
-    Key.check(key);
+    try {
+      Key.check(key);
+    } catch (StoreLimitException e) {
+      throw StoreProblems.of(e);
+    }
     return add(new RegionStore.Operation(key, null))
         .handle(
             (applied, error) -> {
@@ -75,21 +105,45 @@ final class HostedWrites {
     return result;
   }
 
-  /** Sends the operations that were added. */
-  void send(Call call, Consistency consistency) {
+  /**
+   * Sends the operations that were added. The stage completes after all of them. It fails if the
+   * hosts refuse the whole request because of its idempotency key.
+   */
+  CompletionStage<?> send() {
+    List<RegionStore.Operation> part = operations;
+    List<CompletableFuture<RegionStore.Applied>> ofPart = results;
+    int number = steps;
+    operations = new ArrayList<>();
+    results = new ArrayList<>();
+    return part.isEmpty() ? last : last.thenCompose(before -> apply(number, part, ofPart));
+  }
+
+  private CompletionStage<Void> apply(
+      int number,
+      List<RegionStore.Operation> part,
+      List<CompletableFuture<RegionStore.Applied>> ofPart) {
     List<CompletionStage<RegionStore.Applied>> sent =
-        store.apply(operations, consistency, call.wantsMinimal() ? 0 : ShownValues.MOST);
-    for (int i = 0; i < sent.size(); i++) {
-      CompletableFuture<RegionStore.Applied> result = results.get(i);
-      sent.get(i)
-          .whenComplete(
-              (applied, error) -> {
-                if (error == null) {
-                  result.complete(applied);
-                } else {
-                  result.completeExceptionally(error);
-                }
-              });
+        store.apply(part, consistency, valueChars, name == null ? null : name.part(number));
+    AtomicInteger refused = new AtomicInteger();
+    CompletableFuture<?>[] ends = new CompletableFuture<?>[sent.size()];
+    for (int i = 0; i < ends.length; i++) {
+      CompletableFuture<RegionStore.Applied> result = ofPart.get(i);
+      ends[i] =
+          sent.get(i)
+              .handle(
+                  (applied, error) -> {
+                    if (error == null) {
+                      return result.complete(applied);
+                    }
+                    if (number == 0
+                        && Failures.cause(error) instanceof RepeatedRequestException repeated
+                        && refused.incrementAndGet() == ends.length) {
+                      throw repeated;
+                    }
+                    return result.completeExceptionally(error);
+                  })
+              .toCompletableFuture();
     }
+    return CompletableFuture.allOf(ends);
   }
 }

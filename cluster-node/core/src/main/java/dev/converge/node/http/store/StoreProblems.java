@@ -1,5 +1,7 @@
 package dev.converge.node.http.store;
 
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import dev.converge.node.store.RepeatedRequestException;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.store.KeyTypeMismatchException;
@@ -42,6 +44,11 @@ final class StoreProblems {
     String detail = String.valueOf(e.getMessage());
     if (e instanceof KeyTypeMismatchException) {
       return Problem.conflict(detail);
+    }
+    if (e instanceof RepeatedRequestException repeated) {
+      return repeated.isMismatch()
+          ? new Problem(ProblemType.KEY_REUSED, detail)
+          : new Problem(ProblemType.DONE_ALREADY, detail).with("stands", BooleanNode.TRUE);
     }
     if (e instanceof NoRightsException) {
       return new Problem(ProblemType.NOT_ENOUGH_RIGHTS, detail);

@@ -70,21 +70,21 @@ public final class StoreRoutes {
             "POST",
             "/v1/data/{key}",
             Access.WRITE,
-            call -> requests.once(call, () -> writes.post(call)))
+            call -> requests.once(call, writes::post))
         .add("GET", "/v1/data/{key}", Access.READ, this::hostOf, this::get)
         .add(
             "DELETE",
             "/v1/data/{key}",
             Access.WRITE,
-            call -> requests.once(call, () -> writes.delete(call)))
+            call -> requests.once(call, writes::delete))
         .add(
             "DELETE",
             "/v1/data",
             Access.WRITE,
-            call -> requests.once(call, () -> writes.deleteNamed(call)))
+            call -> requests.once(call, writes::deleteNamed))
         .add("GET", "/v1/data/{key}/changes", Access.READ, this::changes)
         .add(
-            "POST", "/v1/data", Access.WRITE, call -> requests.once(call, () -> writes.batch(call)))
+            "POST", "/v1/data", Access.WRITE, call -> requests.once(call, writes::batch))
         .add("GET", "/v1/data", Access.READ, this::keys);
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.node.http.store;
 
+import dev.converge.node.store.RecentRequests.Name;
 import static java.lang.Boolean.TRUE;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -54,30 +55,26 @@ final class StoreWrites {
     return StoreRoutes.consistency(call, "write", call.query("write", "local"));
   }
 
-  CompletionStage<Outcome> post(Call call) {
+  CompletionStage<Outcome> post(Call call, @Nullable Name name) {
     Consistency consistency = level(call);
     String key = call.key("key");
     JsonNode body = call.json();
     Operation<?> operation = operation(call.who(), key, Fields.of("the body", body));
-    HostedWrites hosted = HostedWrites.of(store, List.of(body));
-    if (hosted == null) {
-      return operation.run(store, consistency).thenApply(done -> answer(call, done));
-    }
-    CompletionStage<WriteDone> written = hosted.update(operation.key(), body);
-    hosted.send(call, consistency);
-    return written.thenApply(done -> answer(call, done));
+    HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
+    return sent(hosted, update(operation, body, consistency, hosted))
+        .thenApply(done -> answer(call, done));
   }
 
-  CompletionStage<Outcome> delete(Call call) {
+  CompletionStage<Outcome> delete(Call call, @Nullable Name name) {
     Consistency consistency = level(call);
-    return delete(call.key("key"), consistency).thenApply(done -> answer(call, done));
+    return deleteOne(call, name, call.key("key"), consistency);
   }
 
   /**
    * Deletes a key named in the query, for keys that others may have created and that no path can
    * express.
    */
-  CompletionStage<Outcome> deleteNamed(Call call) {
+  CompletionStage<Outcome> deleteNamed(Call call, @Nullable Name name) {
     call.onlyQuery("key", "write", "timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER);
     Consistency consistency = asked(call);
     String key = call.query("key", "");
@@ -86,10 +83,39 @@ final class StoreWrites {
           "key", "query parameter 'key' is required and must name the key to delete");
     }
     ScopeCheck.key(call.who(), key);
-    return delete(key, consistency).thenApply(done -> answer(call, done));
+    return deleteOne(call, name, key, consistency);
   }
 
-  private CompletionStage<WriteDone> delete(String key, Consistency consistency) {
+  private CompletionStage<Outcome> deleteOne(
+      Call call, @Nullable Name name, String key, Consistency consistency) {
+    HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
+    return sent(hosted, remove(key, consistency, hosted)).thenApply(done -> answer(call, done));
+  }
+
+  /** Sends what a worker has collected, and returns the result. */
+  private static <T> CompletionStage<T> sent(
+      @Nullable HostedWrites hosted, CompletionStage<T> result) {
+    return hosted == null ? result : hosted.send().thenCompose(done -> result);
+  }
+
+  private CompletionStage<WriteDone> update(
+      Operation<?> operation,
+      JsonNode json,
+      Consistency consistency,
+      @Nullable HostedWrites hosted) {
+    if (hosted == null) {
+      return operation.run(store, consistency);
+    }
+    return operation.mutation() instanceof Takeover<?>
+        ? hosted.inOrder(() -> operation.run(store, consistency))
+        : hosted.update(operation.key(), json);
+  }
+
+  private CompletionStage<WriteDone> remove(
+      String key, Consistency consistency, @Nullable HostedWrites hosted) {
+    if (hosted != null) {
+      return hosted.delete(key);
+    }
     return store
         .delete(key, consistency)
         .handle(
@@ -129,12 +155,12 @@ final class StoreWrites {
    * nodes finishes before the next starts; the others are saved together, since a transaction each
    * would dominate the time. In a region, all start at once, in order for each key.
    */
-  CompletionStage<Outcome> batch(Call call) {
+  CompletionStage<Outcome> batch(Call call, @Nullable Name name) {
     Consistency consistency = level(call);
     List<CompletableFuture<WriteDone>> results = new ArrayList<>();
     CompletionStage<?> last = CompletableFuture.completedFuture(null);
     List<JsonNode> operations = Batches.of(call, "operations", MAX_BATCH);
-    HostedWrites hosted = HostedWrites.of(store, operations);
+    HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
     boolean isAtOnce = hosted != null || consistency.equals(Consistency.LOCAL);
     for (int i = 0; i < operations.size(); i++) {
       String where = "operation " + i;
@@ -145,10 +171,7 @@ final class StoreWrites {
       results.add(done);
       last = isAtOnce ? last : done;
     }
-    if (hosted != null) {
-      hosted.send(call, consistency);
-    }
-    return all(results).thenApply(done -> answer(call, done));
+    return sent(hosted, all(results)).thenApply(done -> answer(call, done));
   }
 
   private static CompletionStage<List<WriteDone>> all(List<CompletableFuture<WriteDone>> results) {
@@ -169,13 +192,9 @@ final class StoreWrites {
       ScopeCheck.key(who, key);
       if (fields.flag("delete", false)) {
         fields.end();
-        result = hosted == null ? delete(key, consistency) : hosted.delete(key);
+        result = remove(key, consistency, hosted);
       } else {
-        Operation<?> operation = operation(who, key, fields);
-        result =
-            hosted == null
-                ? operation.run(store, consistency)
-                : hosted.update(operation.key(), node);
+        result = update(operation(who, key, fields), node, consistency, hosted);
       }
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);

@@ -1,5 +1,6 @@
 package dev.converge.node.http.store;
 
+import dev.converge.node.store.RecentRequests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -391,7 +392,7 @@ class StoreRoutesTest {
     assertThat(requests.call("POST", "/v1/data/other", increment, key).status()).isEqualTo(422);
     requests.call("POST", "/v1/data/n", increment, "Idempotency-Key", "abc-2");
     assertThat(call("GET", "/v1/data/n", "").text()).contains("\"value\":2}");
-    nanos = RequestMemory.KEPT.toNanos() + 1;
+    nanos = RecentRequests.KEPT.toNanos() + 1;
     requests.call("POST", "/v1/data/n", increment, key);
     assertThat(call("GET", "/v1/data/n", "").text()).contains("\"value\":3}");
   }
@@ -406,7 +407,7 @@ class StoreRoutesTest {
             + "'}]}";
     String[] key = {"Idempotency-Key", "first"};
     assertThat(requests.call("POST", "/v1/data", both, key).status()).isEqualTo(200);
-    for (long kept = 0; kept <= RequestMemory.MAX_BYTES; kept += large.length()) {
+    for (long kept = 0; kept <= RecentRequests.MAX_BYTES; kept += large.length()) {
       String set = "{'type':'lwwregister','op':'set','value':'" + large + "'}";
       requests.call("POST", "/v1/data/r", set, "Idempotency-Key", "more-" + kept);
     }

@@ -1,0 +1,28 @@
+package dev.converge.node.store;
+
+/**
+ * A request was not executed because its idempotency key is known, and there is no result to return
+ * for it.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public final class RepeatedRequestException extends StoreException {
+  private static final long serialVersionUID = 1L;
+
+  private final boolean isMismatch;
+
+  RepeatedRequestException(boolean isMismatch) {
+    super(
+        isMismatch
+            ? "this 'Idempotency-Key' was already used for a different request; use a"
+                + " unique key for each request"
+            : "this request was already executed and is deduplicated, but its response is"
+                + " no longer cached; read the current value");
+    this.isMismatch = isMismatch;
+  }
+
+  /** Returns whether the key belongs to another request; otherwise the result was evicted. */
+  public boolean isMismatch() {
+    return isMismatch;
+  }
+}
