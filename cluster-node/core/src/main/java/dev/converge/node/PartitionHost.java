@@ -150,6 +150,11 @@ final class PartitionHost implements Partition {
     return ended;
   }
 
+  /** Reports that an attached service has failed, so that the partition is opened again. */
+  void fail(Throwable cause) {
+    ended.complete(cause);
+  }
+
   @Override
   public void onClose(Runnable action) {
     synchronized (this) {

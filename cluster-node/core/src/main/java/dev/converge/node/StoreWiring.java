@@ -90,10 +90,15 @@ final class StoreWiring {
               PartitionTransport transport = Channels.store(node.connections(), partition.id());
               partition.onClose(transport::close);
               StoreMembers members = StoreMembers.of(partition);
-              int regions = initialNodes(config, List.of(partition), members);
               store.host(
                   partition,
-                  new RegionStore.Peers(transport, regions, members::names, members::isRetired));
+                  () ->
+                      new RegionStore.Peers(
+                          transport,
+                          initialNodes(config, List.of(partition), members),
+                          members::names,
+                          members::isRetired),
+                  ((PartitionHost) partition)::fail);
             });
     return store;
   }

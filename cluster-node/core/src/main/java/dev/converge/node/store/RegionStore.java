@@ -123,12 +123,14 @@ public final class RegionStore implements DistributedData, AutoCloseable {
   }
 
   /**
-   * Loads the share of a partition that has opened, and serves it until that closes. O(bytes).
+   * Loads the share of a partition that has opened, in the background, and serves it until that
+   * closes. Calls wait for it meanwhile.
    *
-   * @throws StoreDatabaseException if it cannot be read
+   * @param peers may block
+   * @param failed is called if the share cannot be loaded
    */
-  public void host(Partition partition, Peers peers) {
-    shares.open(partition, peers);
+  public void host(Partition partition, Supplier<Peers> peers, Consumer<Throwable> failed) {
+    shares.open(partition, peers, failed);
   }
 
   /** Returns the partition that holds a key. */

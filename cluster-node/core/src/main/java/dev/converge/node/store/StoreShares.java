@@ -1,5 +1,9 @@
 package dev.converge.node.store;
 
+import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.Set;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.CommitFailure;
@@ -21,6 +25,7 @@ final class StoreShares implements AutoCloseable {
   private final WorkerThreads threads;
   private final CompletableFuture<Throwable> ended;
   private final Map<Integer, StoreShare> open = new ConcurrentHashMap<>();
+  private final Set<Opening> openings = ConcurrentHashMap.newKeySet();
   private final HeapRoom heap =
       new HeapRoom(() -> stores().mapToLong(store -> store.local().dropCaches()).sum());
   private volatile boolean isClosed;
@@ -36,26 +41,61 @@ final class StoreShares implements AutoCloseable {
     this.ended = ended;
   }
 
-  /** Loads a partition's share, which closes with the partition. */
-  void open(Partition partition, RegionStore.Peers peers) {
-    if (isClosed) {
-      return;
-    }
-    StoreShare share;
+  /** See {@link RegionStore#host}. */
+  void open(Partition partition, Supplier<RegionStore.Peers> peers, Consumer<Throwable> failed) {
+    Opening opening = new Opening();
+    openings.add(opening);
+    partition.onClose(opening::close);
     try {
-      share = new StoreShare(partition, partitions, settings, peers.regions(), threads, heap);
+      threads.loading().execute(() -> opening.load(partition, peers, failed));
+    } catch (RejectedExecutionException e) {
+      // The store stops before the partitions do.
+    }
+  }
+
+  /** One opening of a partition. Closing it cancels a queued load, and waits for a running one. */
+  private final class Opening {
+    private @Nullable StoreShare share;
+    private boolean isOver;
+
+    synchronized void load(
+        Partition partition, Supplier<RegionStore.Peers> supplier, Consumer<Throwable> failed) {
+      if (isOver || isClosed) {
+        return;
+      }
+      try {
+        RegionStore.Peers peers = supplier.get();
+        share = read(partition, peers);
+        serve(share, partition, peers);
+      } catch (RuntimeException e) {
+        failed.accept(e);
+      }
+    }
+
+    synchronized void close() {
+      isOver = true;
+      openings.remove(this);
+      StoreShare loaded = share;
+      if (loaded != null) {
+        open.remove(loaded.number(), loaded);
+        loaded.close();
+      }
+    }
+  }
+
+  private StoreShare read(Partition partition, RegionStore.Peers peers) {
+    try {
+      return new StoreShare(partition, partitions, settings, peers.regions(), threads, heap);
     } catch (SQLException e) {
       throw new StoreDatabaseException(
           "cannot open the store of " + partition.id() + ": " + e.getMessage(), e);
     }
-    open.put(share.number(), share);
-    partition.onClose(() -> close(share));
-    if (isClosed) {
-      close(share);
-      return;
-    }
+  }
+
+  private void serve(StoreShare share, Partition partition, RegionStore.Peers peers) {
     share.store.retiredWhere(peers.isRetired());
     share.store.connect(new ShareTransport(peers.transport(), partition), peers.members());
+    open.put(share.number(), share);
     share
         .store
         .ended()
@@ -71,11 +111,6 @@ final class StoreShares implements AutoCloseable {
 
   private boolean isOpen(StoreShare share) {
     return share.equals(open.get(share.number()));
-  }
-
-  private void close(StoreShare share) {
-    open.remove(share.number(), share);
-    share.close();
   }
 
   /** Returns a partition's share if this worker hosts it under a valid lease. */
@@ -106,6 +141,6 @@ final class StoreShares implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    open.values().forEach(this::close);
+    openings.forEach(Opening::close);
   }
 }

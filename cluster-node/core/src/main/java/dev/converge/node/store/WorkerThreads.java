@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import java.util.concurrent.TimeUnit;
 import dev.converge.pekko.threads.BlockingPool;
 import dev.converge.pekko.threads.TaskGroup;
 import dev.converge.pekko.threads.Worker;
@@ -14,12 +15,16 @@ final class WorkerThreads implements AutoCloseable {
   /** Leaves most of a server's connections to the journals. */
   private static final int SAVING = 3;
 
+  /** Each load occupies a connection; this leaves half of a server's readers to the entities. */
+  private static final int LOADING = 4;
+
   private static final int ACTIVE = 4;
   private static final int MOST_CALLS = 16;
 
   private final CompletableFuture<Throwable> ended;
   private final Worker timer;
   private final Worker exchange;
+  private final Worker loading;
   private final BlockingPool database;
   private final BlockingPool following;
   private final BlockingPool serving;
@@ -30,6 +35,9 @@ final class WorkerThreads implements AutoCloseable {
     int cores = Runtime.getRuntime().availableProcessors();
     timer = new Worker("converge-store-timer", 1, ended);
     exchange = new Worker("converge-store-exchange", Math.min(cores, ACTIVE), ended);
+    loading = new Worker("converge-store-loader", LOADING, ended);
+    loading.setKeepAliveTime(1, TimeUnit.SECONDS);
+    loading.allowCoreThreadTimeOut(true);
     database = new BlockingPool("converge-store-saver", SAVING, SLOW, timer);
     following = new BlockingPool("converge-store-subscriptions", ACTIVE, SLOW, timer);
     serving = new BlockingPool("converge-store-calls", Math.min(cores, ACTIVE), SLOW, timer);
@@ -49,6 +57,10 @@ final class WorkerThreads implements AutoCloseable {
     return new Lane(name, following, timer, ended);
   }
 
+  Executor loading() {
+    return loading;
+  }
+
   /** Returns the executor that serves calls, and encodes and decodes values of any size. */
   Executor calls() {
     return calls;
@@ -56,6 +68,7 @@ final class WorkerThreads implements AutoCloseable {
 
   @Override
   public void close() {
+    loading.shutdownNow();
     exchange.shutdownNow();
     database.close();
     following.close();

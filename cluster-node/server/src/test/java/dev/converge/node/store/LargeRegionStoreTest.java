@@ -49,7 +49,9 @@ class LargeRegionStoreTest {
       }
       region.stop(4);
       region.awaitBalanced();
-      assertThat(size(region, 1) + size(region, 2) + size(region, 3)).isEqualTo(KEYS);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> size(region, 1) + size(region, 2) + size(region, 3) == KEYS);
     }
   }
 

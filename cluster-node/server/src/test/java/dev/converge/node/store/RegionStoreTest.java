@@ -424,8 +424,44 @@ class RegionStoreTest {
     assertThat(join(other.get(stock, ALL)).orElseThrow().value()).isEqualTo(1);
   }
 
-  private static Connection database() throws SQLException {
-    return DriverManager.getConnection(eu.databases().get(0), "postgres", "");
+  private static String keyIn(int partition, String prefix) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> prefix + i)
+        .filter(key -> Buckets.partitionOf(Buckets.of(key), PARTITIONS) == partition)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void aShareThatLoadsDelaysNoOtherPartitionAndOneThatFailsIsLoadedAgain() throws Exception {
+    String slow = keyIn(0, "loading-");
+    join(us.node(1).store().update(counter(slow), ADD_ONE, LOCAL));
+    us.stop(1);
+    String ofLoad = " FROM pg_locks WHERE NOT granted AND relation = 'public_p0.store_part'::regclass";
+    try (Connection connection = database(us);
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      statement.execute("LOCK TABLE public_p0.store_part");
+      DistributedData store = us.launch(1).store();
+      await().atMost(LIMIT).until(() -> statement.executeQuery("SELECT 1" + ofLoad).next());
+
+      await().atMost(LIMIT).until(() -> us.partitions(1).open().size() == PARTITIONS);
+      for (int partition = 1; partition < PARTITIONS; partition++) {
+        String key = keyIn(partition, "loading-");
+        assertThat(join(store.update(counter(key), ADD_ONE, LOCAL)).value()).isEqualTo(1);
+      }
+
+      await()
+          .atMost(LIMIT)
+          .until(() -> statement.executeQuery("SELECT pg_cancel_backend(pid)" + ofLoad).next());
+    }
+
+    await().atMost(LIMIT).ignoreExceptions().until(() -> count(us.node(1).store(), slow) == 1);
+    us.awaitBalanced();
+  }
+
+  private static Connection database(TestRegion region) throws SQLException {
+    return DriverManager.getConnection(region.databases().get(0), "postgres", "");
   }
 
   private static boolean haveAllPartitionsMetTheOtherRegion() throws SQLException {
@@ -433,7 +469,7 @@ class RegionStoreTest {
         IntStream.range(0, PARTITIONS)
             .mapToObj("(SELECT sealed FROM public_p%d.store_run)"::formatted)
             .collect(Collectors.joining(" AND ", "SELECT ", ""));
-    try (Connection connection = database();
+    try (Connection connection = database(eu);
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
       return row.next() && row.getBoolean(1);
@@ -448,7 +484,7 @@ class RegionStoreTest {
     int keys = host.size();
     Supplier<HttpResponse<String>> write =
         () -> http(1).send("POST", "/v1/data/" + key, INCREMENT, "Idempotency-Key", "stalled");
-    try (Connection connection = database();
+    try (Connection connection = database(eu);
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       statement.execute("LOCK TABLE public_p" + partition + ".store_part");
