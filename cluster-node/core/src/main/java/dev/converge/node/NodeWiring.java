@@ -28,6 +28,8 @@ import dev.converge.node.http.admin.AdminApi;
 import dev.converge.node.http.edge.EdgeApi;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.http.files.FileApi;
+import dev.converge.node.http.store.StoreApi;
+import dev.converge.node.http.stream.StreamApi;
 import dev.converge.node.index.IndexService;
 import dev.converge.node.index.Indexes;
 import dev.converge.node.lifecycle.DataFolderLock;
@@ -46,6 +48,7 @@ import dev.converge.node.storage.Incarnations;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.storage.RestoreMark;
 import dev.converge.node.storage.StoredLayout;
+import dev.converge.node.store.NodeStore;
 import dev.converge.node.sync.DeviceRegistry;
 import dev.converge.node.sync.Edge;
 import dev.converge.node.sync.MqttProvider;
@@ -109,7 +112,7 @@ final class NodeWiring {
   final Entities entities;
   final Indexes indexes;
   private final IndexService indexService;
-  final StoreWiring store;
+  final NodeStore store;
   private final NodeBase base;
   final ClusterRuntime cluster;
   final LocalPartitions partitions;
@@ -240,7 +243,7 @@ final class NodeWiring {
 
     StoreMembers members = new StoreMembers(partitions);
     files = FileWiring.startAttachments(base, members);
-    store = new StoreWiring(base, members);
+    store = StoreWiring.start(base, members);
     cluster = new ClusterRuntime(config, hasHttp, link.secret(), partitions, connections, ended);
     parts.add("discovery", cluster::close);
     cluster.start();
@@ -366,8 +369,8 @@ final class NodeWiring {
         List.of(
             new EntityApi(entities, partitions, indexService),
             new FileApi(files),
-            store.routes(),
-            store.streams(entities),
+            new StoreApi(store.data()),
+            new StreamApi(entities, store.data()),
             new AdminApi(
                 cluster, partitions, entities.names(), backup, metrics, this::health, leave),
             new EdgeApi(edge, readings, metrics.sync()));

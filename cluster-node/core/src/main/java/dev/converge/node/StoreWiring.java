@@ -2,54 +2,26 @@ package dev.converge.node;
 
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.http.RouteGroup;
-import dev.converge.node.http.store.StoreApi;
-import dev.converge.node.http.stream.StreamApi;
 import dev.converge.node.storage.NodeStorage;
-import dev.converge.node.store.DistributedData;
+import dev.converge.node.store.NodeStore;
 import dev.converge.node.store.RegionStore;
 import dev.converge.node.store.ReplicatedStore;
-import dev.converge.node.store.StoreCondition;
-import dev.converge.node.store.StoreExport;
 import dev.converge.node.store.StoreLimits;
-import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.connection.PartitionTransport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
-/** The key-value store of a node, and what its other parts need from it. */
+/** The start of a node's key-value store. */
 final class StoreWiring {
-  private final DistributedData store;
-  private final IntSupplier nodes;
-  private final BooleanSupplier hasMetPeers;
-  private final StoreCondition condition;
-  private final IntSupplier size;
-  private final Supplier<StoreExport> export;
+  private StoreWiring() {}
 
   /** Starts the store. Except on a worker, the partitions must have started. */
-  StoreWiring(NodeBase node, StoreMembers members) {
-    if (node.partitions().region().isPresent()) {
-      RegionStore divided = startDivided(node);
-      store = divided;
-      nodes = () -> Math.max(node.config().peers().size() + 1, divided.nodes());
-      hasMetPeers = divided::hasMetPeers;
-      condition = divided.condition();
-      size = divided::size;
-      export = divided::export;
-    } else {
-      ReplicatedStore whole = startWhole(node, members);
-      store = whole;
-      nodes = whole::nodes;
-      hasMetPeers = whole::hasMetPeers;
-      condition = whole.condition();
-      size = whole::size;
-      export = whole::export;
-    }
+  static NodeStore start(NodeBase node, StoreMembers members) {
+    return node.partitions().region().isPresent()
+        ? startDivided(node)
+        : NodeStore.of(startWhole(node, members));
   }
 
   private static ReplicatedStore startWhole(NodeBase node, StoreMembers members) {
@@ -82,6 +54,7 @@ final class StoreWiring {
                 node.clock(),
                 limits(config),
                 NodeStorage.expiry(config)),
+            config.peers().size() + 1,
             node.ended());
     node.parts().add("store", store::close);
     node.partitions()
@@ -105,41 +78,6 @@ final class StoreWiring {
 
   private static StoreLimits limits(NodeConfig config) {
     return StoreLimits.DEFAULT.withValues(config.maxValueBytes());
-  }
-
-  DistributedData data() {
-    return store;
-  }
-
-  /** Returns the number of nodes or regions that share the store, including this one. */
-  int nodes() {
-    return nodes.getAsInt();
-  }
-
-  boolean hasMetPeers() {
-    return hasMetPeers.getAsBoolean();
-  }
-
-  StoreCondition condition() {
-    return condition;
-  }
-
-  /** Returns the number of keys in this process. */
-  int size() {
-    return size.getAsInt();
-  }
-
-  /** Returns the whole store; on a worker, that of its region. */
-  StoreExport export() {
-    return export.get();
-  }
-
-  RouteGroup routes() {
-    return new StoreApi(store);
-  }
-
-  RouteGroup streams(Entities entities) {
-    return new StreamApi(entities, store);
   }
 
   /**

@@ -1,8 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.concurrent.TimeUnit;
-import org.apache.pekko.util.ByteString;
-import dev.converge.node.store.RecentRequests.Name;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -11,6 +8,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
+import dev.converge.node.store.RecentRequests.Name;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
@@ -22,8 +20,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +83,10 @@ final class RegionOperations {
    * @param name see {@link RegionStore#apply}
    */
   List<CompletableFuture<Done>> apply(
-      List<RegionStore.Operation> operations, boolean isAwaited, long valueChars, @Nullable Name name) {
+      List<RegionStore.Operation> operations,
+      boolean isAwaited,
+      long valueChars,
+      @Nullable Name name) {
     List<CompletableFuture<Done>> results = new ArrayList<>();
     Map<Integer, List<Integer>> byPartition = new TreeMap<>();
     for (RegionStore.Operation operation : operations) {
@@ -167,7 +170,8 @@ final class RegionOperations {
   }
 
   private static void fail(CompletableFuture<Done> result, Throwable cause) {
-    if (cause instanceof PartitionUnavailableException || cause instanceof RepeatedRequestException) {
+    if (cause instanceof PartitionUnavailableException
+        || cause instanceof RepeatedRequestException) {
       result.completeExceptionally(cause);
     } else {
       result.complete(new Done(new RegionStore.Applied(true, Optional.empty()), Receipt.UNKNOWN));

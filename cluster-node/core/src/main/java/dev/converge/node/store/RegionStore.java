@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For Converge's own modules; not part of the API.
  */
-public final class RegionStore implements DistributedData, AutoCloseable {
+public final class RegionStore implements DistributedData, NodeStore, AutoCloseable {
   /**
    * What all partitions have in common.
    *
@@ -80,6 +80,7 @@ public final class RegionStore implements DistributedData, AutoCloseable {
   public record Page(List<Entry> entries, Optional<String> next) {}
 
   private final Settings settings;
+  private final int regions;
   private final WorkerThreads threads;
   private final StoreShares shares;
   private final StoreCalls calls;
@@ -100,9 +101,12 @@ public final class RegionStore implements DistributedData, AutoCloseable {
   /**
    * Creates the store of a worker, which hosts nothing until {@link #host} is called.
    *
+   * @param regions the number of configured regions, including this one
    * @param ended is completed when the worker cannot continue
    */
-  public RegionStore(Partitions partitions, Settings settings, CompletableFuture<Throwable> ended) {
+  public RegionStore(
+      Partitions partitions, Settings settings, int regions, CompletableFuture<Throwable> ended) {
+    this.regions = regions;
     this.settings = settings;
     threads = new WorkerThreads(ended);
     shares = new StoreShares(partitions, settings, threads, ended);
@@ -138,26 +142,34 @@ public final class RegionStore implements DistributedData, AutoCloseable {
     return calls.partitionOf(key);
   }
 
-  /** Returns the number of keys that this worker holds. */
+  @Override
+  public DistributedData data() {
+    return this;
+  }
+
+  @Override
   public int size() {
     return shares.stores().mapToInt(ReplicatedStore::size).sum();
   }
 
-  /** Returns the size of the largest replica set of a hosted partition; 1 if there is none. */
+  /** Returns the size of the largest hosted replica set, and at least the configured regions. */
+  @Override
   public int nodes() {
-    return shares.stores().mapToInt(ReplicatedStore::nodes).max().orElse(1);
+    return shares.stores().mapToInt(ReplicatedStore::nodes).reduce(regions, Math::max);
   }
 
-  /** See {@link ReplicatedStore#hasMetPeers}; for all hosted partitions. */
+  @Override
   public boolean hasMetPeers() {
     return shares.stores().allMatch(ReplicatedStore::hasMetPeers);
   }
 
+  @Override
   public StoreCondition condition() {
     return shares.condition();
   }
 
   /** Returns the whole region's store. Each bucket is read when its turn comes. */
+  @Override
   public StoreExport export() {
     return new StoreExport(export::each);
   }
@@ -209,7 +221,10 @@ public final class RegionStore implements DistributedData, AutoCloseable {
    *     again, or fails them with a {@link RepeatedRequestException}
    */
   public List<CompletionStage<Applied>> apply(
-      List<Operation> all, Consistency consistency, long valueChars, RecentRequests.@Nullable Name name) {
+      List<Operation> all,
+      Consistency consistency,
+      long valueChars,
+      RecentRequests.@Nullable Name name) {
     List<CompletionStage<Applied>> results = new ArrayList<>();
     for (var stage : operations.apply(all, isAwaited(consistency), valueChars, name)) {
       results.add(

@@ -1,9 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.function.Supplier;
-import java.util.function.Consumer;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.Set;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.CommitFailure;
@@ -11,8 +7,12 @@ import dev.converge.pekko.journal.FencedException;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

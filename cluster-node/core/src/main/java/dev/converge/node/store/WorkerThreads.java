@@ -1,12 +1,12 @@
 package dev.converge.node.store;
 
-import java.util.concurrent.TimeUnit;
 import dev.converge.pekko.threads.BlockingPool;
 import dev.converge.pekko.threads.TaskGroup;
 import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** The threads that all of a worker's partitions share for the store. They start on demand. */
 final class WorkerThreads implements AutoCloseable {

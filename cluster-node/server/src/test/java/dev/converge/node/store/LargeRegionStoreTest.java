@@ -41,7 +41,9 @@ class LargeRegionStoreTest {
             IntStream.range(first, first + BATCH)
                 .mapToObj(i -> new RegionStore.Operation("key-" + i, increment))
                 .toList();
-        store.apply(batch, Consistency.LOCAL, 0, null).forEach(it -> it.toCompletableFuture().join());
+        store
+            .apply(batch, Consistency.LOCAL, 0, null)
+            .forEach(it -> it.toCompletableFuture().join());
       }
 
       for (int worker = 1; worker <= 4; worker++) {

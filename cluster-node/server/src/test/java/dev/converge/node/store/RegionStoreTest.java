@@ -1,6 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.node.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.sequence.Text;
+import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;
 import dev.converge.node.store.bucket.Buckets;
 import java.math.BigInteger;
@@ -270,9 +270,14 @@ class RegionStoreTest {
   void callersDoNotShareIdempotencyKeysAtAHost() {
     String key = keyAt(2, "callers-");
     var one =
-        List.of(new RegionStore.Operation(key, Json.object().put("type", "pncounter").put("op", "increment")));
+        List.of(
+            new RegionStore.Operation(
+                key, Json.object().put("type", "pncounter").put("op", "increment")));
     for (String caller : List.of("3 ada", "3 bob", "3 ada")) {
-      join(((RegionStore) at(1)).apply(one, LOCAL, 0, new RecentRequests.Name(caller + "k", "")).get(0));
+      join(
+          ((RegionStore) at(1))
+              .apply(one, LOCAL, 0, new RecentRequests.Name(caller + "k", ""))
+              .get(0));
     }
     assertThat(count(at(1), key)).isEqualTo(2);
   }
@@ -437,7 +442,8 @@ class RegionStoreTest {
     String slow = keyIn(0, "loading-");
     join(us.node(1).store().update(counter(slow), ADD_ONE, LOCAL));
     us.stop(1);
-    String ofLoad = " FROM pg_locks WHERE NOT granted AND relation = 'public_p0.store_part'::regclass";
+    String ofLoad =
+        " FROM pg_locks WHERE NOT granted AND relation = 'public_p0.store_part'::regclass";
     try (Connection connection = database(us);
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);

@@ -1,11 +1,5 @@
 package dev.converge.node.http.store;
 
-import java.util.function.Supplier;
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.store.RepeatedRequestException;
-import dev.converge.node.store.RecentRequests.Name;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,11 +9,17 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.QuorumNotReachedException;
+import dev.converge.node.store.RecentRequests.Name;
 import dev.converge.node.store.RegionStore;
+import dev.converge.node.store.RepeatedRequestException;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package dev.converge.node.http.store;
 
 import com.fasterxml.jackson.databind.node.BooleanNode;
-import dev.converge.node.store.RepeatedRequestException;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.store.KeyTypeMismatchException;
 import dev.converge.node.store.NoRightsException;
 import dev.converge.node.store.QuorumNotReachedException;
+import dev.converge.node.store.RepeatedRequestException;
 import dev.converge.node.store.StoreDatabaseException;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.pekko.threads.Failures;

@@ -66,25 +66,12 @@ public final class StoreRoutes {
 
   public void addTo(Router router) {
     router
-        .add(
-            "POST",
-            "/v1/data/{key}",
-            Access.WRITE,
-            call -> requests.once(call, writes::post))
+        .add("POST", "/v1/data/{key}", Access.WRITE, call -> requests.once(call, writes::post))
         .add("GET", "/v1/data/{key}", Access.READ, this::hostOf, this::get)
-        .add(
-            "DELETE",
-            "/v1/data/{key}",
-            Access.WRITE,
-            call -> requests.once(call, writes::delete))
-        .add(
-            "DELETE",
-            "/v1/data",
-            Access.WRITE,
-            call -> requests.once(call, writes::deleteNamed))
+        .add("DELETE", "/v1/data/{key}", Access.WRITE, call -> requests.once(call, writes::delete))
+        .add("DELETE", "/v1/data", Access.WRITE, call -> requests.once(call, writes::deleteNamed))
         .add("GET", "/v1/data/{key}/changes", Access.READ, this::changes)
-        .add(
-            "POST", "/v1/data", Access.WRITE, call -> requests.once(call, writes::batch))
+        .add("POST", "/v1/data", Access.WRITE, call -> requests.once(call, writes::batch))
         .add("GET", "/v1/data", Access.READ, this::keys);
   }
 

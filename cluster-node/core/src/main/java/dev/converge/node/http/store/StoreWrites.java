@@ -1,6 +1,5 @@
 package dev.converge.node.http.store;
 
-import dev.converge.node.store.RecentRequests.Name;
 import static java.lang.Boolean.TRUE;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,6 +24,7 @@ import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.Mutation;
 import dev.converge.node.store.QuorumNotReachedException;
+import dev.converge.node.store.RecentRequests.Name;
 import dev.converge.node.store.StoreSession;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.store.Takeover;

@@ -1,6 +1,5 @@
 package dev.converge.node.http.store;
 
-import dev.converge.node.store.RecentRequests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.Entry;
 import dev.converge.node.store.Key;
+import dev.converge.node.store.RecentRequests;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;

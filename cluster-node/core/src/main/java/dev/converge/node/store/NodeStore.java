@@ -1,0 +1,60 @@
+package dev.converge.node.store;
+
+/**
+ * The whole store of a node or the divided store of a worker, as the node's other parts see it.
+ * Thread-safe.
+ *
+ * <p>For Converge's own modules; not part of the API.
+ */
+public interface NodeStore {
+  DistributedData data();
+
+  /** Returns the number of nodes or regions that share the store, including this one. */
+  int nodes();
+
+  /** See {@link ReplicatedStore#hasMetPeers}; on a worker, for all loaded shares. */
+  boolean hasMetPeers();
+
+  StoreCondition condition();
+
+  /** Returns the number of keys in this process. */
+  int size();
+
+  /** Returns the whole store; on a worker, that of its region. */
+  StoreExport export();
+
+  /** Adapts an undivided store, whose class is API and so cannot implement this interface. */
+  static NodeStore of(ReplicatedStore whole) {
+    return new NodeStore() {
+      @Override
+      public DistributedData data() {
+        return whole;
+      }
+
+      @Override
+      public int nodes() {
+        return whole.nodes();
+      }
+
+      @Override
+      public boolean hasMetPeers() {
+        return whole.hasMetPeers();
+      }
+
+      @Override
+      public StoreCondition condition() {
+        return whole.condition();
+      }
+
+      @Override
+      public int size() {
+        return whole.size();
+      }
+
+      @Override
+      public StoreExport export() {
+        return whole.export();
+      }
+    };
+  }
+}
