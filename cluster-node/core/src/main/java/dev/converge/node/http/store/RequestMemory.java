@@ -6,6 +6,8 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.NumbersAsText;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Json;
 import dev.converge.node.store.RecentRequests;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -77,7 +79,16 @@ public final class RequestMemory {
     SortedMap<String, String> query = new TreeMap<>(call.query());
     query.keySet().removeAll(Set.of("timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER));
     String line = call.request().method().value() + ' ' + call.request().getUri().path() + query;
-    byte[] hash = Sha256.of((line + '\n').getBytes(StandardCharsets.UTF_8), call.body());
+    byte[] hash = Sha256.of((line + '\n').getBytes(StandardCharsets.UTF_8), content(call));
     return Base64.getEncoder().encodeToString(hash);
+  }
+
+  /** Returns the body in canonical form, because a client may serialize its retry differently. */
+  private static byte[] content(Call call) {
+    try {
+      return call.body().length == 0 ? call.body() : Json.canonical(call.json());
+    } catch (BadInputException e) {
+      return call.body(); // the route rejects or ignores it
+    }
   }
 }

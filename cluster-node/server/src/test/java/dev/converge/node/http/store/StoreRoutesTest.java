@@ -398,6 +398,18 @@ class StoreRoutesTest {
   }
 
   @Test
+  void aRetryThatIsSerializedDifferentlyCountsOnce() throws Exception {
+    String[] key = {"Idempotency-Key", "abc"};
+    Answer first = requests.call("POST", "/v1/data/n", "{'type':'gcounter','op':'increment'}", key);
+
+    assertThat(
+            requests.call("POST", "/v1/data/n", "{ 'op': 'increment', 'type': 'gcounter' }", key))
+        .isEqualTo(first);
+    assertThat(requests.call("POST", "/v1/data/n", "{'op':", key).status()).isEqualTo(422);
+    assertThat(call("GET", "/v1/data/n", "").text()).contains("\"value\":1}");
+  }
+
+  @Test
   void aRequestCountsOnceWhenItsAnswerWasTooLargeToKeep() throws Exception {
     String large = "x".repeat(400_000);
     String both =
