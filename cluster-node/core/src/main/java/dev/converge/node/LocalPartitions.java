@@ -1,6 +1,7 @@
 package dev.converge.node;
 
 import dev.converge.node.OpenPartitions.State;
+import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.ReplicaHome;
@@ -145,7 +146,7 @@ sealed class LocalPartitions implements Partitions permits WorkerPartitions {
     return opened;
   }
 
-  /** Starts the hosts; throws the first failure if none starts. */
+  /** Starts the hosts; throws the first failure if none starts, or if a migration is missing. */
   void start(HostContext parts) {
     context = parts;
     forAll(this::openOrRetry);
@@ -177,7 +178,7 @@ sealed class LocalPartitions implements Partitions permits WorkerPartitions {
     }
   }
 
-  /** Runs a step for all partitions, several at a time. Throws only if it fails for all. */
+  /** Runs a step for all partitions, several at a time. Throws if it fails for all, or fatally. */
   private void forAll(Consumer<PartitionSlot> step) {
     Executor executor = layout.isPartitioned() ? worker : Runnable::run;
     List<CompletableFuture<Void>> steps =
@@ -195,6 +196,9 @@ sealed class LocalPartitions implements Partitions permits WorkerPartitions {
     for (Throwable failure : failures) {
       if (failure instanceof Error error) {
         throw error;
+      }
+      if (failure instanceof IncompatibleDataException incompatible) {
+        throw incompatible;
       }
     }
     if (failures.size() == slots.size()) {
@@ -232,7 +236,11 @@ sealed class LocalPartitions implements Partitions permits WorkerPartitions {
   /** Runs when a partition has failed to open, while holding its slot. */
   void failedToOpen(PartitionSlot slot, RuntimeException cause) {
     slot.close();
-    if (reopens) {
+    if (cause instanceof IncompatibleDataException) {
+      // Only other code can open it, so a rolling deploy must stop here.
+      set(slot.id, State.failed("it cannot be opened", cause));
+      ended.complete(cause);
+    } else if (reopens) {
       retry(slot, cause);
     }
   }

@@ -425,8 +425,13 @@ final class NodeWiring {
     long end = System.nanoTime() + JOIN_GRACE.toNanos();
     while (!monitor.health(worker.flatMap(WorkerWiring::absence)).isReady()
         && cluster.mismatchThatPreventsStartup().isEmpty()
+        && !ended.isDone()
         && end - System.nanoTime() > 0) {
       LockSupport.parkNanos(POLL.toNanos());
+    }
+    if (ended.isDone()) {
+      Throwable cause = ended.join();
+      throw new StartupException(node.name() + " cannot start: " + cause.getMessage(), cause);
     }
     awaitWrites();
     requireSameLayout();
