@@ -186,7 +186,7 @@
                 <converge.orders>6</converge.orders>
                 <converge.nemesis>300</converge.nemesis>
                 <converge.seeds>6</converge.seeds>
-                <converge.region.seeds>2</converge.region.seeds>
+                <converge.region-seeds>2</converge.region-seeds>
               </systemPropertyVariables>
             </configuration>
           </plugin>

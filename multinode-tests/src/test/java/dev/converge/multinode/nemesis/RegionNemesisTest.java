@@ -31,12 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two regions of two workers under faults. It takes the options of {@link NemesisTest}, but its
- * number of seeds is {@code -Dconverge.region.seeds}.
+ * number of seeds is {@code -Dconverge.region-seeds}.
  */
 @Tag("integration")
 class RegionNemesisTest {
   private static final int SECONDS = Integer.getInteger("converge.nemesis", 45);
-  private static final int SEEDS = Integer.getInteger("converge.region.seeds", 1);
+  private static final int SEEDS = Integer.getInteger("converge.region-seeds", 1);
   private static final long SEED = Long.getLong("converge.seed", 1L);
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Path OUTPUT = Layout.outputRoot().resolve("region-nemesis");
