@@ -76,7 +76,7 @@ final class Calls {
         return call.response;
       }
     }
-    executor.execute(call::next);
+    call.next();
     return call.response;
   }
 
@@ -139,8 +139,9 @@ final class Calls {
                 ? "no worker serves it at present"
                 : "this worker is not connected to its region");
       } else if (services.isServing(partition)) {
-        services
-            .run(service, new Request(partition, worker, left, request), isPoll)
+        // A service must not run on the caller's thread, which may hold locks.
+        CompletableFuture.completedFuture(new Request(partition, worker, left, request))
+            .thenComposeAsync(local -> services.run(service, local, isPoll), executor)
             .thenAcceptAsync(this::ended, executor);
       } else if (cluster.isPresent()) {
         cluster
