@@ -1,6 +1,7 @@
 // Each worker's share of a region's memory and CPU time, and the cost of a hop.
 //
 //   node benchmarks/regions/shares.mjs [shares] [capacity] [overflow] [hop] [entities=150000] [keys=1000000] [rate=600] [seconds=30]
+//     [warmUp=40000]
 //   node benchmarks/regions/shares.mjs hop rate=100 seconds=2       a short trial
 import { setTimeout as pause } from 'node:timers/promises';
 import { stopAll } from '../documents/servers.mjs';
@@ -23,7 +24,8 @@ import {
   until,
 } from './workers.mjs';
 
-const sizes = { entities: 150_000, keys: 1_000_000, rate: 600, seconds: 30 };
+/** `warmUp` counts requests for each worker, because a JVM compiles a method only after thousands of calls. */
+const sizes = { entities: 150_000, keys: 1_000_000, rate: 600, seconds: 30, warmUp: 40_000 };
 const BATCH = 250;
 /** An entity that was used only once or twice is evicted early. */
 const USES = 3;
@@ -169,7 +171,7 @@ async function measureShares(workers) {
     (i) => json(keyUrl(region, (i * 7919) % sizes.keys)),
   ];
   const request = (i) => requests[i % requests.length](i);
-  for (const _ of range(2)) await cpuAtRate(region, request); // warm-up
+  await inParallel(workers * sizes.warmUp, 32, request);
   const cpu = await cpuAtRate(region, request);
   const idle = await cpuAtRate(region, () => {});
   await ledger.verify(region);
