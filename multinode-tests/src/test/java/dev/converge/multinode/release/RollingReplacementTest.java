@@ -77,7 +77,12 @@ class RollingReplacementTest {
     }
     assertThat(entity(members, 1, "counter/all").at("/state/value").asInt())
         .isEqualTo(rounds.get());
-    assertThat(entity(members, 1, "cart/all").at("/state/items/tea").asInt())
+    assertThat(
+            entity(members, 1, "cart/all")
+                .at("/state/items")
+                .valueStream()
+                .mapToInt(JsonNode::asInt)
+                .sum())
         .isEqualTo(rounds.get());
     assertThat(entity(members, 1, "profile/all").at("/state/fields/round").asInt())
         .isEqualTo(rounds.get() - 1);
@@ -137,7 +142,8 @@ class RollingReplacementTest {
     ConvergeClient client = ConvergeClient.builder().nodes(nodes).build();
     while (!enough) {
       join(client.counter("all").increment(1));
-      join(client.cart("all").add("tea", 1));
+      // A cart limits the additions of one item, and a fast machine does thousands of rounds.
+      join(client.cart("all").add("tea-" + rounds.get() / 500, 1));
       join(client.document("profile", "all").patch(Map.of("round", rounds.get())));
       for (int node = 1; !add(members.http(node), "" + rounds.get()); node = node % 3 + 1) {}
       rounds.incrementAndGet();
