@@ -54,6 +54,8 @@
     <tests.full>false</tests.full>
     <!-- Tests with the tag any-partitions run a second time, on nodes with four partitions. -->
     <tests.skip-partitioned>true</tests.skip-partitioned>
+    <!-- Seconds for all tests of one JVM. -->
+    <longest.run>1800</longest.run>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
     <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>
@@ -511,7 +513,7 @@
         <version>3.5.4</version>
         <configuration>
           <!-- One JVM a module; a test that hangs ends the build, it does not hold it. -->
-          <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>${longest.run}</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <excludedGroups>${tests.excluded}</excludedGroups>
@@ -619,6 +621,7 @@
         <tests.skip-partitioned>false</tests.skip-partitioned>
         <waiting.jvm/>
         <tests.full>true</tests.full>
+        <longest.run>7200</longest.run>
       </properties>
     </profile>
     <profile>

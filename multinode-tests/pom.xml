@@ -112,7 +112,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkedProcessTimeoutInSeconds>${longest.run}</forkedProcessTimeoutInSeconds>
           <argLine>${waiting.jvm}</argLine>
         </configuration>
         <executions>

@@ -46,7 +46,9 @@ import org.junit.jupiter.api.Test;
  */
 class GatewayHistoriesTest {
   private static final int HISTORIES =
-      Integer.getInteger("converge.histories", Boolean.getBoolean("tests.quick") ? 100 : 500);
+      Integer.getInteger(
+          "converge.histories",
+          Boolean.getBoolean("tests.quick") ? 100 : Boolean.getBoolean("tests.full") ? 1500 : 500);
   private static final long FIRST = 20_261_220_000_000L;
   static final Conflicts NO_CONFLICTS =
       new Conflicts() {
