@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class PartitionLeases implements JournalLease, AutoCloseable {
+  /** A partition's lease also covers the schemas of its former incarnations. */
+  private static final Pattern SCHEMA = Pattern.compile(".+_p(\\d+)(_attic_\\d+)?");
+
   private final String owner;
   private final CompletableFuture<Throwable> ended;
   private final Map<String, Leases> servers = new ConcurrentHashMap<>();
@@ -106,7 +111,8 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
       return held.get(0);
     }
     String schema = Objects.requireNonNull(journal.schema());
-    return held.get(Integer.parseInt(schema.substring(schema.lastIndexOf("_p") + 2)));
+    Matcher name = SCHEMA.matcher(schema);
+    return name.matches() ? held.get(Integer.parseInt(name.group(1))) : null;
   }
 
   @Override
