@@ -74,8 +74,13 @@ class OperatedRegionTest {
 
   private static HttpResponse<String> send(int worker, String method, String path, String body)
       throws Exception {
+    return send(eu.http(worker), method, path, body);
+  }
+
+  private static HttpResponse<String> send(URI worker, String method, String path, String body)
+      throws Exception {
     return HTTP.send(
-        HttpRequest.newBuilder(eu.http(worker).resolve(path))
+        HttpRequest.newBuilder(worker.resolve(path))
             .timeout(LIMIT)
             .header("Content-Type", "application/json")
             .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
@@ -175,13 +180,34 @@ class OperatedRegionTest {
 
   @Test
   @Order(5)
-  @Tag("full")
-  void rejoiningGivesEveryPartitionANewIncarnation() throws Exception {
+  void rejoiningGivesEveryPartitionANewIncarnationAndKeepsItsWrites() throws Exception {
+    List<String> counters =
+        IntStream.range(0, COUNT)
+            .mapToObj(number -> "/v1/entities/counter/" + eu.idIn(number, "kept"))
+            .toList();
+    for (String counter : counters) {
+      assertThat(send(1, "POST", counter, "{'command':'increment','by':3}").statusCode())
+          .isEqualTo(200);
+    }
+    assertThat(
+            send(1, "POST", "/v1/data/kept", "{'type':'gcounter','op':'increment','by':5}")
+                .statusCode())
+        .isEqualTo(200);
     List<String> before = ownIncarnations();
     assertThat(before).hasSize(COUNT);
 
     eventually(
         () -> assertThat(send(1, "POST", "/v1/replicas/restore", "").statusCode()).isEqualTo(202));
+    eventually(
+        () ->
+            assertThat(get(2, "/v1/replicas").path("partitions").findValuesAsText("phase"))
+                .hasSize(COUNT)
+                .containsOnly("joining"));
+    // One region of two is no majority, so it does not retire the former incarnations by itself.
+    assertThat(
+            send(us.http(1), "POST", "/v1/replicas/retire", "{'replicas':['eu'],'force':true}")
+                .statusCode())
+        .isEqualTo(200);
 
     eventually(
         () -> {
@@ -189,6 +215,13 @@ class OperatedRegionTest {
           assertThat(get(2, "/v1/replicas").path("phase").asText()).isEqualTo("active");
         });
     eu.awaitBalanced();
+    eventually(
+        () -> {
+          for (String counter : counters) {
+            assertThat(get(2, counter).at("/state/value").asInt()).as(counter).isEqualTo(3);
+          }
+          assertThat(get(2, "/v1/data/kept").path("value").asInt()).isEqualTo(5);
+        });
   }
 
   private static List<String> ownIncarnations() throws Exception {

@@ -284,7 +284,10 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
 
   @Override
   public void refused(Change change, String reason) {
-    LOG.warn("proposal {} was rejected: {}", change, reason);
+    // A joiner repeats its request several times a second until an operator acts.
+    if (!reason.equals(proposals.lastRefusal())) {
+      LOG.warn("proposal {} was rejected: {}", change, reason);
+    }
     proposals.refused(change, reason);
   }
 
