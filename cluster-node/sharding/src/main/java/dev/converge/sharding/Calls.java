@@ -41,7 +41,7 @@ final class Calls {
   /**
    * Creates the calls of a worker.
    *
-   * @param exchange returns empty while the worker is not a member of its cluster
+   * @param exchange returns empty while the worker lacks its cluster or its database
    * @param mostBytes limits the requests that wait for another worker; one request always fits
    */
   Calls(
@@ -137,7 +137,7 @@ final class Calls {
         fail(
             cluster.isPresent()
                 ? "no worker serves it at present"
-                : "this worker is not connected to its region");
+                : "this worker is not connected to its region or its database");
       } else if (services.isServing(partition)) {
         // A service must not run on the caller's thread, which may hold locks.
         CompletableFuture.completedFuture(new Request(partition, worker, left, request))

@@ -71,7 +71,7 @@ final class ShardedRegion implements RegionMember {
         new Calls(
             worker,
             services,
-            () -> seat().map(it -> it.exchange),
+            () -> seat().filter(it -> !lacksDatabase()).map(it -> it.exchange),
             parts.executor(),
             Runtime.getRuntime().maxMemory() / 8);
     timer = new Worker("converge-region-reports", 1, parts.ended());
@@ -222,14 +222,18 @@ final class ShardedRegion implements RegionMember {
 
   @Override
   public Optional<Absence> absence() {
-    Attendance joined = attendance;
-    // With several servers, the partitions on the others outlast the first.
-    if (joined != null
-        && !joined.hasDatabase()
-        && IntStream.range(0, ends.partitions()).noneMatch(services::isServing)) {
+    if (lacksDatabase()) {
       return Optional.of(Absence.DATABASE);
     }
     return seat().isPresent() ? Optional.empty() : Optional.of(Absence.CLUSTER);
+  }
+
+  private boolean lacksDatabase() {
+    Attendance joined = attendance;
+    // With several servers, the partitions on the others outlast the first.
+    return joined != null
+        && !joined.hasDatabase()
+        && IntStream.range(0, ends.partitions()).noneMatch(services::isServing);
   }
 
   @Override

@@ -138,6 +138,8 @@ class RegionNemesisTest {
 
     regions().setDatabaseReachable("eu-1", false);
     try {
+      // It is still a member of the cluster, and could forward requests.
+      assertServesNothing("eu-1", "database");
       raise("eu-2", "database", 2);
       assertServesNothing("eu-1", "database");
     } finally {
