@@ -3,6 +3,7 @@ package dev.converge.multinode.suite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.multinode.MultiNode;
+import dev.converge.multinode.MultiNodeTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,7 +18,12 @@ import org.junit.jupiter.api.Test;
 
 /** More clients than a node lets in follow its changes, and a peer of it starts again. */
 @Tag("full")
-@ThreeNodes
+@MultiNodeTest(
+    nodes = {"node-1", "node-2", "node-3"},
+    node = ConvergeTestNode.class,
+    proxies = true,
+    // A smaller heap would limit the connections before the streams.
+    jvmFlags = "-Xmx512m")
 class ManyStreamsTest extends Scenario {
   private static final int CLIENTS = 4_100;
 
@@ -55,7 +61,9 @@ class ManyStreamsTest extends Scenario {
     int port = group.servicePort("node-1");
     int refused = 0;
     for (int i = 0; i < CLIENTS; i++) {
-      refused += follow(port).equals("429") ? 1 : 0;
+      String status = follow(port);
+      assertThat(status).isIn("200", "429");
+      refused += status.equals("429") ? 1 : 0;
     }
     assertThat(refused).as("beyond the limit of streams").isBetween(1, CLIENTS / 10);
     cluster.node(2).kill();
