@@ -17,7 +17,8 @@ final class SensorRuns {
   /** The flags of {@code docs/telemetry.md} for a small device. */
   static final String SMALL =
       "-Xmx8m -Xmn1m -Xshare:off -XX:-UseCompressedClassPointers -XX:-UsePerfData -XX:-Inline"
-          + " -XX:CompileThresholdScaling=50 -XX:StringTableSize=4096 -XX:TrimNativeHeapInterval=1000";
+          + " -XX:CompileThresholdScaling=500 -XX:CICompilerCount=1 -XX:StringTableSize=4096"
+          + " -XX:TrimNativeHeapInterval=1000";
 
   private static final String LIBRARIES =
       "(converge|jackson|sqlite-jdbc|Java-WebSocket|slf4j-api)-.*";
