@@ -15,6 +15,7 @@ import {
   Ledger,
   Load,
   PARTITIONS,
+  partitionOf,
   range,
   row,
   runParts,
@@ -32,7 +33,6 @@ const USES = 3;
 const HEAP_MB = 768;
 
 const entityId = (i) => `e${i}`;
-const keyUrl = (region, i) => `${region.next().url}/v1/data/k${i}`;
 const percent = (part, whole) => Math.round((100 * part) / whole);
 
 async function startRegion(workers, heapMb) {
@@ -85,7 +85,7 @@ async function checkSample(region) {
     const [i, k] = [sizes.entities, sizes.keys].map((count) => Math.floor((n * count) / 1000));
     const { state } = await json(`${region.next().url}/v1/entities/counter/${entityId(i)}`);
     if (state.value !== USES) throw new Error(`${entityId(i)} is ${state.value} after ${USES} writes`);
-    const { value } = await json(keyUrl(region, k));
+    const { value } = await json(`${region.next().url}/v1/data/k${k}`);
     if (value !== k) throw new Error(`k${k} is ${value}`);
   });
 }
@@ -165,20 +165,33 @@ async function measureShares(workers) {
   const heaps = region.workers.map((worker, i) => worker.liveHeap() - empty[i]);
   await checkSample(region);
   const ledger = new Ledger();
-  const requests = [
-    (i) => ledger.write(region, `w${i % 997}`, { timeout: 30_000 }),
-    (i) => json(`${region.next().url}/v1/entities/counter/${entityId((i * 7919) % sizes.entities)}`),
-    (i) => json(keyUrl(region, (i * 7919) % sizes.keys)),
-  ];
-  const request = (i) => requests[i % requests.length](i);
-  await inParallel(workers * sizes.warmUp, 32, request);
-  const cpu = await cpuAtRate(region, request);
-  const idle = await cpuAtRate(region, () => {});
-  await ledger.verify(region);
   const partitions = await Promise.all(region.workers.map((worker) => region.partitionsOf(worker)));
+  const hostOf = (id) => region.workers[partitions.findIndex((own) => own.includes(partitionOf(id)))];
+  const requests = [
+    { id: (i) => `w${i % 997}`, send: (worker, id) => ledger.write(region, id, { first: worker }) },
+    {
+      id: (i) => entityId((i * 7919) % sizes.entities),
+      send: (worker, id) => json(`${worker.url}/v1/entities/counter/${id}`),
+    },
+    { id: (i) => `k${(i * 7919) % sizes.keys}`, send: (worker, id) => json(`${worker.url}/v1/data/${id}`) },
+  ];
+  const sentTo = (workerFor) => (i) => {
+    const { id, send } = requests[i % requests.length];
+    return send(workerFor(id(i)), id(i));
+  };
+  const inTurn = sentTo(() => region.next());
+  const measure = async (task) => {
+    const cpu = await cpuAtRate(region, task);
+    const withDatabase = cpu.workers.map((own, i) => own + (cpu.postgresql * partitions[i].length) / PARTITIONS);
+    return { ...cpu, withDatabase };
+  };
+  await inParallel(workers * sizes.warmUp, 32, inTurn);
+  const cpu = await measure(inTurn);
+  const direct = await measure(sentTo(hostOf));
+  const idle = await measure(() => {});
+  await ledger.verify(region);
   await stop(region);
-  const withDatabase = cpu.workers.map((own, i) => own + (cpu.postgresql * partitions[i].length) / PARTITIONS);
-  return { heaps, cpu, idle, withDatabase };
+  return { heaps, cpu, direct, idle };
 }
 
 async function shares() {
@@ -196,10 +209,12 @@ async function shares() {
     const times = (cpu) => `${cpu.workers.map(millis).join(', ')}; ${millis(cpu.postgresql)}`;
     figure(`Workers: ${workers}. Live data of each, MB`, own.heaps.join(', '));
     figure(`Workers: ${workers}. CPU of each; of PostgreSQL, ms/s`, times(own.cpu));
+    figure(`Workers: ${workers}. The same with requests sent to their hosts`, times(own.direct));
     figure(`Workers: ${workers}. The same without requests`, times(own.idle));
     share('live data', own.heaps, lone.heaps[0], 35);
     share('CPU, without PostgreSQL', own.cpu.workers, lone.cpu.workers[0]);
-    share('CPU, with PostgreSQL', own.withDatabase, lone.withDatabase[0], 45);
+    share('CPU, with PostgreSQL', own.cpu.withDatabase, lone.cpu.withDatabase[0], 45);
+    share('CPU, with PostgreSQL and without hops', own.direct.withDatabase, lone.direct.withDatabase[0]);
   }
 }
 
