@@ -14,7 +14,9 @@ const MANY = Number(process.argv[2] ?? 1_000_000);
 const PER_TEAM = 1_000;
 const BATCH = 500;
 const OPERATOR = 'benchmark-secret-of-the-operator';
-const TOKENS = [`{ name = operator, role = operate, hash = "sha256:${createHash('sha256').update(OPERATOR).digest('hex')}" }`];
+const TOKENS = [
+  `{ name = operator, role = operate, hash = "sha256:${createHash('sha256').update(OPERATOR).digest('hex')}" }`,
+];
 
 /** Starts an identity provider on loopback. */
 async function startIssuer() {
@@ -59,7 +61,11 @@ async function grow(node, from, to) {
     const team = `t${Math.floor(first / PER_TEAM)}`;
     if (first % PER_TEAM === 0) await write(node, 'member', [[team, { team, user: `user-${team}` }]]);
     const job = (n) => [`job-${(n * 61_803_399) % 100_000_000}`, { ...fieldsOf(n), team }];
-    await write(node, 'job', Array.from({ length: BATCH }, (_, i) => job(first + i)));
+    await write(
+      node,
+      'job',
+      Array.from({ length: BATCH }, (_, i) => job(first + i)),
+    );
   }
 }
 
@@ -102,7 +108,10 @@ await run(async () => {
   let node = await start();
   const medians = [];
   console.log('| documents on the node | first load of 1,000 jobs, median ms | all five users |\n| --- | --- | --- |');
-  for (const [from, to] of [[0, FEW], [FEW, MANY]]) {
+  for (const [from, to] of [
+    [0, FEW],
+    [FEW, MANY],
+  ]) {
     await grow(node, from, to);
     await awaitIndex(node, issuer);
     // A restart gives both sizes the same empty caches and the same warm-up: the first five users.

@@ -100,10 +100,12 @@ async function startNode(name, issuer, hasRules) {
   fs.writeFileSync(config, JSON.stringify({ converge }));
   const url = `http://127.0.0.1:${port}`;
   const [server, worker] = [issuer.headers('server', 'operate'), issuer.headers('bob', 'write')];
-  const isUp = async () => (await request('GET', `${url}/health/ready`)) && request('GET', `${url}/v1/entities/job`, '', worker);
+  const isUp = async () =>
+    (await request('GET', `${url}/health/ready`)) && request('GET', `${url}/v1/entities/job`, '', worker);
   const options = `-Xmx512m ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
   const { pid } = await start(name, launcher, ['node', '--config', config], { CONVERGE_JAVA_OPTS: options }, isUp);
-  const post = (target, body, headers) => request('POST', `${url}/v1/entities/${target}`, JSON.stringify(body), headers);
+  const post = (target, body, headers) =>
+    request('POST', `${url}/v1/entities/${target}`, JSON.stringify(body), headers);
   await post('member/bob', { command: 'patch', fields: { team: 'a', user: 'bob', role: 'worker' } }, server);
   for (let i = 0; i < JOBS; i++) await post(`job/j${i}`, { command: 'patch', fields: job(i) }, server);
   return { pid, written: 0, post: (target, body) => post(target, body, worker) };
@@ -142,6 +144,11 @@ await run(async () => {
       for (const [i, node] of nodes.entries()) costs[i].push(await write(node, WRITES, batch));
     }
     const [cost, baseline] = costs.map(median);
-    row(batch === 1 ? 'One per request' : `Batches of ${batch}`, cost.toFixed(0), baseline.toFixed(0), (cost / baseline).toFixed(2));
+    row(
+      batch === 1 ? 'One per request' : `Batches of ${batch}`,
+      cost.toFixed(0),
+      baseline.toFixed(0),
+      (cost / baseline).toFixed(2),
+    );
   }
 });

@@ -130,7 +130,11 @@ async function keystrokes({ id, keys }) {
 
 for (let at = 0; at < jobs.length; at += 200) {
   const commands = jobs.slice(at, at + 200).map(({ id, fields }) => ({ id, body: { command: 'patch', fields } }));
-  const request = { method: 'POST', body: JSON.stringify({ commands }), headers: { 'Content-Type': 'application/json' } };
+  const request = {
+    method: 'POST',
+    body: JSON.stringify({ commands }),
+    headers: { 'Content-Type': 'application/json' },
+  };
   const answer = await fetch(`${node}/v1/entities/profile`, request);
   assert.ok(answer.ok, await answer.text());
 }
@@ -157,7 +161,10 @@ async function measure(name) {
   const query = async (wanted) => {
     const starts = wanted.map(({ from }) => from);
     const { millis, ids } = await page.evaluate(queryTime, starts);
-    assert.deepEqual(ids, wanted.map((it) => it.ids));
+    assert.deepEqual(
+      ids,
+      wanted.map((it) => it.ids),
+    );
     return millis;
   };
   const early = await query(pages.slice(0, QUERIES.early));

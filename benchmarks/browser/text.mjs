@@ -68,7 +68,8 @@ async function start([id, editor]) {
     },
     codemirror() {
       const view = new EditorView({ parent: document.body, extensions: sharedText(text) });
-      return () => view.dispatch({ changes: { from: at++, insert: 'x' }, selection: { anchor: at }, scrollIntoView: true });
+      return () =>
+        view.dispatch({ changes: { from: at++, insert: 'x' }, selection: { anchor: at }, scrollIntoView: true });
     },
   };
   document.body.replaceChildren();

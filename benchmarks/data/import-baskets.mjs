@@ -93,7 +93,10 @@ async function verify(node, baskets) {
 
 function middleBasket(baskets, rows) {
   let before = 0;
-  return baskets.findIndex((basket) => (before += basket.length) >= rows / 2);
+  return baskets.findIndex((basket) => {
+    before += basket.length;
+    return before >= rows / 2;
+  });
 }
 
 async function importThroughKill(node, baskets, rows) {
@@ -147,7 +150,9 @@ async function memory(baskets, rows, copies) {
   const time = seconds(started);
   const last = baskets.length - 1;
   assert.deepEqual(await stateOf(node, cartId(copies - 1, last)), expectedState(baskets[last]));
-  const heaps = [...fs.readFileSync(importer.gcLog, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)].map(([, mb]) => Number(mb));
+  const heaps = [...fs.readFileSync(importer.gcLog, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)].map(([, mb]) =>
+    Number(mb),
+  );
   assert.ok(heaps.length > 0, 'no full collection was logged; jcmd must be on the PATH');
   const size = (fs.statSync(file).size / 2 ** 20).toFixed(0);
   console.log(

@@ -10,7 +10,8 @@ const count = Number(process.argv[2] ?? 5_000_000);
 const sum = (values) => values.reduce((a, b) => a + b, 0);
 
 await run(async () => {
-  if (!(count >= 2 * STEP && count % STEP === 0)) throw new Error('DOCUMENTS must be a multiple of 100000, from 200000');
+  if (!(count >= 2 * STEP && count % STEP === 0))
+    throw new Error('DOCUMENTS must be a multiple of 100000, from 200000');
   const node = await startConverge();
   const pausesAtStart = node.pauses().length;
   const steps = [];
@@ -26,8 +27,12 @@ await run(async () => {
   const pauses = node.pauses().slice(pausesAtStart);
   const [second, last] = [steps[1].cpu / STEP, steps.at(-1).cpu / STEP];
   const share = sum(pauses) / 10 / sum(steps.map((step) => step.seconds));
-  console.log(`\nCPU µs a document: second 100,000 ${second.toFixed(0)}, last ${last.toFixed(0)}, ratio ${(last / second).toFixed(2)}`);
-  console.log(`garbage collection: ${share.toFixed(1)} % of the time, longest pause ${Math.max(0, ...pauses).toFixed(0)} ms`);
+  console.log(
+    `\nCPU µs a document: second 100,000 ${second.toFixed(0)}, last ${last.toFixed(0)}, ratio ${(last / second).toFixed(2)}`,
+  );
+  console.log(
+    `garbage collection: ${share.toFixed(1)} % of the time, longest pause ${Math.max(0, ...pauses).toFixed(0)} ms`,
+  );
   const reads = await read(node, '/v1/entities/note/', count, 10);
   console.log(`random reads: ${reads.rate.toFixed(0)} a second, p99 ${reads.p99} ms`);
   console.log(`peak resident memory: ${peakResident(node.pid).toFixed(0)} MB`);

@@ -100,7 +100,9 @@ async function merge({ nodes }) {
   console.log(`all three were equal and final ${seconds(healed).toFixed(0)} s after the partition healed`);
   console.log(`${writes} writes meanwhile, at all nodes; the slowest took ${slowest.toFixed(2)} s`);
   for (const node of nodes) {
-    console.log(`${node.name}: ${node.heap()} MB of heap after collection, ${peakResident(node.pid()).toFixed(0)} MB resident at most`);
+    console.log(
+      `${node.name}: ${node.heap()} MB of heap after collection, ${peakResident(node.pid()).toFixed(0)} MB resident at most`,
+    );
   }
 }
 

@@ -126,7 +126,9 @@ export async function startConverge({ name = 'converge', options = [], javaOptio
   const gcLog = path.join(folder, 'gc.log');
   const args = ['local', '--nodes', '1', '--data', data, '--http-port', httpPort, '--remote-port', remotePort];
   const jvm = `${process.env.CONVERGE_JAVA_OPTS ?? ''} ${javaOptions} -Xlog:gc:file=${gcLog}::filecount=0`;
-  const supervisor = await start(name, launcher, [...args, ...options], { CONVERGE_JAVA_OPTS: jvm }, () => isActive(url));
+  const supervisor = await start(name, launcher, [...args, ...options], { CONVERGE_JAVA_OPTS: jvm }, () =>
+    isActive(url),
+  );
   const [pid] = childrenOf(supervisor.pid);
   const pauses = () =>
     [...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause .* ([\d.]+)ms$/gm)].map((match) => Number(match[1]));
@@ -155,7 +157,8 @@ export async function startGuardedNode(heap, tokens, settings = '') {
     }
     ${settings}`,
   );
-  const local = '-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6';
+  const local =
+    '-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6';
   const options = `-Xmx${heap} ${local} -Xlog:gc:file=${gcLog}::filecount=0 ${process.env.CONVERGE_JAVA_OPTS ?? ''}`;
   const isReady = () => request('GET', `${url}/health/ready`).then(() => true);
   const child = await start('node-1', launcher, ['node', '--config', config], { CONVERGE_JAVA_OPTS: options }, isReady);
@@ -172,11 +175,16 @@ export async function startCluster() {
   const [httpPort, remotePort] = [await freePorts(3), await freePorts(3)];
   const urls = [0, 1, 2].map((i) => `http://127.0.0.1:${httpPort + i}`);
   const args = ['local', '--data', path.join(folder, 'converge'), '--http-port', httpPort, '--remote-port', remotePort];
-  const env = { CONVERGE_JAVA_OPTS: `${process.env.CONVERGE_JAVA_OPTS ?? ''} -Xlog:gc:file=${folder}/gc-%p.log::filecount=0` };
-  const supervisor = await start('converge', launcher, args, env, async () => (await Promise.all(urls.map(isActive))).every(Boolean));
+  const env = {
+    CONVERGE_JAVA_OPTS: `${process.env.CONVERGE_JAVA_OPTS ?? ''} -Xlog:gc:file=${folder}/gc-%p.log::filecount=0`,
+  };
+  const supervisor = await start('converge', launcher, args, env, async () =>
+    (await Promise.all(urls.map(isActive))).every(Boolean),
+  );
   const nodes = urls.map((url, i) => {
     const name = `node-${i + 1}`;
-    const find = () => childrenOf(supervisor.pid).find((child) => fs.readFileSync(`/proc/${child}/cmdline`, 'utf8').includes(name));
+    const find = () =>
+      childrenOf(supervisor.pid).find((child) => fs.readFileSync(`/proc/${child}/cmdline`, 'utf8').includes(name));
     let pid = find();
     return {
       name,
@@ -227,7 +235,11 @@ export async function joinConverge(first) {
 
 /** Starts CouchDB with its default settings, as a single node without Erlang distribution or a request log. */
 export async function startCouchDb(name) {
-  const command = process.env.COUCHDB ?? process.env.PATH.split(':').map((dir) => `${dir}/couchdb`).find(fs.existsSync);
+  const command =
+    process.env.COUCHDB ??
+    process.env.PATH.split(':')
+      .map((dir) => `${dir}/couchdb`)
+      .find(fs.existsSync);
   if (!command) throw new Error('couchdb is not on the PATH; set COUCHDB to its bin/couchdb');
   const defaults = path.join(path.dirname(fs.realpathSync(command)), '../etc/default.ini');
   const port = await freePort();

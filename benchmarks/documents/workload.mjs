@@ -46,7 +46,10 @@ export async function load(server, write, from, to) {
     while (next < to) {
       const first = next;
       next = Math.min(to, next + BATCH);
-      await write(server, Array.from({ length: next - first }, (_, i) => first + i));
+      await write(
+        server,
+        Array.from({ length: next - first }, (_, i) => first + i),
+      );
     }
   };
   await Promise.all(Array.from({ length: CONNECTIONS }, connection));

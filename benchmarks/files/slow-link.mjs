@@ -32,10 +32,14 @@ await run(async () => {
   const millis = result.writes.map((write) => write.millis).sort((a, b) => a - b);
   const repeated = (100 * (result.sentBytes - bytes)) / bytes;
   const least = (8 * bytes) / bitsPerSecond;
-  console.log(`Upload: ${result.seconds.toFixed(0)} s with ${result.cuts} disconnects; the link needs ${least.toFixed(0)} s`);
+  console.log(
+    `Upload: ${result.seconds.toFixed(0)} s with ${result.cuts} disconnects; the link needs ${least.toFixed(0)} s`,
+  );
   console.log(`Intact: ${result.isIntact}`);
   console.log(`Sent twice: ${repeated.toFixed(1)}%`);
-  console.log(`${millis.length} writes: median ${millis[millis.length >> 1].toFixed(0)} ms, slowest ${millis.at(-1).toFixed(0)} ms`);
+  console.log(
+    `${millis.length} writes: median ${millis[millis.length >> 1].toFixed(0)} ms, slowest ${millis.at(-1).toFixed(0)} ms`,
+  );
   assert.ok(result.isIntact, 'the photo is damaged');
   assert.ok(repeated <= 10, 'more than 10% was sent twice');
   assert.ok(millis.at(-1) <= 3000, 'a write took more than 3 s');

@@ -12,7 +12,9 @@ import { run, startConverge } from '../documents/servers.mjs';
 
 const defaults = { url: '', work: 'counters', batch: '100', factor: '3', 'warm-up': '40', seconds: '20', pool: '0' };
 const { values: options } = parseArgs({
-  options: Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }])),
+  options: Object.fromEntries(
+    Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]),
+  ),
 });
 const [batch, factor, seconds] = [options.batch, options.factor, options.seconds].map(Number);
 const KEYS = 1000;
@@ -147,7 +149,11 @@ const spread = (sorted) =>
 /** Returns after how many milliseconds every slot is without refusals and has a median latency of at most `limit`. */
 function recovery(answers, began, limit) {
   const slots = [];
-  for (const answer of answers) (slots[Math.floor((answer.due - began) / SLOT_MS)] ??= []).push(answer);
+  for (const answer of answers) {
+    const slot = Math.floor((answer.due - began) / SLOT_MS);
+    slots[slot] ??= [];
+    slots[slot].push(answer);
+  }
   const isBad = (slot = []) => having(slot, 'done').length < slot.length || percentile(latencies(slot), 0.5) > limit;
   const bad = slots.findLastIndex(isBad) + 1;
   return bad === slots.length ? Infinity : bad * SLOT_MS;
@@ -173,10 +179,15 @@ await run(async () => {
   const back = recovery(later, after.began, 2 * percentile(latencies(before), 0.5) + 20);
   console.log(`At half the peak: ${spread(latencies(before))}; ${having(before, 'refused').length} refused`);
   console.log(`Offered: ${number(factor * peak * batch)} commands a second for ${seconds} s`);
-  console.log(`Completed: ${number(completed * batch)} a second, ${number((100 * completed) / peak)} % of the peak; ${spread(latencies(done))}`);
+  console.log(
+    `Completed: ${number(completed * batch)} a second, ${number((100 * completed) / peak)} % of the peak; ${spread(latencies(done))}`,
+  );
   console.log(`Refused: ${number(refused.length)} of ${number(during.length)} requests; ${spread(latencies(refused))}`);
-  if (unsent.length) console.log(`Not sent, as ${number(MAX_CONNECTIONS)} connections were waiting: ${number(unsent.length)}`);
+  if (unsent.length)
+    console.log(`Not sent, as ${number(MAX_CONNECTIONS)} connections were waiting: ${number(unsent.length)}`);
   console.log(`Back to normal: ${back === Infinity ? 'not within the run' : `${back / 1000} s after the load ended`}`);
-  const failed = [...before, ...during, ...later].filter(({ outcome }) => !['done', 'refused', 'unsent'].includes(outcome));
+  const failed = [...before, ...during, ...later].filter(
+    ({ outcome }) => !['done', 'refused', 'unsent'].includes(outcome),
+  );
   if (failed.length) throw new Error(`${failed.length} requests failed, the first with: ${failed[0].outcome}`);
 });

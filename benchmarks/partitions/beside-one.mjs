@@ -30,7 +30,10 @@ async function write(node, events) {
   let sent = 0;
   const caller = async () => {
     while (sent < events) {
-      const commands = Array.from({ length: BATCH }, () => ({ id: `c${sent++ % ENTITIES}`, body: { command: 'increment' } }));
+      const commands = Array.from({ length: BATCH }, () => ({
+        id: `c${sent++ % ENTITIES}`,
+        body: { command: 'increment' },
+      }));
       const { results } = await post(`${node.url}/v1/entities/counter`, { commands });
       const failed = results.find((result) => !result.state);
       if (failed) throw new Error(`a command failed: ${JSON.stringify(failed)}`);
@@ -110,7 +113,9 @@ async function feedLags(writer, reader) {
   };
   const reading = async () => {
     while (isWriting || lags.length < acknowledged.length) {
-      const page = JSON.parse(await request('GET', `${reader.url}/v1/feed?type=counter&from=${encodeURIComponent(next)}`));
+      const page = JSON.parse(
+        await request('GET', `${reader.url}/v1/feed?type=counter&from=${encodeURIComponent(next)}`),
+      );
       for (const _ of page.events) lags.push(performance.now() - (acknowledged[lags.length] ?? performance.now()));
       next = page.next;
       await pause(50);
@@ -126,14 +131,32 @@ async function refusal(node, id) {
   await pause(4000);
   const sync = `${node.url}/v1/sync`;
   const want = [{ type: 'cart', ids: [id] }];
-  const [welcome] = await post(sync, [{ frame: 'hello', protocol: [1, 1], device: id, run: 'r', now: Date.now(), want }]);
+  const [welcome] = await post(sync, [
+    { frame: 'hello', protocol: [1, 1], device: id, run: 'r', now: Date.now(), want },
+  ]);
   const say = (frame) => post(sync, [frame], { 'x-session-id': welcome.sync });
   const { seen } = (await say({ frame: 'got', ask: 1 })).at(-1).items[0];
   const c = { command: 'add', item: 'tea' };
-  const item = { n: 1, t: 'cart', k: id, c, s: 0, at: Date.now(), tried: Date.now(), sum: await checksum('cart', id, c) };
+  const item = {
+    n: 1,
+    t: 'cart',
+    k: id,
+    c,
+    s: 0,
+    at: Date.now(),
+    tried: Date.now(),
+    sum: await checksum('cart', id, c),
+  };
   const began = performance.now();
   for (let batch = 1; ; batch++) {
-    const answer = await say({ frame: 'write', batch, until: Date.now() + 15_000, run: 'r', seen: [seen], items: [item] });
+    const answer = await say({
+      frame: 'write',
+      batch,
+      until: Date.now() + 15_000,
+      run: 'r',
+      seen: [seen],
+      items: [item],
+    });
     const verdict = answer.find((frame) => frame.frame === 'verdicts')?.items[0];
     if (verdict?.is === 'refused') return performance.now() - began;
     if (verdict?.is !== 'wait') throw new Error(`unexpected response: ${JSON.stringify(answer)}`);
@@ -158,7 +181,8 @@ const PARTS = { writes, idle, finality };
 await run(async () => {
   const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PARTS);
   for (const name of names) {
-    if (!Object.hasOwn(PARTS, name)) throw new Error(`unknown part ${name}; choose from ${Object.keys(PARTS).join(', ')}`);
+    if (!Object.hasOwn(PARTS, name))
+      throw new Error(`unknown part ${name}; choose from ${Object.keys(PARTS).join(', ')}`);
     await PARTS[name]();
   }
 });

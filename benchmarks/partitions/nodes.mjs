@@ -34,10 +34,35 @@ export async function startPostgresql(...options) {
   const user = process.getuid() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : ['env'];
   if (process.getuid() === 0) fs.chownSync(data, 65_534, 65_534);
   const [command, ...prefix] = [...user, 'env', '-C', data];
-  execFileSync(command, [...prefix, postgresqlProgram('initdb'), '-N', '-A', 'trust', '-U', 'postgres', '-E', 'UTF8', data]);
+  execFileSync(command, [
+    ...prefix,
+    postgresqlProgram('initdb'),
+    '-N',
+    '-A',
+    'trust',
+    '-U',
+    'postgres',
+    '-E',
+    'UTF8',
+    data,
+  ]);
   const query = (sql) =>
-    execFileSync(postgresqlProgram('psql'), ['-h', '127.0.0.1', '-p', port, '-U', 'postgres', '-Atc', sql], { stdio: 'pipe' });
-  const args = [...prefix, postgresqlProgram('postgres'), '-D', data, '-p', port, '-k', '', '-h', '127.0.0.1', ...options];
+    execFileSync(postgresqlProgram('psql'), ['-h', '127.0.0.1', '-p', port, '-U', 'postgres', '-Atc', sql], {
+      stdio: 'pipe',
+    });
+  const args = [
+    ...prefix,
+    postgresqlProgram('postgres'),
+    '-D',
+    data,
+    '-p',
+    port,
+    '-k',
+    '',
+    '-h',
+    '127.0.0.1',
+    ...options,
+  ];
   const { pid } = await start(name, command, args, {}, async () => query('SELECT 1'));
   return {
     settings: { kind: 'postgresql', url: `jdbc:postgresql://127.0.0.1:${port}/postgres`, user: 'postgres' },
@@ -55,7 +80,11 @@ export async function startPostgresql(...options) {
 export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher }) {
   const port = await freePorts(2 * nodes);
   const at = (offset) => ({ host: '127.0.0.1', port: port + offset });
-  const all = Array.from({ length: nodes }, (_, i) => ({ name: `node-${i + 1}`, http: at(2 * i), remote: at(2 * i + 1) }));
+  const all = Array.from({ length: nodes }, (_, i) => ({
+    name: `node-${i + 1}`,
+    http: at(2 * i),
+    remote: at(2 * i + 1),
+  }));
   const servers = [];
   for (const _ of all) servers.push(isOnPostgresql ? await startPostgresql() : undefined);
   return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command)));

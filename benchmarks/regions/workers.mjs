@@ -287,7 +287,14 @@ class Region {
  * @param options the regions' `names`; the `workers` and `servers` of each; a worker's `heap` and `jit` options;
  *     further `settings` in HOCON
  */
-export async function createRegions({ names = ['eu'], workers, servers = 1, heap = '512m', jit = LESS_INLINING, settings = '' }) {
+export async function createRegions({
+  names = ['eu'],
+  workers,
+  servers = 1,
+  heap = '512m',
+  jit = LESS_INLINING,
+  settings = '',
+}) {
   const options = `-Xmx${heap} ${jit} -XX:-UseDynamicNumberOfCompilerThreads`;
   const databases = [];
   for (const _ of range(names.length * servers)) databases.push(await startPostgresql('-c', 'max_connections=300'));
