@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** The measurements of a side; each method opens databases and a side of its own. */
 final class EntityRows {
@@ -112,7 +113,8 @@ final class EntityRows {
       wake(side, ids(1));
       long before = heap();
       List<String> ids = ids(entities);
-      wake(side, ids);
+      // Converge soon evicts an entity that was used only once or twice.
+      wake(side, ids.stream().flatMap(id -> Stream.of(id, id, id)).toList());
       pump(side, ids, 0, entities);
       arrivals.awaitAll(LIMIT_SECONDS);
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
