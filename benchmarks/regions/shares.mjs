@@ -16,6 +16,7 @@ import {
   Load,
   PARTITIONS,
   partitionOf,
+  partitionOfKey,
   range,
   row,
   runParts,
@@ -33,6 +34,7 @@ const USES = 3;
 const HEAP_MB = 768;
 
 const entityId = (i) => `e${i}`;
+const total = async (region, name) => sum(await Promise.all(region.workers.map((worker) => worker.metric(name))));
 const percent = (part, whole) => Math.round((100 * part) / whole);
 
 async function startRegion(workers, heapMb) {
@@ -75,8 +77,7 @@ async function fill(region) {
 
 /** Returns how many entities and keys are in the workers' memory. */
 async function held(region) {
-  const total = async (name) => sum(await Promise.all(region.workers.map((worker) => worker.metric(name))));
-  return { entities: await total('converge_entities_live'), keys: await total('converge_store_keys') };
+  return { entities: await total(region, 'converge_entities_live'), keys: await total(region, 'converge_store_keys') };
 }
 
 /** Reads about 1,000 entities and 1,000 keys, and rejects if one has a wrong value. */
@@ -166,24 +167,24 @@ async function measureShares(workers) {
   await checkSample(region);
   const ledger = new Ledger();
   const partitions = await Promise.all(region.workers.map((worker) => region.partitionsOf(worker)));
-  const hostOf = (id) => region.workers[partitions.findIndex((own) => own.includes(partitionOf(id)))];
-  const requests = [
-    { id: (i) => `w${i % 997}`, send: (worker, id) => ledger.write(region, id, { first: worker }) },
-    {
-      id: (i) => entityId((i * 7919) % sizes.entities),
-      send: (worker, id) => json(`${worker.url}/v1/entities/counter/${id}`),
-    },
-    { id: (i) => `k${(i * 7919) % sizes.keys}`, send: (worker, id) => json(`${worker.url}/v1/data/${id}`) },
-  ];
+  const hostOf = (partition) => region.workers[partitions.findIndex((own) => own.includes(partition))];
   const sentTo = (workerFor) => (i) => {
-    const { id, send } = requests[i % requests.length];
-    return send(workerFor(id(i)), id(i));
+    const [counter, entity, key] = [
+      `w${i % 997}`,
+      entityId((i * 7919) % sizes.entities),
+      `k${(i * 7919) % sizes.keys}`,
+    ];
+    if (i % 3 === 0) return ledger.write(region, counter, { first: workerFor(partitionOf(counter)) });
+    if (i % 3 === 1) return json(`${workerFor(partitionOf(entity)).url}/v1/entities/counter/${entity}`);
+    return json(`${workerFor(partitionOfKey(key)).url}/v1/data/${key}`);
   };
   const inTurn = sentTo(() => region.next());
   const measure = async (task) => {
+    const callsBefore = await total(region, 'converge_region_calls_total');
     const cpu = await cpuAtRate(region, task);
+    const calls = (await total(region, 'converge_region_calls_total')) - callsBefore;
     const withDatabase = cpu.workers.map((own, i) => own + (cpu.postgresql * partitions[i].length) / PARTITIONS);
-    return { ...cpu, withDatabase };
+    return { ...cpu, withDatabase, calls };
   };
   await inParallel(workers * sizes.warmUp, 32, inTurn);
   const cpu = await measure(inTurn);
@@ -211,6 +212,8 @@ async function shares() {
     figure(`Workers: ${workers}. CPU of each; of PostgreSQL, ms/s`, times(own.cpu));
     figure(`Workers: ${workers}. The same with requests sent to their hosts`, times(own.direct));
     figure(`Workers: ${workers}. The same without requests`, times(own.idle));
+    const calls = [own.cpu, own.direct, own.idle].map((each) => Math.round(each.calls / sizes.seconds));
+    figure(`Workers: ${workers}. Calls between workers per second, in these three cases`, calls.join('; '));
     share('live data', own.heaps, lone.heaps[0], 35);
     share('CPU, without PostgreSQL', own.cpu.workers, lone.cpu.workers[0]);
     share('CPU, with PostgreSQL', own.cpu.withDatabase, lone.cpu.withDatabase[0], 45);
