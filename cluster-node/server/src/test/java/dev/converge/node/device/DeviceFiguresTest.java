@@ -136,7 +136,8 @@ class DeviceFiguresTest {
 
   @Test
   void a_long_queue_in_64_mebibytes(@TempDir Path folder) throws Exception {
-    for (String entities : System.getProperty("converge.device.entities", "1000").split(",", -1)) {
+    for (String entities :
+        System.getProperty("converge.device.entities", "1000,100000").split(",", -1)) {
       for (String step : List.of("write", "sync")) {
         Process device =
             new ProcessBuilder(

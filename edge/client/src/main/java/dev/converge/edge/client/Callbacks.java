@@ -2,7 +2,11 @@ package dev.converge.edge.client;
 
 import dev.converge.engine.fold.UserCode;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +64,24 @@ final class Callbacks {
           }
         });
     watch();
+  }
+
+  /**
+   * Fails futures. Those without dependent stages cannot block, so they share one task: a task for
+   * each write of a long queue could exhaust a small heap.
+   */
+  void failAll(Collection<? extends CompletableFuture<?>> futures, Throwable cause) {
+    List<CompletableFuture<?>> unobserved = new ArrayList<>();
+    for (CompletableFuture<?> future : futures) {
+      if (future.getNumberOfDependents() == 0) {
+        unobserved.add(future);
+      } else {
+        complete(() -> future.completeExceptionally(cause));
+      }
+    }
+    if (!unobserved.isEmpty()) {
+      complete(() -> unobserved.forEach(future -> future.completeExceptionally(cause)));
+    }
   }
 
   private synchronized boolean claim(Runnable completion) {

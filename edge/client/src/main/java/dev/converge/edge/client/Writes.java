@@ -163,10 +163,7 @@ final class Writes {
 
   /** Fails all open verdicts, under the lock of the loop. Their writes stay in the queue. */
   void close() {
-    EdgeException closed = EdgeException.closed();
-    verdicts
-        .values()
-        .forEach(verdict -> callbacks.complete(() -> verdict.completeExceptionally(closed)));
+    callbacks.failAll(verdicts.values(), EdgeException.closed());
     verdicts.clear();
   }
 

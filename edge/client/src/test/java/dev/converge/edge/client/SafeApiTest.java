@@ -95,6 +95,25 @@ class SafeApiTest {
   }
 
   @Test
+  void a_stage_that_runs_on_closing_may_wait_for_other_verdicts() {
+    gateway.isSilent = true;
+    CompletableFuture<?> stage;
+    try (EdgeClient phone = open()) {
+      EdgeDocument note = phone.document("note", "n");
+      CompletableFuture<?> first = note.patch(TEA).verdict();
+      CompletableFuture<?> observed = note.increment("count", 1).verdict().exceptionally(e -> null);
+      CompletableFuture<?> unobserved = note.increment("count", 1).verdict();
+      stage =
+          first.handle(
+              (write, failure) -> {
+                observed.join();
+                return unobserved.handle((other, closed) -> closed).join();
+              });
+    }
+    assertThat(stage).succeedsWithin(Duration.ofSeconds(5)).isInstanceOf(EdgeException.class);
+  }
+
+  @Test
   void a_watcher_may_wait_for_a_sync_a_verdict_and_a_read() throws Exception {
     try (EdgeClient phone = open()) {
       EdgeDocument note = phone.document("note", "n");

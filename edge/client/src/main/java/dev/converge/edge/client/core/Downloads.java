@@ -47,7 +47,10 @@ final class Downloads {
     turn.session = session.asking(ask, false);
     turn.schedule = turn.schedule.fetching(isInterim);
     turn.transfers =
-        turn.transfers.uploaded(0).requested(names.size() < most ? List.of() : List.copyOf(names));
+        turn.transfers
+            .unfetched(isInterim ? turn.transfers.awaitingStates() : 0)
+            .uploaded(0)
+            .requested(names.size() < most ? List.of() : List.copyOf(names));
     turn.pacing = turn.pacing.down(turn.pacing.down().sent(turn.now));
     turn.expect();
     turn.send(
@@ -176,6 +179,9 @@ final class Downloads {
       turn.schedule = turn.schedule.horizon(turn.nextSeq); // writes go between the pages
     }
     turn.schedule = turn.schedule.fetching(false).fetched(turn.now);
+    // Every state counts, also that of another writer, so that a long download cannot stop uploads.
+    turn.transfers =
+        turn.transfers.unfetched(isFull ? turn.transfers.unfetched() - changes.items().size() : 0);
     if (isFull) {
       // Those that could not be taken must not keep the others from being asked for.
       List<EntityName> served = new ArrayList<>(changes.more() ? List.of() : requested);

@@ -15,8 +15,8 @@ final class Rounds {
   /** The time that an application has to decide conflicts before they are left to a person. */
   private static final long DECISION = 5_000;
 
-  /** After so many writes states are fetched, so that a long queue does not pile up in memory. */
-  private static final int STRETCH = 10_000;
+  /** An upload pauses while this many writes wait for their states, because those use more heap. */
+  private static final int MAX_AWAITING_STATES = 10_000;
 
   private static final News.Synced NOTHING = new News.Synced(0, 0, 0, 0, null);
 
@@ -58,9 +58,9 @@ final class Rounds {
       return;
     }
     boolean isFetching = session.asked() != 0;
+    boolean isFarAhead = turn.transfers.awaitingStates() >= MAX_AWAITING_STATES;
     // After a failure the upload may be what ends sessions, so the states come first.
-    boolean isUploading =
-        turn.schedule.isInterim() && turn.failures == 0 && turn.transfers.uploaded() < STRETCH;
+    boolean isUploading = turn.schedule.isInterim() && turn.failures == 0 && !isFarAhead;
     List<Queued> batch =
         isFetching ? Planner.duringFetch(turn, session, isUploading) : Planner.next(turn, session);
     if (batch.stream().anyMatch(write -> Retention.isTooOld(turn, session, write))) {
@@ -72,8 +72,7 @@ final class Rounds {
       }
     } else if (batch.isEmpty()) {
       afterUploads(turn, session);
-    } else if (turn.now.steady() >= turn.schedule.fetchAt()
-        || turn.transfers.uploaded() >= STRETCH) {
+    } else if (turn.now.steady() >= turn.schedule.fetchAt() || isFarAhead) {
       Retention.forgetOld(turn);
       Downloads.ask(turn, true);
       go(turn);

@@ -9,15 +9,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param large the large command that is going up in pieces, or null
  * @param uploaded the writes sent since states were last fetched
+ * @param unfetched the earlier writes of a long upload whose states may not have arrived
  * @param requested the entities asked for by name if there were more to ask for, else none
  * @param skipped entities that stay behind and are not asked for again in this sync
  */
 record Transfers(
     @Nullable Large large,
     int uploaded,
+    int unfetched,
     List<EntityName> requested,
     PersistentSet<EntityName> skipped) {
-  static final Transfers NONE = new Transfers(null, 0, List.of(), PersistentSet.empty());
+  static final Transfers NONE = new Transfers(null, 0, 0, List.of(), PersistentSet.empty());
 
   /**
    * A command in pieces.
@@ -33,22 +35,31 @@ record Transfers(
   }
 
   Transfers large(@Nullable Large next) {
-    return new Transfers(next, uploaded, requested, skipped);
+    return new Transfers(next, uploaded, unfetched, requested, skipped);
   }
 
   Transfers uploaded(int writes) {
-    return new Transfers(large, writes, requested, skipped);
+    return new Transfers(large, writes, unfetched, requested, skipped);
+  }
+
+  /** Returns an estimate of the writes that were sent and still wait for their states. */
+  int awaitingStates() {
+    return uploaded + unfetched;
+  }
+
+  Transfers unfetched(int writes) {
+    return new Transfers(large, uploaded, Math.max(0, writes), requested, skipped);
   }
 
   Transfers requested(List<EntityName> names) {
-    return new Transfers(large, uploaded, names, skipped);
+    return new Transfers(large, uploaded, unfetched, names, skipped);
   }
 
   Transfers skip(EntityName name) {
-    return new Transfers(large, uploaded, requested, skipped.add(name));
+    return new Transfers(large, uploaded, unfetched, requested, skipped.add(name));
   }
 
   Transfers unskip(EntityName name) {
-    return new Transfers(large, uploaded, requested, skipped.remove(name));
+    return new Transfers(large, uploaded, unfetched, requested, skipped.remove(name));
   }
 }

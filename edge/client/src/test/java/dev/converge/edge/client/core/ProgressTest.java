@@ -8,6 +8,7 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,6 +64,37 @@ class ProgressTest extends DrivenDevice {
     assertThat(sent)
         .hasExactlyElementsOfTypes(
             Frame.Hello.class, Frame.Write.class, Frame.Got.class, Frame.Write.class);
+  }
+
+  /** A write stays in memory until its state arrives, so a faster upload would fill the heap. */
+  @Test
+  void a_long_upload_waits_for_its_states_if_they_arrive_more_slowly() {
+    take(new Input.WantAll(new Area("note", "")));
+    writeMany(14_000);
+    connect();
+    Deque<Frame> requests = new ArrayDeque<>(List.of(last(Frame.class)));
+    Deque<EntityState> feed = new ArrayDeque<>();
+    int longestFeed = 0;
+    while (!requests.isEmpty()) {
+      sent.clear();
+      time += 10;
+      Frame request = requests.poll();
+      if (request instanceof Frame.Write write) {
+        List<WriteName> names = write.items().stream().map(WriteItem::name).toList();
+        write.items().forEach(w -> feed.add(EntityState.shown("note", w.id(), PLACE, 1, COMMAND)));
+        longestFeed = Math.max(longestFeed, feed.size());
+        hear(
+            new Frame.Verdicts(
+                write.batch(), names.stream().map(n -> Verdict.applied(n, PLACE)).toList(), names));
+      } else if (request instanceof Frame.Got got && state.phase() == Phase.SYNCING) {
+        List<EntityState> page = feed.stream().limit(200).toList();
+        page.forEach(unused -> feed.poll());
+        hear(new Frame.Changes(got.ask(), page, PLACE, 0, !feed.isEmpty()));
+      }
+      requests.addAll(sent);
+    }
+    assertThat(state.queue().isQuiet()).isTrue();
+    assertThat(longestFeed).isBetween(10_000, 10_500);
   }
 
   @Test
