@@ -29,6 +29,7 @@ public final class Outflow {
   private static final int LAZY_RATIO = 4;
 
   private final CallerQuota.Holding holding;
+  private volatile boolean isClosed;
 
   Outflow(CallerQuota.Holding holding) {
     this.holding = holding;
@@ -97,11 +98,13 @@ public final class Outflow {
 
   /** Releases what was never sent; called at the end of a stream. */
   public void close() {
+    isClosed = true;
     holding.close();
   }
 
   private <T> Source<T, NotUsed> held(long heap, Source<T, NotUsed> pieces) {
-    if (!holding.tryAdd(heap)) {
+    // An ended stream discards its last message, which must not be reported as overload.
+    if (!holding.tryAdd(heap) && !isClosed) {
       throw noRoom();
     }
     return pieces.watchTermination(

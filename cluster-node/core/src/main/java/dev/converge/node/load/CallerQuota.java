@@ -40,9 +40,13 @@ public final class CallerQuota {
 
     /**
      * Returns whether more bytes fit. In an empty quota any amount does, so that it can be sent.
+     * Nothing fits once the holding is closed, because it would not be counted.
      */
     public boolean hasRoom(long more) {
       synchronized (CallerQuota.this) {
+        if (isClosed) {
+          return false;
+        }
         if (total + more <= capacity || total == 0) {
           return true;
         }

@@ -3,6 +3,8 @@ package dev.converge.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.load.CallerQuota;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -76,5 +78,17 @@ class OutboxTest {
     IntStream.range(500, 1_000).forEach(key -> slow.put(key, key));
     assertThat(slow.next().toCompletableFuture()).isCompletedExceptionally();
     assertThat(quota.used()).isEqualTo(1);
+  }
+
+  @Test
+  void aSubscriptionThatStartsAfterItsClientHasLeftKeepsNoBacklog() {
+    CallerQuota.Holding memory = new CallerQuota(100_000).holding("ada");
+    Outbox<Integer, Integer> abandoned = new Outbox<>(memory);
+    memory.close();
+
+    IntStream.range(0, 10_000).forEach(key -> abandoned.put(key, key));
+    List<Integer> kept = new ArrayList<>();
+    abandoned.drop(kept::add);
+    assertThat(kept.size()).isZero();
   }
 }

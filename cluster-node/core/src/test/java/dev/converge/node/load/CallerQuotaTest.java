@@ -30,4 +30,11 @@ class CallerQuotaTest {
     holding.add(-5_000);
     assertThat(quota.used()).isZero();
   }
+
+  @Test
+  void aClosedHoldingAdmitsNothing() {
+    CallerQuota.Holding holding = quota.holding("ada");
+    holding.close();
+    assertThat(holding.tryAdd(1)).isFalse();
+  }
 }
