@@ -35,8 +35,12 @@ final class FeedPageBuilder {
    * The entity was folded.
    *
    * @param states the state after each event; empty unless the reader wants them
+   * @param stateBytes their estimated heap
    */
-  record Known(Outcomes.Found<?> found, Map<Dot, ?> states) implements Lookup {}
+  record Known(Outcomes.Found<?> found, Map<Dot, ?> states, long stateBytes) implements Lookup {}
+
+  /** The page has no room for the entity's states, and ends before its first event. */
+  record Deferred() implements Lookup {}
 
   /** The entity could not be read. */
   record Failed(Throwable error) implements Lookup {}
@@ -94,6 +98,8 @@ final class FeedPageBuilder {
       add(one, failed.error());
     } else if (lookup instanceof NotHosted missing) {
       add(one, missing);
+    } else if (lookup instanceof Deferred) {
+      cut();
     }
     if (!isCut) {
       next = one.row().cursor();

@@ -117,11 +117,13 @@ final class FeedWire {
           outcomes.write(out, ((Outcomes.Found<Object>) it.found()).outcomes());
           DOT.list().write(out, List.copyOf(it.found().parked()));
           states.write(out, (Map<Dot, Object>) it.states());
+          out.writeVarint(it.stateBytes());
         },
         in ->
             new Known(
                 new Outcomes.Found<>(outcomes.read(in), Set.copyOf(DOT.list().read(in))),
-                states.read(in)));
+                states.read(in),
+                in.readNatural()));
   }
 
   /** Returns the format of a state at a cut; {@code type} is asked only if there is a state. */

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +53,6 @@ import org.jspecify.annotations.Nullable;
 public final class FinalFeed {
   /** Thousands of entities at once would hold up the loads of all other requests. */
   private static final int LOOKUPS_AT_ONCE = 16;
-
-  /** A page holds a state for each event, which may be much larger than the event. */
-  private static final int MAX_STATES = 200;
 
   private final FeedSource source;
 
@@ -263,8 +261,7 @@ public final class FinalFeed {
             batch -> {
               FinalRows.Page page = batch.page();
               List<Wanted> all = wanted(page, filter);
-              boolean isCut = needsStates && all.size() > MAX_STATES;
-              List<Wanted> wanted = isCut ? all.subList(0, MAX_STATES) : all;
+              List<Wanted> wanted = FeedPageBudget.fitting(all, needsStates);
               Map<EntityKey, CompletableFuture<Lookup>> lookups =
                   lookUp(wanted, batch.replicaOf(), needsStates);
               FeedPageBuilder builder = new FeedPageBuilder(from, page, reportsUnreadable);
@@ -275,7 +272,7 @@ public final class FinalFeed {
                           builder.add(
                               one, Objects.requireNonNull(lookups.get(one.entity())).join());
                         }
-                        if (isCut) {
+                        if (wanted.size() < all.size()) {
                           builder.cut();
                         }
                         return builder.build();
@@ -304,6 +301,7 @@ public final class FinalFeed {
     }
     Map<String, CompletionStage<Boolean>> elsewhere = new HashMap<>();
     Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
+    FeedPageBudget budget = new FeedPageBudget();
     List<CompletableFuture<?>> chains =
         new ArrayList<>(Collections.nCopies(LOOKUPS_AT_ONCE, CompletableFuture.allOf()));
     dots.forEach(
@@ -311,14 +309,15 @@ public final class FinalFeed {
           String key = Keys.key(entity.type(), entity.id());
           FeedReplica replica = replicaOf.apply(entity.id());
           int chain = lookups.size() % LOOKUPS_AT_ONCE;
+          boolean isFirst = lookups.isEmpty();
+          Supplier<CompletionStage<Lookup>> fold =
+              () -> replica.lookUp(entity.type(), key, events, needsStates);
           CompletionStage<Lookup> lookup =
               !replica.isHosted(entity.type())
                   ? elsewhere
                       .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
                       .thenApply(NotHosted::new)
-                  : chains
-                      .get(chain)
-                      .thenCompose(turn -> replica.lookUp(entity.type(), key, events, needsStates));
+                  : chains.get(chain).thenCompose(turn -> budget.lookUp(isFirst, fold));
           CompletableFuture<Lookup> result =
               lookup
                   .exceptionally(error -> new Failed(Failures.cause(error)))

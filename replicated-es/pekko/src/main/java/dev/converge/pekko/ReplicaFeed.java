@@ -187,9 +187,9 @@ final class ReplicaFeed implements FeedSource, FeedReplica {
     if (needsStates) {
       return outcomes
           .withStates(type, key, events)
-          .thenApply(result -> new Known(result.found(), result.states()));
+          .thenApply(result -> new Known(result.found(), result.states(), result.stateBytes()));
     }
-    return outcomes.of(type, key, events).thenApply(found -> new Known(found, Map.of()));
+    return outcomes.of(type, key, events).thenApply(found -> new Known(found, Map.of(), 0));
   }
 
   @Override

@@ -66,8 +66,9 @@ final class CandidateSearch {
         if (hits.size() == query.maxHits() || bytes >= Slice.PAGE_BYTES) {
           return new IndexPage(hits, cursor, unreadable);
         }
-        hits.add(new Hit(entry.id(), query.hasStates() ? state.get() : null));
-        bytes += query.hasStates() ? Json.write(state.get()).length : 0;
+        byte[] text = query.hasStates() ? Json.show(state.get()) : null;
+        hits.add(new Hit(entry.id(), text == null ? null : IndexSearch.raw(text)));
+        bytes += text == null ? 0 : text.length;
         cursor = Optional.of(entry.cursor());
       }
       if (first.size() <= query.maxHits()) {

@@ -97,7 +97,7 @@ final class IndexSearch {
       return Optional.empty();
     }
     if (!view.isCurrent()) {
-      return checked(found);
+      return checked(found, isRaw);
     }
     if (!query.hasStates()) {
       return Optional.of(new Hit(id, null));
@@ -108,7 +108,7 @@ final class IndexSearch {
     }
     byte[] copy = row.state();
     if (copy == null) {
-      return checked(found);
+      return checked(found, isRaw);
     }
     bytes += copy.length;
     if (isRaw) {
@@ -117,7 +117,8 @@ final class IndexSearch {
     try {
       return Optional.of(new Hit(id, Json.read(copy)));
     } catch (BadInputException e) {
-      return checked(found); // the parser has limits, such as on nesting, that states do not
+      // The parser has limits, such as on nesting, that states do not.
+      return checked(found, false);
     }
   }
 
@@ -127,11 +128,14 @@ final class IndexSearch {
   }
 
   /** Returns the hit if the entity's present state has its key. */
-  private Optional<Hit> checked(Found found) {
+  private Optional<Hit> checked(Found found, boolean isRaw) {
+    String id = found.entry().id();
     Optional<JsonNode> state = found.present().map(Found.Present::json);
-    if (state.isPresent() && query.hasStates()) {
-      bytes += Json.write(state.get()).length;
+    if (state.isEmpty() || !query.hasStates()) {
+      return state.map(json -> new Hit(id, null));
     }
-    return state.map(json -> new Hit(found.entry().id(), query.hasStates() ? json : null));
+    byte[] text = Json.show(state.get());
+    bytes += text.length;
+    return Optional.of(new Hit(id, isRaw ? raw(text) : state.get()));
   }
 }

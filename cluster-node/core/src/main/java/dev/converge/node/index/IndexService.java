@@ -82,19 +82,19 @@ public final class IndexService implements Indexes, AutoCloseable {
   }
 
   /**
-   * Works like {@link Indexes#find} for a caller that only serializes the states. A state may then
-   * be an opaque node with the stored JSON text, which saves parsing and rendering it again.
+   * Works like {@link Indexes#find} for a caller that only serializes the states. Each state is an
+   * opaque node with its JSON text, because a tree can take forty times as much heap.
    */
   public CompletionStage<IndexPage> findForResponse(EntityType<?, ?, ?> type, IndexQuery query) {
     return staged(() -> new Search(type, query).page(true));
   }
 
   /**
-   * Works like {@link Indexes#find} among candidates, in O(their number).
+   * Works like {@link #findForResponse} among candidates, in O(their number).
    *
    * @param among must lie within the query's prefixes
    */
-  public CompletionStage<IndexPage> find(
+  public CompletionStage<IndexPage> findForResponse(
       EntityType<?, ?, ?> type, IndexQuery query, Candidates among) {
     return staged(() -> new Search(type, query).among(among, false, CandidateSearch::page));
   }

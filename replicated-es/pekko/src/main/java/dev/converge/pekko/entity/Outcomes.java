@@ -40,8 +40,9 @@ public final class Outcomes {
    * The result of a look-up with states.
    *
    * @param states the state after each event that has an outcome
+   * @param stateBytes the estimated heap of the entity's present state
    */
-  public record WithStates<E, S>(Found<E> found, Map<Dot, S> states) {}
+  public record WithStates<E, S>(Found<E> found, Map<Dot, S> states, long stateBytes) {}
 
   /**
    * Returns the outcomes of some events of an entity.
@@ -74,12 +75,13 @@ public final class Outcomes {
         .exceptionallyCompose(
             error ->
                 hosting.isErased(key)
-                    ? CompletableFuture.completedFuture(Outcomes.<E, S>empty())
+                    ? CompletableFuture.completedFuture(Outcomes.<E, S>empty(0))
                     : CompletableFuture.failedFuture(error));
   }
 
-  private static <E, S> WithStates<E, S> empty() {
-    return new WithStates<E, S>(new Found<E>(new TreeMap<>(), new HashSet<>()), new TreeMap<>());
+  private static <E, S> WithStates<E, S> empty(long stateBytes) {
+    Found<E> found = new Found<>(new TreeMap<>(), new HashSet<>());
+    return new WithStates<E, S>(found, new TreeMap<>(), stateBytes);
   }
 
   /**
@@ -94,7 +96,7 @@ public final class Outcomes {
   private static <E, S> InMemory<E, S> inMemory(
       LiveEntity<?, ?, ?> live, Collection<Dot> dots, boolean needsStates) {
     EntityReplica<S, E> replica = (EntityReplica<S, E>) live.memory().replica();
-    WithStates<E, S> known = empty();
+    WithStates<E, S> known = empty(live.memory().stateSize().bytes());
     Set<Dot> others = new HashSet<>();
     Place gone = live.gone();
     // A commuting type applies a late event on top of evicted ones that follow it. Only a fold of

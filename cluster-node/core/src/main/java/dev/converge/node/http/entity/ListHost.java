@@ -51,7 +51,7 @@ public interface ListHost {
       public CompletionStage<IndexPage> find(
           EntityType<?, ?, ?> type, IndexQuery query, Optional<Candidates> among) {
         return among.isPresent()
-            ? indexes.find(type, query, among.get())
+            ? indexes.findForResponse(type, query, among.get())
             : indexes.findForResponse(type, query);
       }
 

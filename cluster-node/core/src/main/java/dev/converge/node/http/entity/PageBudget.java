@@ -10,6 +10,9 @@ final class PageBudget {
   static final long MAX_CHARS =
       Math.min(16 << 20, Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 64));
 
+  /** A value takes about 100 bytes of heap, however few characters it has. */
+  private static final int MIN_CHARS_PER_VALUE = 16;
+
   private final AtomicLong left;
 
   PageBudget() {
@@ -23,12 +26,20 @@ final class PageBudget {
 
   /** Counts an item, which may exceed the room so that every response makes progress. */
   <T extends JsonNode> T spend(T item) {
-    left.addAndGet(-size(item));
+    left.addAndGet(-Math.max(size(item), MIN_CHARS_PER_VALUE * values(item)));
     return item;
   }
 
   boolean isSpent() {
     return left.get() <= 0;
+  }
+
+  private static long values(JsonNode node) {
+    long values = 1;
+    for (JsonNode child : node) {
+      values += values(child);
+    }
+    return values;
   }
 
   private static long size(JsonNode node) {

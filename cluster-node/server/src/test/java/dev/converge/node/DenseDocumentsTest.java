@@ -1,0 +1,151 @@
+package dev.converge.node;
+
+import static dev.converge.node.lifecycle.ClockedCluster.await;
+import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.node.index.IndexPage;
+import dev.converge.node.index.IndexQuery;
+import dev.converge.node.index.IndexService;
+import dev.converge.node.index.IndexStatus;
+import dev.converge.node.lifecycle.ClockedCluster;
+import dev.converge.node.lifecycle.ClockedCluster.Deployment;
+import dev.converge.node.lifecycle.TestClock;
+import dev.converge.pekko.EntityType;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pages of documents that take forty times as much heap as their JSON has bytes. */
+@Tag("integration")
+@Tag("any-partitions")
+class DenseDocumentsTest {
+  private static final int DOCUMENTS = 14;
+  private static final int NUMBERS = 100_000;
+  private static final String SETTINGS =
+      "converge { indexes.note.by-n = [fields.n], memory.budget = 64 MiB }";
+  private static final String SMALL_PATCH = "{'command':'patch','fields':{'small':true}}";
+  private static final List<String> IDS =
+      IntStream.range(0, DOCUMENTS).mapToObj("dense-%02d"::formatted).toList();
+
+  @TempDir static Path folder;
+  private static ClockedCluster cluster;
+  private static String beforePatches;
+
+  @BeforeAll
+  static void start() {
+    cluster = new ClockedCluster(folder, 1, TestClock.inThePast(), () -> DatabaseConfig.DEFAULT);
+    cluster.start(
+        new Deployment(
+            Resolver.FIELD_MERGE, node -> node.settings(ConfigFactory.parseString(SETTINGS))),
+        0);
+    await("the build")
+        .until(() -> cluster.node(0).indexes().status().stream().allMatch(IndexStatus::ready));
+    ObjectNode create = json("{'command':'patch','fields':{'n':1}}");
+    ArrayNode numbers = create.withObjectProperty("fields").putArray("numbers");
+    IntStream.range(0, NUMBERS).forEach(i -> numbers.add(i % 10));
+    writeToAll(create);
+    beforePatches = get("/v1/feed?from=end").path("next").asText();
+    writeToAll(json(SMALL_PATCH));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static void writeToAll(ObjectNode command) {
+    IDS.forEach(id -> cluster.write(0, "note/" + id, command).expect(200));
+    for (String id : IDS) {
+      await(id + " is final").until(() -> get("/v1/entities/note/" + id).path("final").asBoolean());
+    }
+  }
+
+  private static JsonNode get(String path) {
+    return cluster.get(0, path).expect(200).body();
+  }
+
+  /** Follows {@code next} until it has as many items as there are documents. */
+  private static List<String> ids(
+      String query, String parameter, String first, String field, int mostPerPage) {
+    List<String> ids = new ArrayList<>();
+    String[] cursor = {first};
+    await("all pages of " + query)
+        .until(
+            () -> {
+              JsonNode page = get(cursor[0] == null ? query : query + parameter + cursor[0]);
+              assertThat(page.findValues("numbers").size()).isLessThanOrEqualTo(mostPerPage);
+              for (JsonNode item : page.path(field)) {
+                assertThat(item.findValue("numbers").size()).isEqualTo(NUMBERS);
+                ids.add(item.path("id").asText());
+                if (ids.size() == DOCUMENTS) {
+                  return true;
+                }
+              }
+              cursor[0] = page.path("next").asText();
+              return false;
+            });
+    return ids;
+  }
+
+  @Test
+  void aListWithStatesEndsAfterAMillionValues() {
+    assertThat(ids("/v1/entities/note?states=true", "&after=", null, "entities", 11))
+        .isEqualTo(IDS);
+  }
+
+  @Test
+  void aBatchOmitsTheStatesAfterAMillionValues() {
+    ObjectNode batch = json("{}");
+    for (String id : IDS) {
+      batch.withArrayProperty("commands").addObject().put("id", id).set("body", json(SMALL_PATCH));
+    }
+    JsonNode response = cluster.post(0, "/v1/entities/note", batch, "").expect(200).body();
+    assertThat(response.findValues("numbers").size()).isBetween(1, DOCUMENTS - 1);
+    assertThat(response.findValues("version")).hasSize(DOCUMENTS);
+  }
+
+  @Test
+  void aFeedPageCountsTheValuesOfItsEvents() {
+    assertThat(ids("/v1/feed?limit=1000", "&from=", "start", "events", 2))
+        .containsExactlyInAnyOrderElementsOf(IDS);
+  }
+
+  @Test
+  void aFeedPageCountsTheStatesOfSmallEvents() {
+    assertThat(ids("/v1/feed?states=true", "&from=", beforePatches, "events", 3))
+        .containsExactlyInAnyOrderElementsOf(IDS);
+  }
+
+  @Test
+  void aQueryKeepsOnlyTheTextOfEachState() {
+    EntityType<?, ?, ?> notes =
+        cluster.node(0).types().stream()
+            .filter(hosted -> hosted.type().name().equals("note"))
+            .findFirst()
+            .orElseThrow()
+            .type();
+    IndexService indexes = (IndexService) cluster.node(0).indexes();
+    IndexQuery query = IndexQuery.by("by-n").equal(1).withStates();
+    IndexPage page = indexes.findForResponse(notes, query).toCompletableFuture().join();
+    assertThat(page.hits().stream().map(hit -> hit.state().getNodeType()))
+        .containsOnly(JsonNodeType.POJO);
+
+    JsonNode found = get("/v1/entities/note?index=by-n&equal=1&states=true&limit=1");
+    assertThat(found.at("/entities/0/state"))
+        .isEqualTo(get("/v1/entities/note/" + IDS.get(0)).path("state"));
+  }
+}
