@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -86,7 +87,7 @@ class DenseDocumentsTest {
     await("all pages of " + query)
         .until(
             () -> {
-              JsonNode page = get(cursor[0] == null ? query : query + parameter + cursor[0]);
+              JsonNode page = get(cursor[0].isEmpty() ? query : query + parameter + cursor[0]);
               assertThat(page.findValues("numbers").size()).isLessThanOrEqualTo(mostPerPage);
               for (JsonNode item : page.path(field)) {
                 assertThat(item.findValue("numbers").size()).isEqualTo(NUMBERS);
@@ -103,8 +104,7 @@ class DenseDocumentsTest {
 
   @Test
   void aListWithStatesEndsAfterAMillionValues() {
-    assertThat(ids("/v1/entities/note?states=true", "&after=", null, "entities", 11))
-        .isEqualTo(IDS);
+    assertThat(ids("/v1/entities/note?states=true", "&after=", "", "entities", 11)).isEqualTo(IDS);
   }
 
   @Test
@@ -141,7 +141,7 @@ class DenseDocumentsTest {
     IndexService indexes = (IndexService) cluster.node(0).indexes();
     IndexQuery query = IndexQuery.by("by-n").equal(1).withStates();
     IndexPage page = indexes.findForResponse(notes, query).toCompletableFuture().join();
-    assertThat(page.hits().stream().map(hit -> hit.state().getNodeType()))
+    assertThat(page.hits().stream().map(hit -> requireNonNull(hit.state()).getNodeType()))
         .containsOnly(JsonNodeType.POJO);
 
     JsonNode found = get("/v1/entities/note?index=by-n&equal=1&states=true&limit=1");
