@@ -38,6 +38,7 @@ public final class CallerTurns {
   private static final Executor EXPENSIVE = Daemon.pool("converge-expensive", PROCESSORS / 2);
 
   private final Executor cheap;
+  private final Executor expensive;
 
   /** A caller that is evicted merely starts again without a history. */
   private final Cache<String, TurnQueue> queues =
@@ -58,7 +59,13 @@ public final class CallerTurns {
    * @param cheap starts the cheap tasks that had to wait
    */
   public CallerTurns(Executor cheap) {
+    this(cheap, EXPENSIVE);
+  }
+
+  /** Creates limits that start expensive tasks on the given executor, as a simulation requires. */
+  public CallerTurns(Executor cheap, Executor expensive) {
     this.cheap = cheap;
+    this.expensive = expensive;
   }
 
   /**
@@ -92,7 +99,7 @@ public final class CallerTurns {
           return start(queue, minCost, task, cost);
         },
         starter ->
-            (turn.join() && queue.isExpensive(minCost) ? EXPENSIVE : cheap).execute(starter));
+            (turn.join() && queue.isExpensive(minCost) ? expensive : cheap).execute(starter));
   }
 
   private void later(Duration delay, Runnable task) {

@@ -59,8 +59,8 @@ final class Downstream {
       SyncMetrics metrics,
       Pace pace,
       BooleanSupplier isBusy) {
-    this.turns = new CallerTurns(node.executor());
-    this.readTurns = new CallerTurns(node.executor());
+    this.turns = node.newTurns();
+    this.readTurns = node.newTurns();
     this.node = node;
     this.types = types;
     this.states = states;

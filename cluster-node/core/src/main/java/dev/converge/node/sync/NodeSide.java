@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.load.CallerTurns;
 import dev.converge.node.recording.Recorder;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.PartitionUnavailableException;
@@ -67,6 +68,11 @@ interface NodeSide {
   /** Returns the executor for work that had to wait for its turn. */
   default Executor executor() {
     return Runnable::run;
+  }
+
+  /** Creates limits on the work that each caller has running. */
+  default CallerTurns newTurns() {
+    return new CallerTurns(executor());
   }
 
   /** Returns the access rules and schemas. */

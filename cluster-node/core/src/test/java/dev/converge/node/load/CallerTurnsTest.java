@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -42,6 +44,17 @@ class CallerTurnsTest {
     slow.completeExceptionally(new IllegalStateException("a failure frees its turn"));
     assertThat(patient.join()).isEqualTo("patient");
     assertThat(ran).isNotDone();
+  }
+
+  @Test
+  void anExpensiveTaskStartsOnTheGivenExecutor() {
+    List<Runnable> started = new ArrayList<>();
+    CompletionStage<String> result =
+        new CallerTurns(Runnable::run, started::add).compute("ada", LARGE, null, () -> "done");
+
+    assertThat(result).isNotDone();
+    started.forEach(Runnable::run);
+    assertThat(result).isCompletedWithValue("done");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.converge.node.sync;
 
+import dev.converge.node.load.CallerTurns;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
@@ -95,6 +96,12 @@ final class SimulatedHost implements NodeSide {
       partitions.forEach(partition -> partition.observe(latest));
     }
     return latest;
+  }
+
+  /** Measured CPU time must not move a simulation's work to another thread. */
+  @Override
+  public CallerTurns newTurns() {
+    return new CallerTurns(executor(), executor());
   }
 
   @Override
