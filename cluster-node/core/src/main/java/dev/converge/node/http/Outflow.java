@@ -29,7 +29,6 @@ public final class Outflow {
   private static final int LAZY_RATIO = 4;
 
   private final CallerQuota.Holding holding;
-  private volatile boolean isClosed;
 
   Outflow(CallerQuota.Holding holding) {
     this.holding = holding;
@@ -98,13 +97,12 @@ public final class Outflow {
 
   /** Releases what was never sent; called at the end of a stream. */
   public void close() {
-    isClosed = true;
     holding.close();
   }
 
   private <T> Source<T, NotUsed> held(long heap, Source<T, NotUsed> pieces) {
     // An ended stream discards its last message, which must not be reported as overload.
-    if (!holding.tryAdd(heap) && !isClosed) {
+    if (!holding.tryAdd(heap) && !holding.isClosed()) {
       throw noRoom();
     }
     return pieces.watchTermination(

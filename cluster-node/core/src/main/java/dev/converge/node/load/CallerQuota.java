@@ -78,6 +78,12 @@ public final class CallerQuota {
       }
     }
 
+    public boolean isClosed() {
+      synchronized (CallerQuota.this) {
+        return isClosed;
+      }
+    }
+
     /** Returns all bytes for good. Idempotent. */
     public void close() {
       synchronized (CallerQuota.this) {

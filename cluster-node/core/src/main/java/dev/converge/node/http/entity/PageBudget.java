@@ -26,7 +26,9 @@ final class PageBudget {
 
   /** Counts an item, which may exceed the room so that every response makes progress. */
   <T extends JsonNode> T spend(T item) {
-    left.addAndGet(-Math.max(size(item), MIN_CHARS_PER_VALUE * values(item)));
+    Size size = new Size();
+    size.add(item);
+    left.addAndGet(-Math.max(size.chars, MIN_CHARS_PER_VALUE * size.values));
     return item;
   }
 
@@ -34,28 +36,28 @@ final class PageBudget {
     return left.get() <= 0;
   }
 
-  private static long values(JsonNode node) {
-    long values = 1;
-    for (JsonNode child : node) {
-      values += values(child);
-    }
-    return values;
-  }
+  /** The approximate characters of a tree, and its number of values. */
+  private static final class Size {
+    private long chars;
+    private long values;
 
-  private static long size(JsonNode node) {
-    if (node.isTextual()) {
-      return node.textValue().length() + 3L;
-    }
-    long size = 4;
-    if (node.isObject()) {
-      for (Map.Entry<String, JsonNode> field : node.properties()) {
-        size += field.getKey().length() + 3 + size(field.getValue());
+    void add(JsonNode node) {
+      values++;
+      if (node.isTextual()) {
+        chars += node.textValue().length() + 3L;
+        return;
       }
-    } else {
-      for (JsonNode element : node) {
-        size += size(element);
+      chars += node.isBigInteger() || node.isBigDecimal() ? node.asText().length() : 4;
+      if (node.isObject()) {
+        for (Map.Entry<String, JsonNode> field : node.properties()) {
+          chars += field.getKey().length() + 3L;
+          add(field.getValue());
+        }
+      } else {
+        for (JsonNode element : node) {
+          add(element);
+        }
       }
     }
-    return node.isBigInteger() || node.isBigDecimal() ? node.asText().length() : size;
   }
 }
