@@ -81,9 +81,8 @@ public final class EventStream {
         return Source.single(ByteString.fromString(head + "\n"));
       }
       if (data.fits(LargeAnswers.WHOLE)) {
-        JsonNode tree = data.tree();
-        JsonNode shown = isNumbersAsText ? NumbersAsText.converted(tree) : tree;
-        String json = new String(Json.show(shown), UTF_8);
+        byte[] shown = Json.show(data.tree());
+        String json = new String(isNumbersAsText ? NumbersAsText.converted(shown) : shown, UTF_8);
         return outflow.bytes(ByteString.fromString(head + "data: " + json + "\n\n"));
       }
       return Source.single(ByteString.fromString(head + "data: "))

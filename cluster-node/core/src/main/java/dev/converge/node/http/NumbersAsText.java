@@ -2,12 +2,15 @@ package dev.converge.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.json.Json;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import dev.converge.node.json.Numbers;
-import java.util.Map;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -24,6 +27,17 @@ public final class NumbersAsText {
   /** The response fields that hold user data. */
   private static final Set<String> VALUES =
       Set.of("value", "shadowed", "state", "event", "replacement");
+
+  /** A response can exceed the limits of requests, because it wraps their data. */
+  private static final JsonFactory OWN_OUTPUT =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .build())
+          .build();
 
   private NumbersAsText() {}
 
@@ -48,29 +62,49 @@ public final class NumbersAsText {
   private static HttpResponse converted(HttpResponse answer) {
     if (answer.entity() instanceof HttpEntity.Strict body
         && body.getContentType().equals(ContentTypes.APPLICATION_JSON)) {
-      JsonNode shown = converted(Json.read(body.getData().toArray()));
-      return answer.withEntity(ContentTypes.APPLICATION_JSON, Json.show(shown));
+      return answer.withEntity(
+          ContentTypes.APPLICATION_JSON, converted(body.getData().toArrayUnsafe()));
     }
     return answer;
   }
 
   /** Converts an API message. */
   public static String converted(String json) {
-    return new String(Json.show(converted(Json.read(json.getBytes(UTF_8)))), UTF_8);
+    return new String(converted(json.getBytes(UTF_8)), UTF_8);
   }
 
-  /** Converts an API document in place. */
-  public static JsonNode converted(JsonNode node) {
-    if (node instanceof ObjectNode object) {
-      for (Map.Entry<String, JsonNode> field : object.properties()) {
-        field.setValue(
-            VALUES.contains(field.getKey())
-                ? Numbers.asTexts(field.getValue())
-                : converted(field.getValue()));
+  /** Converts an API document without building its tree, which can be forty times as large. */
+  static byte[] converted(byte[] json) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(json.length + json.length / 4);
+    int copied = 0;
+    // The depth of the object whose current field holds user data; 0 outside such a field.
+    int userDepth = 0;
+    try (JsonParser parser = OWN_OUTPUT.createParser(json)) {
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        int depth = parser.getParsingContext().getNestingDepth();
+        if (depth < userDepth) {
+          userDepth = 0;
+        }
+        if (token == JsonToken.FIELD_NAME && (userDepth == 0 || userDepth == depth)) {
+          userDepth = VALUES.contains(parser.currentName()) ? depth : 0;
+        } else if (token.isNumeric() && userDepth > 0) {
+          int start = (int) parser.currentTokenLocation().getByteOffset();
+          out.write(json, copied, start - copied);
+          copied = start + parser.getTextLength();
+          out.writeBytes(('"' + text(parser) + '"').getBytes(UTF_8));
+        }
       }
-    } else if (node instanceof ArrayNode array) {
-      array.forEach(NumbersAsText::converted);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot parse a response to convert its numbers", e);
     }
-    return node;
+    out.write(json, copied, json.length - copied);
+    return out.toByteArray();
+  }
+
+  private static String text(JsonParser number) throws IOException {
+    return number.hasToken(JsonToken.VALUE_NUMBER_INT)
+        ? number.getText()
+        : Numbers.asTexts(DecimalNode.valueOf(number.getDecimalValue().stripTrailingZeros()))
+            .asText();
   }
 }

@@ -75,8 +75,9 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     // An entity becomes final without a write, and that must not invalidate the caller's tag.
     for (boolean isFinal : new boolean[] {false, true}) {
       entity.put("final", isFinal);
-      current.add(tagOf(Json.show(entity)));
-      current.add(tagOf(Json.show(NumbersAsText.converted(entity.deepCopy()))));
+      byte[] shown = Json.show(entity);
+      current.add(tagOf(shown));
+      current.add(tagOf(NumbersAsText.converted(shown)));
     }
     boolean isExcluded =
         ifNoneMatch.equals(ANY)
