@@ -9,6 +9,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class Feed<S> implements Flow.Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
 
-  private final Flow.Subscriber<? super EntityAnswer<S>> subscriber;
   private final Executor executor;
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
   private final AtomicReference<@Nullable EntityAnswer<S>> newest = new AtomicReference<>();
@@ -33,9 +33,13 @@ public final class Feed<S> implements Flow.Subscription {
   /** The last that was offered. Of the entity's thread. */
   private @Nullable EntityAnswer<S> last;
 
+  /**
+   * Null once it has cancelled or been told of the end. The entity keeps an ended feed until its
+   * next change, and a subscriber can hold a whole stream with its unsent data.
+   */
+  private volatile Flow.@Nullable Subscriber<? super EntityAnswer<S>> subscriber;
+
   private volatile boolean begun;
-  private volatile boolean cancelled;
-  private boolean done;
 
   /** Creates a feed; {@link #begin} it before anything else. */
   public Feed(Flow.Subscriber<? super EntityAnswer<S>> subscriber, Executor executor) {
@@ -48,7 +52,7 @@ public final class Feed<S> implements Flow.Subscription {
   public void begin() {
     executor.execute(
         () -> {
-          signal(() -> subscriber.onSubscribe(this));
+          signal(to -> to.onSubscribe(this));
           begun = true;
           drain();
         });
@@ -87,7 +91,7 @@ public final class Feed<S> implements Flow.Subscription {
 
   @Override
   public void cancel() {
-    cancelled = true;
+    subscriber = null;
     ended.complete(Done.getInstance());
   }
 
@@ -106,35 +110,38 @@ public final class Feed<S> implements Flow.Subscription {
   }
 
   private void deliver() {
-    if (cancelled || done) {
+    if (subscriber == null) {
       return;
     }
     if (requested.get() > 0) {
       EntityAnswer<S> answer = newest.getAndSet(null);
       if (answer != null) {
         requested.updateAndGet(held -> held == Long.MAX_VALUE ? held : held - 1);
-        signal(() -> subscriber.onNext(answer));
+        signal(to -> to.onNext(answer));
       }
     }
-    if (ended.isDone() && !cancelled) {
-      done = true;
+    if (ended.isDone()) {
       Throwable error = ended.handle((value, why) -> why == null ? null : why).getNow(null);
       if (error == null) {
-        signal(subscriber::onComplete);
+        signal(Flow.Subscriber::onComplete);
       } else {
         RuntimeException reason =
             error instanceof RuntimeException known
                 ? known
                 : new EntityUnavailableException(String.valueOf(error.getMessage()), error);
-        signal(() -> subscriber.onError(reason));
+        signal(to -> to.onError(reason));
       }
+      subscriber = null;
     }
   }
 
-  /** Calls the subscriber. If it throws, the subscription ends with that failure. */
-  private void signal(Runnable call) {
+  /** Calls the subscriber, if any. If it throws, the subscription ends with that failure. */
+  private void signal(Consumer<Flow.Subscriber<? super EntityAnswer<S>>> call) {
+    Flow.Subscriber<? super EntityAnswer<S>> to = subscriber;
     try {
-      call.run();
+      if (to != null) {
+        call.accept(to);
+      }
     } catch (Throwable e) {
       RuntimeException failure = UserCode.failure("a subscriber to an entity's changes", e);
       LOG.warn("cancelling a subscription because its subscriber failed", failure);
