@@ -36,6 +36,9 @@ final class Exchange {
   /** The {@code DecodedSize} of the unpacked message. */
   int size;
 
+  /** The number of the message's frames that request states. */
+  long stateRequests;
+
   private final ByteLimit.Reservation whileReading;
   private int measuredFrames;
   private long measuredBytes;
@@ -55,8 +58,10 @@ final class Exchange {
 
   /** Reserves memory for the message and its answer so far; returns false if there is none. */
   boolean mayWaitForStates() {
-    // Its filters take several times the heap of other JSON.
-    long ofMessage = size <= ByteLimit.SMALL ? size : 4L * size;
+    // Its filters take several times the heap of other JSON. With several requests it must be
+    // refusable, because they wait one after the other, even after their connection has closed.
+    boolean isSmall = size <= ByteLimit.SMALL && stateRequests <= 1;
+    long ofMessage = isSmall ? size : Math.max(ByteLimit.SMALL + 1, 4L * size);
     return whileReading.growTo(ofMessage + decodedSize);
   }
 

@@ -248,6 +248,10 @@ public final class Gateway implements AutoCloseable {
     if (isClosed) {
       exchange.answer.add(STOPS);
     }
+    exchange.stateRequests =
+        message.stream()
+            .filter(one -> one instanceof Frame.Read || one instanceof Frame.Got)
+            .count();
     long began = node.now();
     CompletionStage<Void> all = CompletableFuture.allOf();
     for (Frame frame : message) {

@@ -2,6 +2,7 @@ package dev.converge.node.sync;
 
 import static dev.converge.node.sync.Caller.item;
 import static dev.converge.node.sync.Caller.user;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -58,6 +59,24 @@ class RequestLimitsTest {
             .join();
     assertThat(answer.length).isLessThan(5 << 20);
     assertThat(Json.read(answer).findValuesAsText("code")).containsExactly("too-large");
+  }
+
+  @Test
+  void onlyAsManyMessagesWithSeveralReadsWaitAsFitTheMemory() {
+    phone.hello();
+    CompletableFuture<Void> slowEntity = new CompletableFuture<>();
+    server.node.readGate = () -> slowEntity;
+
+    var sent = IntStream.range(0, 1_000).mapToObj(i -> phone.send(reads(31))).toList();
+    var single = phone.send(reads(1));
+
+    assertThat(sent.stream().filter(answer -> !answer.isDone()).count()).isBetween(1L, 100L);
+    assertThat(sent.get(999).join())
+        .hasSize(31)
+        .extracting(answer -> requireNonNull(((Frame.Answer) answer).problem()).code())
+        .containsOnly(Frame.Problem.OVERLOADED);
+    slowEntity.complete(null);
+    assertThat(((Frame.Answer) single.join().get(0)).problem()).isNull();
   }
 
   @Test
