@@ -1,0 +1,58 @@
+// Backs up a node, checks the file and restores it. Fails unless the restored node has the same last document.
+//
+//   node benchmarks/documents/backup.mjs [DOCUMENTS]    800000 by default; a multiple of 1000
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { folder, launcher, request, run, startConverge, stopAll } from './servers.mjs';
+import { idOf, load, writeConverge } from './workload.mjs';
+
+const count = Number(process.argv[2] ?? 800_000);
+const execute = promisify(execFile);
+const inFolder = (...names) => path.join(folder, ...names);
+const megabytes = (file) => Math.round(fs.statSync(file).size / 2 ** 20);
+
+async function timed(what, ...args) {
+  const started = performance.now();
+  await execute(launcher, args);
+  console.log(`${what}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
+}
+
+const lastState = async (node) =>
+  JSON.parse(await request('GET', `${node.url}/v1/entities/note/${idOf(count - 1)}`)).state;
+
+/** Uses a backup of its own, because the forced collections slow it down. */
+async function liveHeapDuringBackup(node) {
+  const backup = execute(launcher, ['backup', '--url', node.url, '--out', inFolder('second.backup')]);
+  while (await Promise.race([backup.then(() => false), pause(1000, true)])) {
+    await execute('jcmd', [String(node.pid), 'GC.run']);
+  }
+  const collections = fs.readFileSync(inFolder('gc.log'), 'utf8').matchAll(/Pause Full.*->(\d+)M/g);
+  return Math.max(...[...collections].map(([, live]) => Number(live)));
+}
+
+await run(async () => {
+  await load(await startConverge(), writeConverge, 0, count);
+  // The restart empties the caches, so that the heap holds little but the backup's data.
+  await stopAll();
+  const node = await startConverge();
+  const expected = await lastState(node);
+  const file = inFolder('first.backup');
+  await timed('backup', 'backup', '--url', node.url, '--out', file);
+  console.log(`journal: ${megabytes(inFolder('converge', 'node-1', 'journal.db'))} MB; backup: ${megabytes(file)} MB`);
+  console.log(`the node's live heap during a backup: at most ${await liveHeapDuringBackup(node)} MB`);
+  await stopAll();
+
+  await timed('check', 'backup', '--check', file);
+  const config = inFolder('restored.conf');
+  fs.writeFileSync(
+    config,
+    `include required(classpath("local-cluster.conf"))
+    converge { peers = [], node { name = node-1, data-dir = ${JSON.stringify(inFolder('restored', 'node-1'))} } }`,
+  );
+  await timed('restore', 'restore-from', file, '--config', config);
+  assert.deepEqual(await lastState(await startConverge({ name: 'restored' })), expected);
+});
