@@ -68,12 +68,15 @@ class FeedTest {
 
     end.accept(feed);
 
-    await()
-        .until(
-            () -> {
-              System.gc();
-              return subscriber.refersTo(null);
-            });
-    Reference.reachabilityFence(feed);
+    try {
+      await()
+          .until(
+              () -> {
+                System.gc();
+                return subscriber.refersTo(null);
+              });
+    } finally {
+      Reference.reachabilityFence(feed);
+    }
   }
 }
