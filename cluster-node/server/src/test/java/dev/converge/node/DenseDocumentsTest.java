@@ -44,7 +44,6 @@ class DenseDocumentsTest {
 
   @TempDir static Path folder;
   private static ClockedCluster cluster;
-  private static String beforePatches;
 
   @BeforeAll
   static void start() {
@@ -59,8 +58,6 @@ class DenseDocumentsTest {
     ArrayNode numbers = create.withObjectProperty("fields").putArray("numbers");
     IntStream.range(0, NUMBERS).forEach(i -> numbers.add(i % 10));
     writeToAll(create);
-    beforePatches = get("/v1/feed?from=end").path("next").asText();
-    writeToAll(json(SMALL_PATCH));
   }
 
   @AfterAll
@@ -70,6 +67,10 @@ class DenseDocumentsTest {
 
   private static void writeToAll(ObjectNode command) {
     IDS.forEach(id -> cluster.write(0, "note/" + id, command).expect(200));
+    awaitAllFinal();
+  }
+
+  private static void awaitAllFinal() {
     for (String id : IDS) {
       await(id + " is final").until(() -> get("/v1/entities/note/" + id).path("final").asBoolean());
     }
@@ -88,7 +89,9 @@ class DenseDocumentsTest {
         .until(
             () -> {
               JsonNode page = get(cursor[0].isEmpty() ? query : query + parameter + cursor[0]);
-              assertThat(page.findValues("numbers").size()).isLessThanOrEqualTo(mostPerPage);
+              assertThat(page.findValues("numbers").size())
+                  .as("the states of %s", page.findValuesAsText("id"))
+                  .isLessThanOrEqualTo(mostPerPage);
               for (JsonNode item : page.path(field)) {
                 assertThat(item.findValue("numbers").size()).isEqualTo(NUMBERS);
                 ids.add(item.path("id").asText());
@@ -126,6 +129,10 @@ class DenseDocumentsTest {
 
   @Test
   void aFeedPageCountsTheStatesOfSmallEvents() {
+    // The states of one entity share their heap and count once, so each gets exactly one event.
+    awaitAllFinal();
+    String beforePatches = get("/v1/feed?from=end").path("next").asText();
+    writeToAll(json(SMALL_PATCH));
     assertThat(ids("/v1/feed?states=true", "&from=", beforePatches, "events", 3))
         .containsExactlyInAnyOrderElementsOf(IDS);
   }

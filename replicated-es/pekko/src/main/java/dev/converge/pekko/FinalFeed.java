@@ -309,7 +309,6 @@ public final class FinalFeed {
           String key = Keys.key(entity.type(), entity.id());
           FeedReplica replica = replicaOf.apply(entity.id());
           int chain = lookups.size() % LOOKUPS_AT_ONCE;
-          boolean isFirst = lookups.isEmpty();
           Supplier<CompletionStage<Lookup>> fold =
               () -> replica.lookUp(entity.type(), key, events, needsStates);
           CompletionStage<Lookup> lookup =
@@ -317,7 +316,9 @@ public final class FinalFeed {
                   ? elsewhere
                       .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
                       .thenApply(NotHosted::new)
-                  : chains.get(chain).thenCompose(turn -> budget.lookUp(isFirst, fold));
+                  : chains
+                      .get(chain)
+                      .thenCompose(turn -> needsStates ? budget.lookUp(fold) : fold.get());
           CompletableFuture<Lookup> result =
               lookup
                   .exceptionally(error -> new Failed(Failures.cause(error)))

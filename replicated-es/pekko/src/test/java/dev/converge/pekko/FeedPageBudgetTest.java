@@ -1,0 +1,89 @@
+package dev.converge.pekko;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.pekko.FeedPageBuilder.Deferred;
+import dev.converge.pekko.FeedPageBuilder.Known;
+import dev.converge.pekko.FeedPageBuilder.Lookup;
+import dev.converge.pekko.entity.Outcomes;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class FeedPageBudgetTest {
+  private final FeedPageBudget budget = new FeedPageBudget();
+  private int folds;
+  private final CompletableFuture<Lookup> slowFold = new CompletableFuture<>();
+  private final CompletableFuture<Lookup> first = lookUp(slowFold);
+
+  private static Lookup states(int mebibytes) {
+    return new Known(new Outcomes.Found<>(Map.of(), Set.of()), Map.of(), (long) mebibytes << 20);
+  }
+
+  private CompletableFuture<Lookup> lookUp(CompletableFuture<Lookup> fold) {
+    return budget
+        .lookUp(
+            () -> {
+              folds++;
+              return fold;
+            })
+        .toCompletableFuture();
+  }
+
+  private CompletableFuture<Lookup> lookUpAtOnce(int mebibytes) {
+    return lookUp(CompletableFuture.completedFuture(states(mebibytes)));
+  }
+
+  @Test
+  void theFirstEntityCountsEvenIfItsFoldIsTheSlowest() {
+    List<CompletableFuture<Lookup>> others =
+        List.of(lookUpAtOnce(6), lookUpAtOnce(6), lookUpAtOnce(6));
+    slowFold.complete(states(6));
+
+    assertThat(first).isCompletedWithValue(states(6));
+    assertThat(others.stream().map(CompletableFuture::join))
+        .containsExactly(states(6), states(6), new Deferred());
+  }
+
+  @Test
+  void aFirstEntityThatFillsThePageIsDeliveredAlone() {
+    CompletableFuture<Lookup> second = lookUpAtOnce(1);
+    slowFold.complete(states(40));
+
+    assertThat(first).isCompletedWithValue(states(40));
+    assertThat(second).isCompletedWithValue(new Deferred());
+  }
+
+  @Test
+  void aFailureOfTheFirstEntityDoesNotFailTheOthers() {
+    CompletableFuture<Lookup> second = lookUpAtOnce(1);
+    slowFold.completeExceptionally(new IllegalStateException("the fold failed"));
+
+    assertThat(first).isCompletedExceptionally();
+    assertThat(second).isCompletedWithValue(states(1));
+  }
+
+  @Test
+  void largeStatesAreFoldedOneAtATimeAndOnlyWhileThereIsRoom() {
+    slowFold.complete(states(6));
+    CompletableFuture<Lookup> secondFold = new CompletableFuture<>();
+    List<CompletableFuture<Lookup>> others =
+        List.of(lookUp(secondFold), lookUpAtOnce(6), lookUpAtOnce(6), lookUpAtOnce(6));
+    assertThat(folds).isEqualTo(2);
+    secondFold.complete(states(6));
+
+    assertThat(others.stream().map(CompletableFuture::join))
+        .containsExactly(states(6), states(6), new Deferred(), new Deferred());
+    assertThat(folds).isEqualTo(3);
+  }
+
+  @Test
+  void smallStatesAreFoldedConcurrently() {
+    slowFold.complete(states(0));
+
+    assertThat(lookUp(new CompletableFuture<>())).isNotDone();
+    assertThat(lookUpAtOnce(0)).isCompletedWithValue(states(0));
+  }
+}
