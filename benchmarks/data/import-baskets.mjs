@@ -9,7 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import { folder, launcher, peakResident, request, run, stopAll } from '../documents/servers.mjs';
+import { folder, launcher, liveHeaps, peakResident, request, run, stopAll } from '../documents/servers.mjs';
 import { startNodes } from '../partitions/nodes.mjs';
 
 const [source, copiesArgument = '10'] = process.argv.slice(2);
@@ -150,10 +150,7 @@ async function memory(baskets, rows, copies) {
   const time = seconds(started);
   const last = baskets.length - 1;
   assert.deepEqual(await stateOf(node, cartId(copies - 1, last)), expectedState(baskets[last]));
-  const heaps = [...fs.readFileSync(importer.gcLog, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)].map(([, mb]) =>
-    Number(mb),
-  );
-  assert.ok(heaps.length > 0, 'no full collection was logged; jcmd must be on the PATH');
+  const heaps = liveHeaps(importer.gcLog);
   const size = (fs.statSync(file).size / 2 ** 20).toFixed(0);
   console.log(
     `${rows * copies} rows, ${size} MB: ${time} s; live heap at most ${Math.max(...heaps)} MB; ` +

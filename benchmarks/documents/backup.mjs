@@ -1,4 +1,4 @@
-// Backs up a node, checks the file and restores it. Fails unless the restored node has the same last document.
+// Backs up a node, checks the file and restores it. Fails unless every 1,000th document is restored unchanged.
 //
 //   node benchmarks/documents/backup.mjs [DOCUMENTS]    800000 by default; a multiple of 1000
 import assert from 'node:assert/strict';
@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { folder, launcher, request, run, startConverge, stopAll } from './servers.mjs';
+import { folder, launcher, liveHeaps, request, run, startConverge, stopAll } from './servers.mjs';
 import { idOf, load, writeConverge } from './workload.mjs';
 
 const count = Number(process.argv[2] ?? 800_000);
@@ -21,8 +21,13 @@ async function timed(what, ...args) {
   console.log(`${what}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
 }
 
-const lastState = async (node) =>
-  JSON.parse(await request('GET', `${node.url}/v1/entities/note/${idOf(count - 1)}`)).state;
+async function sampleStates(node) {
+  const states = [];
+  for (let number = 999; number < count; number += 1000) {
+    states.push(JSON.parse(await request('GET', `${node.url}/v1/entities/note/${idOf(number)}`)).state);
+  }
+  return states;
+}
 
 /** Uses a backup of its own, because the forced collections slow it down. */
 async function liveHeapDuringBackup(node) {
@@ -30,8 +35,7 @@ async function liveHeapDuringBackup(node) {
   while (await Promise.race([backup.then(() => false), pause(1000, true)])) {
     await execute('jcmd', [String(node.pid), 'GC.run']);
   }
-  const collections = fs.readFileSync(inFolder('gc.log'), 'utf8').matchAll(/Pause Full.*->(\d+)M/g);
-  return Math.max(...[...collections].map(([, live]) => Number(live)));
+  return Math.max(...liveHeaps(inFolder('gc.log')));
 }
 
 await run(async () => {
@@ -39,7 +43,7 @@ await run(async () => {
   // The restart empties the caches, so that the heap holds little but the backup's data.
   await stopAll();
   const node = await startConverge();
-  const expected = await lastState(node);
+  const expected = await sampleStates(node);
   const file = inFolder('first.backup');
   await timed('backup', 'backup', '--url', node.url, '--out', file);
   console.log(`journal: ${megabytes(inFolder('converge', 'node-1', 'journal.db'))} MB; backup: ${megabytes(file)} MB`);
@@ -54,5 +58,5 @@ await run(async () => {
     converge { peers = [], node { name = node-1, data-dir = ${JSON.stringify(inFolder('restored', 'node-1'))} } }`,
   );
   await timed('restore', 'restore-from', file, '--config', config);
-  assert.deepEqual(await lastState(await startConverge({ name: 'restored' })), expected);
+  assert.deepEqual(await sampleStates(await startConverge({ name: 'restored' })), expected);
 });

@@ -38,6 +38,13 @@ export async function stopAll() {
   await Promise.all([...children].map((child) => child.kill() && once(child, 'close')));
 }
 
+/** Returns the MB of heap after each full collection in a JVM's GC log file. */
+export function liveHeaps(gcLog) {
+  const heaps = [...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)].map(([, mb]) => Number(mb));
+  if (heaps.length === 0) throw new Error(`${gcLog} has no full collection; jcmd must be on the PATH`);
+  return heaps;
+}
+
 /** Sends a request and returns the body; rejects unless the status is 2xx. */
 export function request(method, url, body, headers = {}) {
   return new Promise((resolve, reject) => {
@@ -197,8 +204,7 @@ export async function startCluster() {
       /** Forces a full collection, and returns the MB of heap that it leaves. */
       heap() {
         execFileSync('jcmd', [String(this.pid()), 'GC.run']);
-        const after = [...fs.readFileSync(`${folder}/gc-${this.pid()}.log`, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)];
-        return Number(after.at(-1)[1]);
+        return liveHeaps(`${folder}/gc-${this.pid()}.log`).at(-1);
       },
       /** Kills the node, and waits until the supervisor's new one is active. */
       async restart() {

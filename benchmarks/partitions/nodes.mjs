@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { childrenOf, folder, freePorts, launcher, request, start } from '../documents/servers.mjs';
+import { childrenOf, folder, freePorts, launcher, liveHeaps, request, start } from '../documents/servers.mjs';
 
 const TICK_MICROS = 10_000;
 let started = 0;
@@ -116,7 +116,7 @@ async function startNode(self, all, partitions, server, command) {
     /** Forces a full collection, and returns the MB of heap that it leaves. */
     heap() {
       execFileSync('jcmd', [String(pid), 'GC.run']);
-      return Number([...fs.readFileSync(gcLog, 'utf8').matchAll(/Pause Full.*->(\d+)M/g)].at(-1)[1]);
+      return liveHeaps(gcLog).at(-1);
     },
   };
 }
