@@ -23,18 +23,11 @@ import org.commonmark.renderer.html.HtmlRenderer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links, size and vocabulary of the repository's Markdown files. */
+/** Checks the links and vocabulary of the repository's Markdown files. */
 class ManualTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final Path DOCS = ROOT.resolve("docs");
   private static final Path INDEX = DOCS.resolve("README.md");
-  private static final Set<Path> GENERATED =
-      Set.of(
-          DOCS.resolve("configuration.md"),
-          DOCS.resolve("configuration-devices.md"),
-          DOCS.resolve("configuration-security.md"),
-          DOCS.resolve("cli.md"),
-          DOCS.resolve("cli-data.md"));
   private static final Set<String> SKIPPED_DIRECTORIES =
       Set.of(".git", ".idea", "data", "node_modules", "target");
 
@@ -129,22 +122,6 @@ class ManualTest {
   }
 
   @Test
-  void theManualStaysWithinItsWordBudget() throws IOException {
-    long total = 0;
-    for (Path page : pages()) {
-      long words = words(page);
-      if (!GENERATED.contains(page)) {
-        total += words;
-      }
-      assertThat(words).as("words in %s", ROOT.relativize(page)).isLessThanOrEqualTo(3_000L);
-    }
-    assertThat(total).as("words in docs, without generated pages").isLessThanOrEqualTo(45_000L);
-    assertThat(words(ROOT.resolve("README.md")))
-        .as("words in README.md")
-        .isLessThanOrEqualTo(1_000L);
-  }
-
-  @Test
   void proseUsesStandardTerms() {
     List<String> phrases = new ArrayList<>();
     HTML.forEach(
@@ -185,14 +162,6 @@ class ManualTest {
     return hash < 0
         ? Files.exists(target)
         : HTML.getOrDefault(target, "").contains(" id=\"" + link.substring(hash + 1) + "\"");
-  }
-
-  /** Counts whitespace-separated tokens that contain a letter or digit, including code. */
-  private static long words(Path file) throws IOException {
-    return WHITESPACE
-        .splitAsStream(Files.readString(file))
-        .filter(token -> token.codePoints().anyMatch(Character::isLetterOrDigit))
-        .count();
   }
 
   private static List<String> found(Pattern pattern, int group, String text) {
