@@ -293,16 +293,20 @@ final class EntityWrites {
    */
   private <S> Supplier<ObjectNode> shown(
       Call call, HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
-    if (budget.isSpent() || GuardedWrites.isHidden(call, answer)) {
+    if (GuardedWrites.isHidden(call, answer) || !fits(type, answer, budget)) {
       ObjectNode omitted = json.withoutState(type, answer).put("context", answer.token().text());
       return () -> omitted;
     }
-    try {
-      budget.spend(type.state(answer.state()));
-    } catch (UserCodeException e) {
-      // Reported when the answer is rendered, if the caller wants it at all.
-    }
     return () -> json.answer(type, answer).put("context", answer.token().text());
+  }
+
+  private static <S> boolean fits(
+      HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
+    try {
+      return !budget.isSpent() && budget.admit(type.state(answer.state()));
+    } catch (UserCodeException e) {
+      return true; // Reported when the answer is rendered, if the caller wants it at all.
+    }
   }
 
   /**

@@ -26,10 +26,18 @@ final class PageBudget {
 
   /** Counts an item, which may exceed the room so that every response makes progress. */
   <T extends JsonNode> T spend(T item) {
+    admit(item);
+    return item;
+  }
+
+  /**
+   * Counts an item, and returns whether any room was left before it. Threads that share a budget
+   * need this single step, because all of them can find {@link #isSpent} false at once.
+   */
+  boolean admit(JsonNode item) {
     Size size = new Size();
     size.add(item);
-    left.addAndGet(-Math.max(size.chars, MIN_CHARS_PER_VALUE * size.values));
-    return item;
+    return left.getAndAdd(-Math.max(size.chars, MIN_CHARS_PER_VALUE * size.values)) > 0;
   }
 
   boolean isSpent() {
