@@ -1,38 +1,74 @@
 package dev.converge.node.cli.local;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Finds rows of ports that are free on this machine, for clusters that live for a moment. Nothing
- * keeps another program from taking them between the look and the use. Stateless.
+ * Free ports for short-lived clusters. Thread-safe.
+ *
+ * <p>A port is unbound until its node starts, and again while the node restarts. So that no other
+ * JVM chooses it then, each JVM takes its ports from blocks that it has reserved, by binding the
+ * UDP port with the block's first number. Programs that do not use this class can still take a
+ * port.
  */
 public final class FreePorts {
   // Below the ports that operating systems hand out by themselves.
   private static final int FIRST = 15_000;
-  private static final int LAST = 32_000;
+  private static final int BLOCKS = 170;
+  private static final int BLOCK_SIZE = 100;
+  private static final int BLOCKS_KEPT = 4;
   private static final int TRIES = 1_000;
+
+  /** Oldest first. */
+  private static final Deque<DatagramSocket> RESERVED = new ArrayDeque<>();
+
+  // The unused ports of the newest block.
+  private static int next;
+  private static int end;
 
   private FreePorts() {}
 
   /**
-   * Returns the first port of a row of {@code length} free ones, tried at places that {@code
-   * random} gives.
+   * Returns the first of {@code length} consecutive free ports, at most 100.
    *
+   * @param random chooses the blocks
    * @throws IllegalStateException if none was found in a thousand tries
    */
-  public static int row(int length, Random random) {
+  public static synchronized int row(int length, Random random) {
     for (int i = 0; i < TRIES; i++) {
-      int first = FIRST + random.nextInt(LAST - FIRST - length);
-      if (IntStream.range(first, first + length).allMatch(FreePorts::isFree)) {
+      if (next + length > end) {
+        reserve(FIRST + BLOCK_SIZE * random.nextInt(BLOCKS));
+        continue;
+      }
+      int first = next;
+      next += length;
+      if (IntStream.range(first, next).allMatch(FreePorts::isFree)) {
         return first;
       }
     }
     throw new IllegalStateException("cannot find " + length + " consecutive free ports");
+  }
+
+  /** Makes a block the newest one, unless it is reserved already. */
+  private static void reserve(int first) {
+    try {
+      RESERVED.add(new DatagramSocket(first, InetAddress.getLoopbackAddress()));
+    } catch (SocketException reserved) {
+      return;
+    }
+    next = first;
+    end = first + BLOCK_SIZE;
+    if (RESERVED.size() > BLOCKS_KEPT) {
+      RESERVED.remove().close();
+    }
   }
 
   static boolean isFree(int port) {
