@@ -520,6 +520,8 @@
           <systemPropertyVariables>
             <tests.quick>${tests.quick}</tests.quick>
             <tests.full>${tests.full}</tests.full>
+            <!-- The directory of a failed test has its nodes' logs and data. -->
+            <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
             <!-- Our rules compare names only, so ArchUnit need not import the JDK and the libraries. -->
             <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
           </systemPropertyVariables>

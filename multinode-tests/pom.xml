@@ -133,30 +133,11 @@
   </build>
   <profiles>
     <profile>
-      <id>ci</id>
-      <dependencies>
-        <dependency>
-          <!-- Only orders the parallel build: the examples' clusters must not compete with fault injection for CPU. -->
-          <groupId>dev.converge</groupId>
-          <artifactId>converge-examples</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
       <!-- The long forms; each of their figures can be said on the command line, too. -->
       <id>full</id>
       <dependencies>
         <dependency>
-          <!-- As in the profile ci. -->
+          <!-- Only orders the parallel build: the examples' clusters must not compete with fault injection for CPU. -->
           <groupId>dev.converge</groupId>
           <artifactId>converge-examples</artifactId>
           <version>${project.version}</version>

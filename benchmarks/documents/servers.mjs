@@ -18,7 +18,10 @@ const children = new Set();
 export async function run(benchmark) {
   const end = async (code) => {
     await stopAll();
-    fs.rmSync(folder, { recursive: true, force: true });
+    // The data can have gigabytes, but a failure's logs are needed to find its cause.
+    const removed = code === 1 ? fs.readdirSync(folder).filter((name) => !name.endsWith('.log')) : ['.'];
+    for (const name of removed) fs.rmSync(path.join(folder, name), { recursive: true, force: true });
+    if (code === 1) console.error(`The logs are in ${folder}`);
     process.exit(code);
   };
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end(130));

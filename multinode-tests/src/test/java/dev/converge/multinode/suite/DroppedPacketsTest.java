@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,8 +40,7 @@ class DroppedPacketsTest {
   private static final String VALUE = "\"value\":";
   private static final long SPARE_BYTES = 16 << 20;
 
-  @TempDir(cleanup = CleanupMode.ALWAYS)
-  static Path folder = Path.of(".");
+  @TempDir static Path folder = Path.of(".");
 
   private final List<Process> processes = new ArrayList<>();
   private final Namespaces network = network();
