@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The class path of children, and an archive of the classes that a node loads (class data sharing,
  * JEP 350), so that those of later groups map them in place of reading, parsing and verifying each.
- * The first group of a kind of node leaves the archive behind when it is closed. The JVM archives
+ * The first group leaves the archive behind when it is closed. All kinds of node share it, because
+ * they load mostly the same classes, and writing one takes longer than a start. The JVM archives
  * classes of jars alone, so folders of classes are packed. Whatever goes wrong, children start
  * without an archive, as the JVM does by itself with one that does not fit.
  */
@@ -66,7 +67,6 @@ final class SharedClasses {
           String.join(
               "\n",
               System.getProperty("java.vm.version"),
-              layout.node().getName(),
               layout.jvmFlags().toString(),
               stamps(packed));
       Path archive = folder.resolve("classes-" + hash(key) + ".jsa");
