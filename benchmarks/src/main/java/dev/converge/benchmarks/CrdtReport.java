@@ -145,7 +145,7 @@ public final class CrdtReport {
     if (row.startsWith("Set") && row.contains("100000")) {
       target = row.contains("mergeDelta") ? 200 : 0;
       target = row.contains("mergeStrangers") ? 5 : target;
-      target = row.contains("mergeRelatives") ? 20 : target;
+      target = row.contains("mergeRelatives") ? 60 : target;
     } else if (row.startsWith("Encoding") && row.contains("100000")) {
       target = 5;
     }

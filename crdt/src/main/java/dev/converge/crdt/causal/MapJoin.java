@@ -147,6 +147,11 @@ final class MapJoin<K, S extends DotStore> {
    * is the union, and nothing is to be looked for.
    */
   private boolean isNoneSeen(Collection<Dot> relevant) {
+    // Every unseen dot is relevant. Without this check, joining two large states that differ in a
+    // few additions would visit all of their dots.
+    if (theirs.size() > relevant.size()) {
+      return false;
+    }
     for (Dot dot : relevant) {
       if (context.contains(dot)) {
         return false;
