@@ -21,7 +21,6 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.NodeTls;
-import dev.converge.node.sync.OlderEnrolment;
 import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -106,9 +105,10 @@ class CallersTest {
   }
 
   @Test
-  void aDeviceThatAnOlderVersionEnrolledUnderTheReadersNameSyncsBesideThem() throws Exception {
-    assertThat(enrol(SECRET + "fleet", "{'device':'sse-reader'}").statusCode()).isEqualTo(400);
-    String token = OlderEnrolment.enrol(cluster.node(NEW).entities(), "sse-reader");
+  void aDeviceThatIsEnrolledUnderTheReadersNameSyncsBesideThem() throws Exception {
+    HttpResponse<String> enrolled = enrol(SECRET + "fleet", "{'device':'sse-reader'}");
+    assertThat(enrolled.statusCode()).isEqualTo(201);
+    String token = json(enrolled).path("token").asText();
     byte[] message = FrameCodec.write(List.of(SyncSocketClient.hello("sse-reader")));
     String hello = new String(message, UTF_8);
     assertThat(cluster.ask(NEW, token, "/v1/sync", hello).body()).contains("welcome");

@@ -1,9 +1,11 @@
 package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Two nodes with certificates as public CAs issue them: for servers only. */
 @Tag("integration")
@@ -168,14 +171,26 @@ class PublicCertificateTest {
   }
 
   @Test
-  void aNodeWithPeersDoesNotStartWithItAsItsOwnButASingleNodeMayUseIt() throws Exception {
+  void aNodeWithPeersStartsWithItAsItsOwnAndWarns() throws Exception {
     issuePublic("own", 30);
     LoadedConfig config = config(2, "own");
+    Logger logger = (Logger) LoggerFactory.getLogger(NodeTls.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      ConvergeNode.start(config.node(), config.raw()).stop();
+    } finally {
+      logger.detachAppender(log);
+    }
 
-    assertThatThrownBy(() -> ConvergeNode.start(config.node(), config.raw()))
-        .hasMessageContainingAll(
-            "own.crt lacks the extended key usage clientAuth", "http-certificate");
-    NodeTls.of(config.node().tls().orElseThrow()).configure(false, config.raw());
+    assertThat(List.copyOf(log.list))
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .anySatisfy(
+            line ->
+                assertThat(line)
+                    .contains(
+                        "own.crt lacks the extended key usage clientAuth", "http-certificate"));
   }
 
   @Test

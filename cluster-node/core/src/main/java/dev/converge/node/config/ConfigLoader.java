@@ -67,9 +67,10 @@ public final class ConfigLoader {
       throw new InvalidConfigException("The configuration file " + file + " cannot be read.");
     }
     try {
-      LoadedConfig loaded = load(file.toString(), Utf8Files.parse(file), overrides(), warnings);
+      LoadedConfig loaded =
+          load(file.toString(), Utf8Files.parse(file, warnings), overrides(), warnings);
       List<Problem> problems = new ArrayList<>();
-      MisplacedKeys.check(loaded.raw(), problems, warnings);
+      MisplacedKeys.check(loaded, problems, warnings);
       if (!problems.isEmpty()) {
         throw new InvalidConfigException(file.toString(), problems);
       }
@@ -452,7 +453,9 @@ public final class ConfigLoader {
             "must be \"*\" or top-level field names without '.' and '*'");
     for (String field : fields) {
       if (field.matches("\\[.*]")) {
-        rules.problem("sealed", "must be a list without quotes around it, not \"" + field + '"');
+        rules.warning(
+            "sealed",
+            "names the single field \"" + field + "\"; write a list without quotes around it");
       } else if (field.matches(".*[\\s,].*")) {
         rules.warning(
             "sealed",

@@ -157,18 +157,19 @@ final class Section {
   }
 
   /**
-   * Reads the time after which data is deleted. A unit is required.
+   * Reads the time after which data is deleted, and warns if it has no unit.
    *
    * @param plausible a shorter time other than zero gets a warning
    */
   Duration lifetime(
       String key, Duration least, Duration plausible, Duration most, String description) {
-    if (lacksUnit(key)) {
-      problem(key, "deletes data, so it must have a unit: ms, s, m (minutes), h or d");
-      return least;
-    }
     Duration time = boundedDuration(key, least, most, description);
-    if (!time.isZero() && time.compareTo(plausible) < 0) {
+    if (lacksUnit(key)) {
+      warning(
+          key,
+          ("has no unit, so it deletes data after " + time.toMillis() + " milliseconds;")
+              + " add ms, s, m (minutes), h or d");
+    } else if (!time.isZero() && time.compareTo(plausible) < 0) {
       warning(key, "deletes data after only " + time.toMillis() / 1000.0 + " s; m means minutes");
     }
     return time;

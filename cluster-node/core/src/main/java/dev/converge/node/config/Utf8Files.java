@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigParseable;
+import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigSyntax;
 import java.io.File;
 import java.io.IOException;
@@ -17,8 +18,10 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,19 +30,34 @@ import org.jspecify.annotations.Nullable;
  * data folder under such a name, and begin anew.
  *
  * @param parser what includes files once they are looked at; the parser sets it itself
+ * @param faults collects the first invalid byte of each file
  */
-record Utf8Files(@Nullable ConfigIncluder parser) implements ConfigIncluder, ConfigIncluderFile {
+record Utf8Files(@Nullable ConfigIncluder parser, List<Problem> faults)
+    implements ConfigIncluder, ConfigIncluderFile {
   private static final List<String> ENDINGS = List.of("", ".conf", ".json", ".properties");
   private static final String BYTE_ORDER_MARK = "\uFEFF";
+  private static final String REPLACEMENT = "\uFFFD";
 
   /**
-   * Parses a configuration file.
+   * Parses a configuration file. Invalid bytes in comments are harmless, and cause a warning.
    *
    * @throws ConfigException if it, or one that it includes, is not UTF-8 or not understood
    */
-  static Config parse(Path file) throws IOException {
+  static Config parse(Path file, Consumer<Problem> warnings) throws IOException {
+    Utf8Files files = new Utf8Files(null, new ArrayList<>());
+    Config config = files.read(file);
+    if (!files.faults.isEmpty()
+        && config.root().render(ConfigRenderOptions.concise()).contains(REPLACEMENT)) {
+      Problem first = files.faults.get(0);
+      throw new ConfigException.Generic(first.where() + " " + first.what());
+    }
+    files.faults.stream().distinct().forEach(warnings);
+    return config;
+  }
+
+  private Config read(Path file) throws IOException {
     ConfigParseOptions options =
-        ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(new Utf8Files(null));
+        ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(this);
     String text = text(file);
     // Elsewhere the parser skips the mark; here it would be part of the first key.
     return text.startsWith(BYTE_ORDER_MARK) && file.toString().endsWith(".properties")
@@ -49,7 +67,7 @@ record Utf8Files(@Nullable ConfigIncluder parser) implements ConfigIncluder, Con
         : ConfigFactory.parseFile(file.toFile(), options);
   }
 
-  private static String text(Path file) throws IOException {
+  private String text(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     if (bytes.length > 1 && (bytes[0] == 0 || bytes[1] == 0 || (bytes[0] & 0xFE) == 0xFE)) {
       throw new ConfigException.Generic(file + " is UTF-16; save it as UTF-8");
@@ -58,16 +76,17 @@ record Utf8Files(@Nullable ConfigIncluder parser) implements ConfigIncluder, Con
     CharBuffer text = CharBuffer.allocate(bytes.length);
     if (StandardCharsets.UTF_8.newDecoder().decode(in, text, true).isError()) {
       long line = 1 + text.flip().chars().filter(c -> c == '\n').count();
-      throw new ConfigException.Generic(
-          "%s:%d contains the byte 0x%02X, which is not UTF-8; save the file as UTF-8"
-              .formatted(file, line, bytes[in.position()]));
+      String what =
+          "contains the byte 0x%02X, which is not UTF-8; save the file as UTF-8"
+              .formatted(bytes[in.position()]);
+      faults.add(new Problem("a comment", file + ":" + line, what));
     }
-    return text.flip().toString();
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   @Override
   public ConfigIncluder withFallback(ConfigIncluder fallback) {
-    return new Utf8Files(fallback);
+    return new Utf8Files(fallback, faults);
   }
 
   @Override
@@ -87,7 +106,7 @@ record Utf8Files(@Nullable ConfigIncluder parser) implements ConfigIncluder, Con
     return ((ConfigIncluderFile) Objects.requireNonNull(parser)).includeFile(context, what);
   }
 
-  private static void check(File file) {
+  private void check(File file) {
     if (file.isFile()) {
       try {
         if (text(file.toPath()).startsWith(BYTE_ORDER_MARK)

@@ -309,7 +309,7 @@ public final class HttpServer {
           .toMultiMap()
           .forEach(
               (name, all) -> {
-                if (all.size() > 1) {
+                if (all.stream().distinct().count() > 1) {
                   throw Problem.badParameter(
                       name,
                       "query parameter '"

@@ -92,8 +92,8 @@ public final class NodeTls implements ConnectionTls {
    * @throws IllegalStateException if a certificate cannot be used; says which, and what to do
    */
   public void configure(boolean hasPeers, Config settings) {
+    own.setForPeers(hasPeers);
     try {
-      own.setForPeers(hasPeers);
       forHttp =
           settings.hasPath(HTTP_CERTIFICATE)
               ? new WatchedKeys(httpFiles(settings), () -> {})

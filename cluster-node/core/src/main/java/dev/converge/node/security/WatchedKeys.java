@@ -58,15 +58,19 @@ final class WatchedKeys {
   }
 
   /**
-   * Sets whether the certificate, and each that replaces it, must be usable between nodes.
-   *
-   * @throws IOException if the current one is not
+   * Sets whether the certificate should be usable between nodes. If it is, each that replaces it
+   * must be too. If it is not, the node can still serve clients, so that is only logged.
    */
-  void setForPeers(boolean isRequired) throws IOException {
-    if (isRequired) {
-      KeyUsages.requireForPeers(current().certificate(), files.certificate());
+  void setForPeers(boolean isWanted) {
+    isForPeers = false;
+    if (isWanted) {
+      try {
+        KeyUsages.requireForPeers(current().certificate(), files.certificate());
+        isForPeers = true;
+      } catch (IOException e) {
+        LOG.warn("Peers will reject this node's certificate: {}", e.getMessage());
+      }
     }
-    isForPeers = isRequired;
   }
 
   private Keys read() throws IOException, GeneralSecurityException {

@@ -91,9 +91,9 @@ final class DeviceRecords {
             entry -> {
               if (device.equals(DeviceRegistry.READER) && entry.isEnrolled() && !entry.revoked()) {
                 LOG.warn(
-                    "The device name '{}' is reserved for readers of live states, so this"
-                        + " device's token cannot be renewed; enroll the device under another"
-                        + " name and revoke this one",
+                    "The device name '{}' is also that of readers of live states, so /v1/devices"
+                        + " mixes their sessions; enroll the device under another name and revoke"
+                        + " this one",
                     device);
               }
               return entry;

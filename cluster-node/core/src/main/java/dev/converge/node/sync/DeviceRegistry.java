@@ -30,7 +30,7 @@ public final class DeviceRegistry implements Credentials {
   /** The type that every node hosts for the registry. */
   public static final EntityType<?, ?, ?> TYPE = DeviceEntity.TYPE;
 
-  /** The device name of all readers of live states, which only older versions enrol. */
+  /** The device name of all readers of live states. An enrolled device may share it. */
   public static final String READER = "sse-reader";
 
   /** A token names its device, so that no index by hash is needed. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,15 +32,11 @@ class ConfigSlipsTest {
       delimiter = '|',
       textBlock =
           """
-          converge.edge.telemetry.forget = 400                 | must have a unit
-          converge.edge.telemetry.forget = "400"               | must have a unit
-          converge.entities.retention = 30                     | must have a unit
-          converge.store.expiry = [{ prefix = a, after = 900 }] | must have a unit
           security.tokens-file = tokens.conf                   | did you mean converge.security.tokens-file?
           security.tls.key = a.key                             | did you mean converge.security.tls.key?
-          converge.documents.chart.sealed = "[name, chart]"    | without quotes
+          Converge.security.tokens-file = tokens.conf          | did you mean converge.security.tokens-file?
           """)
-  void aSlipThatLosesOrExposesDataIsRefused(String line, String why) {
+  void aSlipThatExposesDataIsRefused(String line, String why) {
     assertThatThrownBy(() -> load(line))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessageContainingAll("node.conf:2", why);
@@ -51,6 +48,14 @@ class ConfigSlipsTest {
       textBlock =
           """
           converge.edge.telemetry.forget = 6m              | m means minutes
+          converge.edge.telemetry.forget = 400             | deletes data after 400 milliseconds
+          converge.edge.telemetry.forget = "400"           | deletes data after 400 milliseconds
+          converge.entities.retention = 30                 | deletes data after 30 milliseconds
+          converge.store.expiry = [{ prefix = a, after = 900 }] | deletes data after 900 milliseconds
+          converge.documents.chart.sealed = "[name, chart]" | without quotes
+          Converge.edge.enabled = off                      | Converge.edge.enabled has no effect outside the converge section; did you mean converge.edge.enabled?
+          security.tokens-file = old, converge.security { tokens-file = a, idempotency-per-caller = on } | did you mean converge.security.tokens-file?
+          security.tls.dir = c, converge.security.tls { certificate = ${security.tls.dir}/a, key = b, authorities = c } | security.tls.dir has no effect
           converge.entities.ask-timeout = 5000             | read as milliseconds
           http.port = 9000                                 | did you mean converge.http.port?
           converge.documents.chart.sealed = [name chart]   | the single field "name chart"
@@ -73,6 +78,20 @@ class ConfigSlipsTest {
   void anUnambiguousSettingGetsNoWarning(String line) throws Exception {
     load(line);
     assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aRetentionWithoutAUnitIsInMilliseconds() throws Exception {
+    assertThat(load("converge.entities.retention = 604800000").entities().retention())
+        .isEqualTo(Duration.ofDays(7));
+  }
+
+  @Test
+  void aCommentInAnotherEncodingGetsAWarning() throws Exception {
+    String text = "converge.node.name = a\n# Zürich";
+    Path file = Files.writeString(folder.resolve("node.conf"), text, StandardCharsets.ISO_8859_1);
+    assertThat(ConfigLoader.load(file, warnings::add).node().name()).isEqualTo("a");
+    assertThat(warnings).singleElement().asString().contains("node.conf:2", "0xFC");
   }
 
   @Test

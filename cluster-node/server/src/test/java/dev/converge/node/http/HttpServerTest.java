@@ -178,4 +178,9 @@ class HttpServerTest {
     assertProblem(twice, ProblemType.BAD_REQUEST);
     assertThat(twice.body()).contains("'prefix' must be given once, but appears 2 times");
   }
+
+  @Test
+  void aQueryParameterMayBeRepeatedWithTheSameValue() throws Exception {
+    assertThat(server.send("GET", "/thing?prefix=c&prefix=c", "").statusCode()).isEqualTo(200);
+  }
 }

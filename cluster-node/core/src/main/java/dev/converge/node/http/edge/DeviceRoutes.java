@@ -107,7 +107,7 @@ final class DeviceRoutes {
               + " or a token listed in converge.edge.enrollers");
     }
     Fields fields = call.fields();
-    String device = ownName(fields.text("device"));
+    String device = name(fields.text("device"));
     List<String> reads = scopes(fields, "types", who.scopes().types(), "your token");
     List<String> writes = scopes(fields, "writes", reads, "'types'");
     Optional<Instant> until = until(fields, access.deviceExpiry(call.request(), who));
@@ -181,15 +181,6 @@ final class DeviceRoutes {
     return registry
         .revoke(name(call.key("device")), call.who())
         .thenApply(done -> Answers.noContent());
-  }
-
-  /** Validates the name of a device that is to be enrolled. */
-  private static String ownName(String device) {
-    if (device.equals(DeviceRegistry.READER)) {
-      throw Problem.badParameter(
-          "device", "'" + device + "' is reserved for readers of live states; choose another name");
-    }
-    return name(device);
   }
 
   private static String name(String device) {
