@@ -123,12 +123,12 @@ export class SharedDocument extends Entity {
 
   /**
    * Passes a copy of the fields to `change` and writes the resulting difference. If the document has not been loaded,
-   * loads it first, and rejects with `not-loaded` if that fails.
+   * loads it first. If that fails, `change` may only set fields; otherwise this rejects with `not-loaded`.
    * @param {(draft: Partial<F>) => void} change
    */
   update(change) {
-    return withKnown(this.tab, this.name, () => {
-      const edits = editsBy(change, this.view().value.fields);
+    return withKnown(this.tab, this.name, (guard) => {
+      const edits = editsBy((draft) => change(guard ? new Proxy(draft, guard) : draft), this.view().value.fields);
       // The node may have an array or object there, which this would wipe.
       const isBlind = !this.tab.mirror.isKnown(this.name, false);
       const replaces = edits.some((edit) => edit.op === 'set' && edit.value instanceof Object);
@@ -155,7 +155,11 @@ export class SharedDocument extends Entity {
   }
 }
 
-/** Runs a task at once if an entity is known, otherwise after loading it. @param {Tab} tab @param {Named} entity @param {() => Promise<Write> | undefined} task */
+/**
+ * Runs a task at once if an entity is known, otherwise after loading it. If no node can be reached, the task gets traps
+ * that reject whatever would depend on the unknown fields.
+ * @param {Tab} tab @param {Named} entity @param {(guard?: ProxyHandler<Json>) => Promise<Write> | undefined} task
+ */
 async function withKnown(tab, entity, task) {
   if (tab.mirror.lazy?.lacks(entity)) await tab.mirror.lazy.load([entity]);
   if (tab.mirror.isKnown(entity)) return task();
@@ -164,8 +168,11 @@ async function withKnown(tab, entity, task) {
     const { error = 'not sent by the node' } = await tab.call('sync');
     const view = tab.mirror.view(entity);
     const why = `cannot update ${entity.id}, which is not loaded (${view.error ?? error}); use patch to create it`;
-    demand(tab.mirror.isKnown(entity), why, view.code ?? 'not-loaded', Error);
-    return task();
+    if (tab.mirror.isKnown(entity)) return task();
+    const get = () => {
+      throw failure(view.code ?? 'not-loaded', why);
+    };
+    return view.code ? get() : task({ get, has: get, ownKeys: get, deleteProperty: get });
   } finally {
     release();
   }

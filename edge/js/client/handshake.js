@@ -69,7 +69,9 @@ export function namedBy(filters = []) {
 
 /** Deletes what the user may no longer read, and reloads the types that the cluster has upgraded. @param {Ledger} ledger @param {Session} session */
 export function takeWelcome(ledger, session) {
-  const { denied, want, types, limits, user = ledger.progress.user } = session.welcome;
+  // Release 3 also stored the name of a static token as the user. Only a subject stays.
+  const isSubject = offers(session, 'subjects');
+  const { denied, want, types, limits, user = ledger.progress[isSubject ? 'subject' : 'user'] } = session.welcome;
   const [isRefused, isGranted] = [namedBy(denied), namedBy(want)];
   session.deferred.clear();
   session.suspects = [];
@@ -89,6 +91,7 @@ export function takeWelcome(ledger, session) {
   const versions = { ...before, ...Object.fromEntries(Object.keys(types).map((type) => [type, types[type][1]])) };
   ledger.reload((type) => emptied.has(type) || (own(before, type) ?? versions[type]) !== versions[type]);
   ledger.advance({ user, versions, largest: limits.item });
+  if (isSubject) ledger.advance({ subject: user });
 }
 
 /** Tells why a gateway cannot read writes of a version. @param {Session} session @param {Pick<Write, 'type' | 'version'>} write */

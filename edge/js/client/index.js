@@ -322,8 +322,8 @@ export class EdgeClient {
   }
 
   /**
-   * Resumes syncing after a `wrong-user` error, and sends the queued writes as the new user. Use this when a token is
-   * replaced by one with a different name.
+   * Resumes syncing after a `wrong-user` error, and sends the queued writes as the new user. Use this when the same
+   * person has a JWT with another subject.
    */
   async acceptNewUser() {
     await this.#tab.call('resume', true);

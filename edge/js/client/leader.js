@@ -7,6 +7,9 @@ import { keyOf } from './queue.js';
 
 export const moment = () => ({ wall: Date.now(), steady: Math.round(performance.now()), chance: Math.random() });
 
+/** @param {Frame} it a frame or one of its items @returns {boolean} */
+const isDenial = (it) => it.denied || (it.problem?.code ?? it.rule) === 'not-allowed' || it.items?.some?.(isDenial);
+
 /** The shell around the machine, in the one tab that syncs. */
 export class Leader {
   /** @type {Link | undefined} */
@@ -63,7 +66,8 @@ export class Leader {
     pause: () => this.step((machine) => machine.end('paused', 'paused', 'paused')),
     resume: (acceptsNewUser = false) =>
       this.step((machine) => {
-        if (acceptsNewUser && machine.failure.code === 'wrong-user') machine.ledger.advance({ user: undefined });
+        if (acceptsNewUser && machine.failure.code === 'wrong-user')
+          machine.ledger.advance({ user: undefined, subject: undefined });
         if (machine.isAtRest) machine.connect();
       }),
     sync: () =>
@@ -229,7 +233,12 @@ export class Leader {
       opened: () => ifCurrent((machine) => machine.opened()),
       received: async (frames) => {
         if (frames.some(({ frame }) => frame === 'reset')) await this.#loadRecovery();
-        ifCurrent((machine) => machine.receive(frames));
+        const { token } = options;
+        const renewal =
+          typeof token === 'function' && frames.some(isDenial) && (await import('./renewal.js').catch(() => undefined));
+        ifCurrent((machine) =>
+          machine.receive(renewal ? renewal.review(this, machine, token, this.#link?.token, frames) : frames),
+        );
       },
       lost: (code, why, after) => ifCurrent((machine) => machine.lost(code, why, after)),
       traffic: (traffic) => this.#tab.announce('traffic', traffic),

@@ -57,7 +57,7 @@ export class Link {
   async #open({ token: given, transport, WebSocket: Socket = globalThis.WebSocket }) {
     let token;
     try {
-      token = `${(await (typeof given === 'function' ? given() : given)) || ''}`.trim();
+      this.token = token = `${(await (typeof given === 'function' ? given() : given)) || ''}`.trim();
       // The error of Headers would quote the token.
       if (/[^ -~]/.test(token)) throw new Error('control or non-ASCII character');
       if (token) this.#headers.set('Authorization', `Bearer ${token}`);

@@ -433,7 +433,7 @@ export class Machine {
     this.phase = 'idle';
     this.notSynced = setAsideOf(this, session);
     this.due = now.steady + (this.#isWanted ? 0 : settings.every);
-    session.isThrough = true;
+    session.isThrough = session.hasSynced = true;
     ledger.advance({ lastSync: now.wall });
     if (this.#isDirty || ledger.untold.size) this.#soon();
     const open = ledger.queue.open();

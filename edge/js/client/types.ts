@@ -141,7 +141,7 @@ export interface Options {
   client?: string;
   /** Node addresses, tried round-robin from a random start. The default is the page's origin. */
   gateways?: string[];
-  /** A bearer token, or a function that is called to obtain one for each connection. */
+  /** A bearer token, or a function that is called to obtain one for each connection, and while a subscription is denied. */
   token?: string | (() => string | Promise<string>);
   /** `auto` tries a WebSocket first and falls back to HTTP requests. */
   transport?: 'auto' | 'websocket' | 'http';
@@ -319,6 +319,8 @@ export interface Progress {
   history?: string;
   /** The first user that a gateway named. */
   user?: string;
+  /** `user`, if that is known to be a JWT's subject. */
+  subject?: string;
   /** The cluster's version of each type, which the states have. */
   versions?: Record<string, number>;
   /** The bytes of the largest command that the last gateway took. */
@@ -396,6 +398,8 @@ export interface Identity {
 
 export interface Session {
   welcome: Frame;
+  /** True after the first sync. From then on, the application may have a newer token than the connection. */
+  hasSynced?: boolean;
   /** The cluster's time minus the steady clock. */
   lead: number;
   /** Writes that this gateway has. */
@@ -477,7 +481,7 @@ export interface Status {
   code?: Code;
   /** The entities that were excluded from the last sync. */
   setAside?: SetAside[];
-  /** The user who owns the database, as reported by the nodes. */
+  /** The user who owns the database: the subject of the first JWT that a node has accepted. */
   user?: string;
   node?: string;
   /** The session id, which also appears in the node's log. */

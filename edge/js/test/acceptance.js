@@ -14,6 +14,9 @@ import { atNode, eventually, NODE, post } from './node.js';
 import { startProxy } from './proxy.js';
 
 const TRANSPORTS = /** @type {const} */ (['websocket', 'http']);
+const { JWT_OF_EVE = '', JWT_OF_EVE_FOR_NORTH = '', JWT_OF_MAX = '' } = process.env;
+/** No periodic sync and no poll of the token supplier comes within a test's timeout. */
+const SLOW = { debounce: 0, firstBackoff: 600_000, longestBackoff: 600_000, every: 600_000 };
 const folder = mkdtempSync(join(tmpdir(), 'converge-client-'));
 after(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
@@ -42,6 +45,13 @@ const fieldsAtNode = async (id) => (await atNode('profile', id))?.fields;
 const idsOf = (client) => client.query({ type: 'profile' }).map(({ id }) => id.slice(37));
 /** @param {InstanceType<typeof MemoryStore>} store */
 const contentsOf = async (store) => inspect(await store.load(), { depth: null });
+
+/** Returns a `fetch` that welcomes a device as a gateway of release 3 does. @param {string} user @returns {typeof fetch} */
+const asRelease3 = (user) => async (url, request) => {
+  /** @type {Json[]} */
+  const frames = await (await fetch(url, request)).json();
+  return Response.json(frames.map((frame) => (frame.frame === 'welcome' ? { ...frame, user } : frame)));
+};
 
 for (const transport of TRANSPORTS) {
   /** Runs a test with a prefix of its own. @param {string} title @param {(at: string, open: (options?: Options) => ReturnType<typeof openClient>) => Promise<void>} body */
@@ -131,29 +141,109 @@ for (const transport of TRANSPORTS) {
 
     check("queued writes are not sent in another user's name", async (at, open) => {
       const store = new MemoryStore();
-      const ada = await open({ store, token: 'token-of-ada' });
-      await ada.sync();
-      await ada.pause();
-      const write = await ada.document('profile', at).patch({ n: 1 });
-      await ada.close();
-      const bob = await open({ store, token: 'token-of-bob' });
-      await assert.rejects(bob.verdict(write), { code: 'wrong-user' });
-      assert.deepEqual([bob.status.phase, bob.status.user, (await bob.signOut()).length], ['stopped', 'ada', 1]);
+      const eve = await open({ store, token: JWT_OF_EVE });
+      await eve.sync();
+      await eve.pause();
+      const write = await eve.document('profile', at).patch({ n: 1 });
+      await eve.close();
+      const max = await open({ store, token: JWT_OF_MAX });
+      await assert.rejects(max.verdict(write), { code: 'wrong-user' });
+      assert.deepEqual([max.status.phase, max.status.user, (await max.signOut()).length], ['stopped', 'eve', 1]);
       assert.notDeepEqual(await fieldsAtNode(at), { n: 1 });
     });
 
-    check('a token of another name takes the queue over once the application accepts it', async (at, open) => {
-      let token = 'token-of-ada';
+    check('another subject takes the queue over once the application accepts it', async (at, open) => {
+      let token = JWT_OF_EVE;
       const client = await open({ token: () => token });
       await client.sync();
       await client.pause();
       await client.document('profile', at).patch({ n: 1 });
-      token = 'token-of-bob';
+      token = JWT_OF_MAX;
       await client.resume();
       assert.equal((await client.sync()).code, 'wrong-user');
       await client.acceptNewUser();
-      assert.deepEqual([(await client.sync()).code, client.status.user], [undefined, 'bob']);
+      assert.deepEqual([(await client.sync()).code, client.status.user], [undefined, 'max']);
       assert.deepEqual(await fieldsAtNode(at), { n: 1 });
+    });
+
+    for (const [title, bound, tokens, outcomes] of /** @type {const} */ ([
+      ['a rotated token is not another user', undefined, ['token-of-ada', 'token-of-bob'], ['nobody', 'nobody']],
+      [
+        'a subject owns the database across static tokens',
+        undefined,
+        ['token-of-ada', JWT_OF_EVE, 'token-of-bob', JWT_OF_MAX],
+        ['nobody', 'eve', 'eve', 'wrong-user'],
+      ],
+      ['a token name that release 3 stored is dropped', 'ada', ['token-of-bob', JWT_OF_EVE], ['nobody', 'eve']],
+      [
+        'a subject that release 3 stored stays',
+        'eve',
+        [JWT_OF_MAX, JWT_OF_EVE, 'token-of-ada'],
+        ['wrong-user', 'eve', 'eve'],
+      ],
+    ]))
+      check(title, async (_, open) => {
+        const store = new MemoryStore();
+        if (bound) {
+          const client = await open({ store, transport: 'http', fetch: asRelease3(bound) });
+          await client.sync();
+          assert.equal(client.status.user, bound);
+          await client.close();
+        }
+        const found = [];
+        for (const token of tokens) {
+          const client = await open({ store, token });
+          found.push((await client.sync()).code ?? client.status.user ?? 'nobody');
+          await client.close();
+        }
+        assert.deepEqual(found, outcomes);
+      });
+
+    check('a new subscription gets the newest token', async (at, open) => {
+      await patch(`${at}c`, { n: 1 });
+      let token = JWT_OF_EVE_FOR_NORTH;
+      const client = await open({ token: () => token, settings: SLOW });
+      await client.sync();
+      token = JWT_OF_EVE;
+      await client.want({ type: 'profile', prefix: at });
+      assert.deepEqual([(await client.sync()).code, idsOf(client), client.status.setAside], [undefined, ['c'], []]);
+    });
+
+    check(
+      'a denied subscription starts when the supplier has a wider token, and only then reconnects',
+      async (at, open) => {
+        await patch(`${at}c`, { n: 1 });
+        let [token, calls] = [JWT_OF_EVE_FOR_NORTH, 0];
+        const supplier = () => {
+          calls++;
+          return token;
+        };
+        const client = await open({ token: supplier });
+        await client.want({ type: 'profile', prefix: at });
+        await client.sync();
+        const [{ session, setAside }, before] = [client.status, calls];
+        await eventually(() => calls >= before + 3, true);
+        assert.deepEqual([client.status.session, setAside[0]?.code], [session, 'not-allowed']);
+        token = JWT_OF_EVE;
+        await eventually(() => [idsOf(client), client.status.setAside], [['c'], []]);
+      },
+    );
+
+    check('a write or read is denied only to the newest token', async (at, open) => {
+      let token = 'token-of-reader';
+      const client = await open({ token: () => token, settings: SLOW });
+      /** @param {string} id @param {number} value */
+      const add = (id, value) => client.document('profile', id).edit({ op: 'increment', path: 'n', value });
+      await client.want({ type: 'profile', prefix: `north/${at}` });
+      await client.sync();
+      assert.equal((await client.verdict(await add(`north/${at}`, 10))).rule, 'not-allowed');
+      await client.sync();
+      token = 'token-of-north';
+      await Promise.all([add(`north/${at}`, 1), add(`north/${at}`, 2)]);
+      assert.deepEqual([(await client.sync()).code, await fieldsAtNode(`north/${at}`)], [undefined, { n: 3 }]);
+      await patch(at, { n: 1 });
+      token = 'token-of-ada';
+      assert.deepEqual((await client.document('profile', at).read()).fields, { n: 1 });
     });
 
     check('a missing token has a code, and the sync goes on with the next one', async (at, open) => {

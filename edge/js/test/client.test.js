@@ -159,6 +159,14 @@ test('update rejects while a document is unknown, unless this device has written
   await assert.rejects(clear, { code: 'not-loaded' });
 });
 
+test('an update that only sets fields needs no loaded document', async () => {
+  const job = (await open()).document('job', 'a');
+  for (const change of [Object.keys, (/** @type {object} */ draft) => Reflect.deleteProperty(draft, 'n')])
+    await assert.rejects(job.update(change), { code: 'not-loaded' });
+  await job.update((draft) => Object.assign(draft, { done: true }));
+  assert.deepEqual(job.view().value.fields, { done: true });
+});
+
 test('a database belongs to one user, until a sign-out that reports unsent writes', async () => {
   const store = new MemoryStore();
   const first = await open({ store, user: 'ada' });

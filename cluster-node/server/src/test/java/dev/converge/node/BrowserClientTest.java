@@ -3,6 +3,7 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.nimbusds.jwt.JWTClaimsSet;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.AccessConfig;
@@ -18,6 +19,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
+import dev.converge.node.security.jwt.Issuer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,11 +61,28 @@ class BrowserClientTest {
   @Test
   void the_client_passes_the_acceptance_suite_over_both_transports() throws Exception {
     assumeNpmPackages();
-    NodeConfig config = withUsers(folder);
-    try (RestorableNode node = new RestorableNode(config)) {
-      run(
-          Map.of("CONVERGE_URL", "http://" + config.http(), "CONTROL_URL", node.controlUrl()),
-          "acceptance.js");
+    try (Issuer issuer = new Issuer()) {
+      NodeConfig config = withUsers(folder);
+      AccessConfig access = config.access();
+      AccessConfig withJwts =
+          new AccessConfig(
+              access.tokensFile(),
+              Optional.of(issuer.config()),
+              access.withoutToken(),
+              access.exposed(),
+              access.audit());
+      JWTClaimsSet narrow =
+          issuer.claims().subject("eve").claim("converge_types", "profile:north/").build();
+      try (RestorableNode node = new RestorableNode(config.toBuilder().access(withJwts).build())) {
+        run(
+            Map.of(
+                "CONVERGE_URL", "http://" + config.http(),
+                "CONTROL_URL", node.controlUrl(),
+                "JWT_OF_EVE", issuer.token("eve", "write"),
+                "JWT_OF_EVE_FOR_NORTH", issuer.sign(narrow),
+                "JWT_OF_MAX", issuer.token("max", "write")),
+            "acceptance.js");
+      }
     }
   }
 

@@ -306,6 +306,11 @@ public final class Gateway implements AutoCloseable {
       return handshakes.answer(exchange, hello).thenApply(List::of);
     }
     OpenSession open = exchange.session;
+    // A long poll shows that the device is idle, so no transfer is interrupted.
+    boolean isIdle = frame instanceof Frame.Got got && got.delay() > 0;
+    if (open != null && isIdle && open.needsNewToken(node.now())) {
+      sessions.end(open, Sessions.UNKNOWN);
+    }
     return open == null || open.end() != null
         ? say(exchange.noSession)
         : frames.answer(exchange, open, frame);

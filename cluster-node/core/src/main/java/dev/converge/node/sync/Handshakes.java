@@ -131,6 +131,9 @@ final class Handshakes {
     if (who.user().isPresent()) {
       can.add(Capabilities.GROUPS);
     }
+    if (!who.isAnybody()) {
+      can.add(Capabilities.SUBJECTS);
+    }
     if (node.hasFiles()) {
       can.add(Capabilities.FILES);
     }
@@ -186,7 +189,7 @@ final class Handshakes {
         types.remember(),
         capabilities(who),
         scoped.denied(),
-        who.isAnybody() || who.device().isPresent() ? null : who.name());
+        who.isSubject() || who.user().isPresent() ? who.name() : null);
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.security.access.Principal;
@@ -22,6 +23,9 @@ final class OpenSession {
 
   /** A device has one poll, and for a moment the one that it has given up. */
   private static final int MAX_POLLS = 4;
+
+  /** See {@link #needsNewToken}. */
+  private static final long TOKEN_AGE_MILLIS = 10_000;
 
   private final String id;
   private final Principal who;
@@ -119,6 +123,17 @@ final class OpenSession {
 
   void denies(boolean something) {
     denies = something;
+  }
+
+  /**
+   * Returns whether the device should reconnect, in case its application has a token with wider
+   * scopes by now. A client of release 2 does not notice denials, so it would never do so itself.
+   */
+  boolean needsNewToken(long now) {
+    return denies
+        && now - since >= TOKEN_AGE_MILLIS
+        && !can(Capabilities.PROBLEMS)
+        && !DeviceRecord.isReader(device(), who);
   }
 
   /** Returns {@link Checkpoint#scopes} for the checkpoints of this session. */

@@ -44,7 +44,11 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
       out.writeString(user.id()).writeVarint(user.groups().size());
       user.groups().forEach(out::writeString);
     }
-    return out.writeBytes(message).toByteArray();
+    out.writeBytes(message);
+    if (who.isSubject()) {
+      out.writeByte(1); // at the end, where release 3 ignores it
+    }
+    return out.toByteArray();
   }
 
   /** Reads what {@link #encode} gave; throws an unchecked exception for anything else. */
@@ -67,7 +71,9 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
             format == WITH_USER
                 ? Optional.of(new User(in.readString(), Set.copyOf(strings(in))))
                 : Optional.empty());
-    return new RelayedMessage(id, node, session, who, in.readBytes());
+    byte[] message = in.readBytes();
+    boolean isSubject = in.remaining() > 0 && in.readByte() == 1;
+    return new RelayedMessage(id, node, session, who.withSubject(isSubject), message);
   }
 
   private static List<String> strings(BinaryReader in) {

@@ -38,6 +38,7 @@ final class BrokerCluster implements AutoCloseable {
   static final Duration LIMIT = Duration.ofMinutes(2);
   static final String OPERATOR = "token-of-the-operator";
   static final String READER = "token-of-a-reader";
+  static final String NORTH = "token-of-the-north";
   static final String GATEWAY = "converge_gateway";
 
   /** Timers longer than {@link #LIMIT}, so that no test passes by a device's periodic sync. */
@@ -60,7 +61,10 @@ final class BrokerCluster implements AutoCloseable {
     authority.issueClient("client");
     Files.write(
         folder.resolve("tokens"),
-        List.of(token("all", Role.OPERATE, OPERATOR), token("reader", Role.READ, READER)));
+        List.of(
+            token("all", Role.OPERATE, Scopes.ALL, OPERATOR),
+            token("reader", Role.READ, Scopes.ALL, READER),
+            token("north", Role.WRITE, new Scopes(List.of(), List.of("note:north/")), NORTH)));
     Files.write(
         folder.resolve("passwords"),
         Stream.of(GATEWAY, "ann", "bob", "van", "kim").map(user -> user + ":secret").toList());
@@ -72,8 +76,8 @@ final class BrokerCluster implements AutoCloseable {
     startNode(1);
   }
 
-  private static String token(String name, Role role, String secret) {
-    return Token.of(new Principal(name, role, Scopes.ALL, Optional.empty()), secret).line();
+  private static String token(String name, Role role, Scopes scopes, String secret) {
+    return Token.of(new Principal(name, role, scopes, Optional.empty()), secret).line();
   }
 
   void run(String command) throws Exception {

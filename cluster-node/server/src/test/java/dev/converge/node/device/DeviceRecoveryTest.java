@@ -19,8 +19,6 @@ import dev.converge.edge.client.Written;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.SetAside;
 import dev.converge.edge.client.core.Status;
-import dev.converge.edge.client.core.SyncError;
-import dev.converge.edge.client.store.StoreException;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
@@ -142,7 +140,7 @@ class DeviceRecoveryTest {
   static void startFirst() throws Exception {
     Files.write(
         folder.resolve("tokens"),
-        Stream.of("operator", "ada", "bob")
+        Stream.of("operator", "ada")
             .map(name -> new Principal(name, Role.OPERATE, Scopes.ALL, Optional.empty()))
             .map(who -> Token.of(who, "token-of-" + who.name()).line())
             .toList());
@@ -296,33 +294,6 @@ class DeviceRecoveryTest {
         assertThat(phone.sync().join().error()).isNull();
         assertThat(jobs(phone)).containsExactly("wanted/1");
       }
-    }
-  }
-
-  @Test
-  void a_folder_belongs_to_one_user_until_that_signs_out() throws Exception {
-    EdgeConfig ada = device("shared");
-    EdgeConfig bob = ada.credential("token-of-bob");
-    try (EdgeClient phone = EdgeClient.open(ada)) {
-      settle(phone);
-      phone.pause();
-      phone.document("job", "of-ada").patch(Map.of("title", "a private note of Ada"));
-    }
-    assertThatThrownBy(() -> EdgeClient.open(bob.device("of-bob")))
-        .isInstanceOf(StoreException.class)
-        .hasMessageContaining("belongs to the device 'shared'");
-    try (EdgeClient phone = EdgeClient.open(bob)) {
-      await(() -> phone.stopped().isPresent());
-      assertThat(phone.status().error()).extracting(SyncError::code).isEqualTo("wrong-user");
-      assertThat(phone.signOut()).extracting(QueuedWrite::id).containsExactly("of-ada");
-      assertThat(phone.queue().all()).isEmpty();
-    }
-    assertThat(folder.resolve("shared")).isEmptyDirectory();
-    try (EdgeClient phone = EdgeClient.open(bob.device("of-bob"))) {
-      phone.want("job", "of-");
-      settle(phone);
-      assertThat(phone.status().user()).isEqualTo("bob");
-      assertThat(jobs(phone)).isEmpty();
     }
   }
 

@@ -126,6 +126,22 @@ abstract class TransportContract {
   }
 
   @Test
+  void aDeniedSubscriptionStartsWhenTheSupplierHasAWiderToken() throws Exception {
+    String wanted = prefix + "widened-";
+    cluster().ask(0, "POST", "/v1/entities/note/" + wanted, "{'command':'patch','fields':{'a':1}}");
+    AtomicReference<String> token = new AtomicReference<>(BrokerCluster.NORTH);
+    try (EdgeClient ann = EdgeClient.open(device("ann").credential(token::get))) {
+      ann.want("note", wanted);
+      awaitSync(ann);
+      assertThat(ann.status().setAside()).hasSize(1);
+
+      token.set(BrokerCluster.OPERATOR);
+      await("the note").until(() -> !ann.entities("note", wanted).isEmpty());
+      assertThat(ann.status().setAside()).isEmpty();
+    }
+  }
+
+  @Test
   void aWriteOutsideTheScopeAffectsNoOther() throws Exception {
     String enrolment = "{'device':'kim','types':['note:%snorth/']}".formatted(prefix);
     String token =

@@ -12,6 +12,7 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.PrincipalJson;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import java.time.Instant;
@@ -107,5 +108,11 @@ class SessionRelayTest {
     assertThat(new RelayedMessage(7, "n", "s", who, new byte[] {'[', ']'}).encode())
         .isEqualTo(bytes);
     assertThat(RelayedMessage.decode(bytes).who()).isEqualTo(who);
+
+    Principal subject = who.withSubject(true);
+    byte[] longer = new RelayedMessage(7, "n", "s", subject, new byte[] {'[', ']'}).encode();
+    assertThat(longer).startsWith(bytes).hasSize(bytes.length + 1);
+    assertThat(RelayedMessage.decode(longer).who()).isEqualTo(subject);
+    assertThat(PrincipalJson.read(PrincipalJson.write(subject))).isEqualTo(subject);
   }
 }

@@ -237,8 +237,6 @@ class TelemetryOverHttpTest {
     }
     try (EdgeTelemetry sensor =
         EdgeTelemetry.open(device("south-1").credential(ALL), TelemetryOptions.DEFAULT)) {
-      await().atMost(LIMIT).until(() -> sensor.client().stopped().isPresent());
-      sensor.client().acceptNewUser();
       assertThat(sensor.flush()).succeedsWithin(LIMIT);
     }
     assertThat(query("south-1")).hasSize(1);

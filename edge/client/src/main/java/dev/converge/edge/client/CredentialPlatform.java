@@ -1,16 +1,26 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.store.SqlDatabase;
 import java.io.File;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A platform together with the application's token supplier. {@link EdgeConfig} keeps the supplier
+ * A platform together with the application's token supplier and user. {@link EdgeConfig} keeps them
  * here because a public record cannot gain a component.
  */
-record CredentialPlatform(Platform base, BearerToken token) implements Platform {
-  static Platform baseOf(Platform platform) {
-    return platform instanceof CredentialPlatform with ? with.base : platform;
+record CredentialPlatform(Platform base, @Nullable Supplier<String> token, @Nullable String user)
+    implements Platform {
+  static CredentialPlatform of(Platform platform) {
+    return platform instanceof CredentialPlatform with
+        ? with
+        : new CredentialPlatform(platform, null, null);
+  }
+
+  /** Returns {@code base} itself if there is nothing to add. */
+  static Platform of(Platform base, @Nullable Supplier<String> token, @Nullable String user) {
+    Platform plain = of(base).base;
+    return token == null && user == null ? plain : new CredentialPlatform(plain, token, user);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Self;
+import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.Damage;
 import dev.converge.edge.client.store.DeviceFolder;
@@ -37,6 +38,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An offline-first client that stores entities on a device. Writes are stored locally and are
@@ -54,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class EdgeClient implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EdgeClient.class);
   private static final int NAME_BITS = 48;
   private static final int NAME_BASE = 36;
 
@@ -73,6 +77,15 @@ public final class EdgeClient implements AutoCloseable {
   private volatile Frame.@Nullable Problem stopped;
 
   EdgeClient(EdgeConfig config, DeviceStore store, Transport transport, @Nullable Damage damage) {
+    this(config, store, transport, null, damage);
+  }
+
+  private EdgeClient(
+      EdgeConfig config,
+      DeviceStore store,
+      Transport transport,
+      @Nullable BearerToken supplied,
+      @Nullable Damage damage) {
     this.damage = damage;
     this.folder = config.folder();
     this.types = new DeviceTypes(config);
@@ -91,7 +104,7 @@ public final class EdgeClient implements AutoCloseable {
                     Capabilities.HISTORY,
                     Capabilities.PATCH,
                     Capabilities.PROBLEMS));
-    this.loop = new Loop(config, types, self, store, transport, this::hear);
+    this.loop = new Loop(config, types, self, store, transport, supplied, this::hear);
     Shown shown = new Shown(loop);
     this.reads = new Reads(loop, shown, types, config.levels(), callbacks);
     this.writes = new Writes(loop, types, shown, reads, callbacks);
@@ -113,25 +126,25 @@ public final class EdgeClient implements AutoCloseable {
    * Opens the local database and starts syncing in the background.
    *
    * @throws StoreException if the database cannot be read, the storage key is wrong, the database
-   *     belongs to a device with a different name, or another process is using it
+   *     belongs to another {@linkplain EdgeConfig#user user}, or another process is using it
    */
   public static EdgeClient open(EdgeConfig config) {
-    return open(config, config.transport());
+    BearerToken token = config.token();
+    return open(config, config.transport(token), config.supplier() == null ? null : token);
   }
 
   /** Opens a client like {@link #open(EdgeConfig)}, but with a custom transport. */
   public static EdgeClient open(EdgeConfig config, Transport transport) {
+    return open(config, transport, null);
+  }
+
+  private static EdgeClient open(
+      EdgeConfig config, Transport transport, @Nullable BearerToken supplied) {
     DeviceStore store = openStore(config);
     try {
       Damage damage = store instanceof SqliteStore sqlite ? sqlite.damage() : null;
-      EdgeClient client = new EdgeClient(config, store, transport, damage);
-      if (config.device() != null && !config.device().equals(client.device())) {
-        throw new StoreException(
-            (config.folder() + " belongs to the device '" + client.device() + "', not '")
-                + (config.device()
-                    + "'; use another directory, or open it as its owner and sign out"),
-            null);
-      }
+      EdgeClient client = new EdgeClient(config, store, transport, supplied, damage);
+      client.claim(config);
       if (client.attachments != null) {
         client.attachments.start();
       }
@@ -140,6 +153,28 @@ public final class EdgeClient implements AutoCloseable {
     } catch (RuntimeException e) {
       store.close();
       throw e;
+    }
+  }
+
+  /** Compares the configured user and device name with those that the directory has stored. */
+  private void claim(EdgeConfig config) {
+    String user = config.namedUser();
+    String owner = loop.state().facts().owner();
+    if (user != null && owner == null) {
+      loop.request(new Input.Claim(user), null);
+    } else if (user != null && !user.equals(owner)) {
+      throw new StoreException(
+          (folder + " belongs to the user '" + owner + "', not '" + user + "'; ")
+              + "use another directory, or open it as its owner and sign out",
+          null);
+    }
+    if (config.device() != null && !config.device().equals(device())) {
+      LOG.warn(
+          "{} belongs to the device '{}', so the name '{}' is ignored; to start a new device, use"
+              + " another directory or sign out first",
+          folder,
+          device(),
+          config.device());
     }
   }
 
@@ -495,8 +530,8 @@ public final class EdgeClient implements AutoCloseable {
 
   /**
    * Transfers the local data and the unsent writes to the user of the current token, and resumes
-   * syncing unless the client is paused. Use this when a token is replaced by one with a different
-   * name. When a different person takes over the device, use {@link #signOut} instead.
+   * syncing unless the client is paused. Use this when the same person has a JWT with another
+   * subject. When a different person takes over the device, use {@link #signOut} instead.
    */
   public void acceptNewUser() {
     loop.request(new Input.AcceptNewUser(), null);

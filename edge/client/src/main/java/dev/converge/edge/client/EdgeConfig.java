@@ -200,7 +200,7 @@ public record EdgeConfig(
     return with(
         next -> {
           next.credential = token;
-          next.platform = CredentialPlatform.baseOf(platform);
+          next.platform = CredentialPlatform.of(platform, null, namedUser());
         });
   }
 
@@ -210,15 +210,24 @@ public record EdgeConfig(
    *
    * @param token called on a background thread for each request or connection, so it should cache
    *     the token. It may block. If it throws, the attempt fails with the code {@code
-   *     unauthenticated} and is retried with backoff
+   *     unauthenticated} and is retried with backoff. It is also called with backoff while a
+   *     subscription is denied, and the client reconnects when the token changes
    */
   public EdgeConfig credential(Supplier<String> token) {
-    Platform base = CredentialPlatform.baseOf(platform);
     return with(
         next -> {
           next.credential = null;
-          next.platform = new CredentialPlatform(base, new BearerToken(token));
+          next.platform = CredentialPlatform.of(platform, token, namedUser());
         });
+  }
+
+  /**
+   * Returns a copy for a signed-in user. The data directory belongs to the first user that is named
+   * this way, and {@link EdgeClient#open} throws for any other. Use it if several people share a
+   * device and have static tokens; the subject of a JWT is checked without it.
+   */
+  public EdgeConfig user(String name) {
+    return with(next -> next.platform = CredentialPlatform.of(platform, supplier(), name));
   }
 
   /** Returns a copy that trusts only the CA certificates in the given PEM file. */
@@ -280,7 +289,7 @@ public record EdgeConfig(
   public EdgeConfig platform(Platform other) {
     Platform kept =
         platform instanceof CredentialPlatform with
-            ? new CredentialPlatform(CredentialPlatform.baseOf(other), with.token())
+            ? CredentialPlatform.of(other, with.token(), with.user())
             : other;
     return with(next -> next.platform = kept);
   }
@@ -315,13 +324,21 @@ public record EdgeConfig(
     return with(next -> next.sealed.put(type, sealing));
   }
 
+  @Nullable Supplier<String> supplier() {
+    return CredentialPlatform.of(platform).token();
+  }
+
+  @Nullable String namedUser() {
+    return CredentialPlatform.of(platform).user();
+  }
+
   BearerToken token() {
-    return platform instanceof CredentialPlatform with ? with.token() : BearerToken.of(credential);
+    Supplier<String> supplier = supplier();
+    return supplier == null ? BearerToken.of(credential) : new BearerToken(supplier);
   }
 
   /** Creates the transport that the gateways' addresses call for. */
-  Transport transport() {
-    BearerToken token = token();
+  Transport transport(BearerToken token) {
     if (gateways.stream().anyMatch(Broker::isAddress)) {
       return new MqttTransport(token, gateways, authorities);
     }

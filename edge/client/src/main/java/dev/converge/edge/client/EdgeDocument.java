@@ -1,6 +1,7 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
@@ -10,9 +11,11 @@ import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.node.entity.PathEdit;
 import dev.converge.node.entity.PathEdits;
 import dev.converge.node.json.Json;
+import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -86,9 +89,9 @@ public final class EdgeDocument extends EdgeEntity {
    * edits. Returns an empty value if nothing changed.
    *
    * @throws RefusedException with the code {@code not-loaded} if the document has not been
-   *     {@linkplain View#isKnown loaded} yet. This does not apply if its id comes from {@link
-   *     EdgeClient#newId}, or if the device has already written to it and the change replaces no
-   *     array or object
+   *     {@linkplain View#isKnown loaded} yet, and the change reads or removes a field or replaces
+   *     an array or object. It may read fields once the device has written to the document, and do
+   *     anything if the id comes from {@link EdgeClient#newId}
    */
   public Optional<Written> update(Consumer<ObjectNode> change) {
     return client.locked(
@@ -96,11 +99,12 @@ public final class EdgeDocument extends EdgeEntity {
           View view = view();
           JsonNode before = view.value().path("fields");
           boolean isBlind = !view.isKnown() && !name.id().contains(client.author() + ".");
+          ObjectNode after = Json.object();
           if (isBlind && view.pending() == 0) {
-            throw notLoaded();
+            after.setAll(assignedBy(change));
+          } else {
+            change.accept(after.setAll(fields(before.deepCopy())));
           }
-          ObjectNode after = Json.object().setAll(fields(before.deepCopy()));
-          change.accept(after);
           Commands.checked(after);
           List<PathEdit> edits = PathEdits.between(fields(before), fields(after));
           if (isBlind && edits.stream().anyMatch(EdgeDocument::replacesContainer)) {
@@ -108,6 +112,25 @@ public final class EdgeDocument extends EdgeEntity {
           }
           return edits.isEmpty() ? Optional.empty() : Optional.of(edit(edits));
         });
+  }
+
+  /** Returns the fields that a change sets. Its result must not depend on the unknown ones. */
+  private Map<String, JsonNode> assignedBy(Consumer<ObjectNode> change) {
+    Map<String, JsonNode> assigned = new TreeMap<>();
+    Map<String, JsonNode> writeOnly =
+        new AbstractMap<>() {
+          @Override
+          public @Nullable JsonNode put(String field, JsonNode value) {
+            return assigned.put(field, value);
+          }
+
+          @Override
+          public Set<Map.Entry<String, JsonNode>> entrySet() {
+            throw notLoaded(); // AbstractMap implements every other operation with this
+          }
+        };
+    change.accept(new ObjectNode(JsonNodeFactory.instance, writeOnly));
+    return assigned;
   }
 
   private static boolean replacesContainer(PathEdit edit) {

@@ -12,6 +12,7 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.DeviceStore;
 import dev.converge.edge.client.store.KeyTable;
@@ -45,6 +46,9 @@ final class Loop implements Transport.Listener {
   private final Transport transport;
   private final Arrivals arrivals;
 
+  /** Null unless the transport's token comes from the application's supplier. */
+  private final @Nullable TokenWatch tokenWatch;
+
   /** Called under the lock, while the store still has what the news is about. */
   private final Consumer<News> listener;
 
@@ -68,6 +72,7 @@ final class Loop implements Transport.Listener {
       Function<String, Self> self,
       DeviceStore store,
       Transport transport,
+      @Nullable BearerToken supplied,
       Consumer<News> listener) {
     this.settings = config.settings();
     this.platform = config.platform();
@@ -79,6 +84,7 @@ final class Loop implements Transport.Listener {
     this.listener = listener;
     this.state = load();
     this.log = new SyncLog(state.self().device());
+    this.tokenWatch = supplied == null ? null : new TokenWatch(supplied, settings, this);
   }
 
   private DeviceState load() {
@@ -271,7 +277,7 @@ final class Loop implements Transport.Listener {
 
   @Override
   public void opened(long link) {
-    take(new Input.Opened(link, transport.keepsOrder(link)));
+    take(new Input.Opened(link, transport.keepsOrder(link), tokenWatch != null));
   }
 
   @Override
@@ -293,7 +299,12 @@ final class Loop implements Transport.Listener {
       refused(link, SyncError.STORAGE_FAILED, String.valueOf(e.getMessage()), 0);
       return;
     }
-    frames.forEach(log::received);
+    for (Frame frame : frames) {
+      log.received(frame);
+      if (frame instanceof Frame.Welcome welcome && tokenWatch != null) {
+        tokenWatch.welcomed(welcome.denied());
+      }
+    }
     take(new Input.Received(link, frames));
   }
 
@@ -315,6 +326,9 @@ final class Loop implements Transport.Listener {
   /** Closes transport and store; {@code last} runs under the lock just before, the first time. */
   void close(Runnable last) {
     transport.close();
+    if (tokenWatch != null) {
+      tokenWatch.close();
+    }
     synchronized (this) {
       if (!isClosed) {
         try {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param error the cause of the last failed attempt; null after a successful sync
  * @param setAside the entities, prefixes and types that were excluded from syncing in the last
  *     session
- * @param user the user who owns the device's data; null until a gateway has reported one
+ * @param user the user who owns the device's data: the subject of the first JWT that a gateway has
+ *     accepted, or null
  */
 public record SyncStatus(
     Phase phase, @Nullable SyncError error, List<SetAside> setAside, @Nullable String user) {

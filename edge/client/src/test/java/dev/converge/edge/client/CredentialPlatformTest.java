@@ -26,7 +26,7 @@ class CredentialPlatformTest {
     EdgeConfig config = EdgeConfig.in(new File("unused")).credential(() -> "a").platform(other);
 
     CredentialPlatform both = (CredentialPlatform) config.platform();
-    assertThat(both.token().get()).isEqualTo("a");
+    assertThat(config.token().get()).isEqualTo("a");
     assertThat(both.base()).isSameAs(other);
     assertThat(config.credential("b").platform()).isSameAs(other);
   }

@@ -17,6 +17,7 @@ import dev.converge.edge.client.store.JdbcDatabase;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.SqlDatabase;
 import dev.converge.edge.client.store.StorageFullException;
+import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
 import dev.converge.edge.protocol.EntityState;
@@ -283,6 +284,48 @@ class SafeApiTest {
       assertRefused(() -> phone.document("note", "n").update(addLine), "not-loaded", "note/n");
       assertThat(phone.document("note", phone.newId("")).update(addLine)).isPresent();
     }
+  }
+
+  @Test
+  void an_update_that_only_sets_fields_needs_no_loaded_document() {
+    gateway.isThere = false;
+    try (EdgeClient phone = open()) {
+      EdgeDocument note = phone.document("note", "n");
+      Consumer<ObjectNode> count = fields -> fields.put("n", fields.path("n").asInt() + 1);
+      assertRefused(() -> note.update(count), "not-loaded", "note/n");
+      assertRefused(() -> note.update(fields -> fields.remove("n")), "not-loaded", "note/n");
+      assertRefused(() -> note.update(fields -> fields.putArray("tags")), "not-loaded", "note/n");
+      assertThat(note.update(fields -> fields.put("done", true))).isPresent();
+      assertThat(note.view().value().path("fields")).hasToString("{\"done\":true}");
+    }
+  }
+
+  private static EdgeClient offline(EdgeConfig config) {
+    ScriptedGateway absent = new ScriptedGateway(item -> Verdict.applied(item.name(), PLACE));
+    absent.isThere = false;
+    return EdgeClient.open(config, absent);
+  }
+
+  @Test
+  void a_directory_keeps_its_device_name_when_it_is_opened_under_another() {
+    try (EdgeClient phone = offline(config().device("first"))) {
+      phone.document("note", "n").patch(TEA);
+    }
+    try (EdgeClient phone = offline(config().device("second"))) {
+      assertThat(phone.device()).isEqualTo("first");
+      assertThat(phone.queue().unsent()).hasSize(1);
+    }
+  }
+
+  @Test
+  void a_directory_belongs_to_the_user_that_the_application_names() {
+    offline(config()).close();
+    offline(config().user("ada").credential("a")).close();
+    assertThatThrownBy(() -> offline(config().user("bob").credential(() -> "b")))
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("belongs to the user 'ada', not 'bob'");
+    offline(config().user("ada")).signOut();
+    offline(config().user("bob")).close();
   }
 
   @Test

@@ -46,6 +46,12 @@ public final class Capabilities {
   /** The gateway's node stores attachments. */
   public static final String FILES = "files";
 
+  /**
+   * The caller is authenticated, and {@link Frame.Welcome#user} is present only if it is a JWT's
+   * subject. Gateways of release 3 also report the name of a static token there.
+   */
+  public static final String SUBJECTS = "subjects";
+
   /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
   public static final String SUBPROTOCOL = "converge-sync.1";
 

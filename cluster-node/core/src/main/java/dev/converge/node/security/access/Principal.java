@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param until when that ends; empty for never
  * @param device the enrolled device whose own token this is; such a token is for syncing only
  * @param user present if the caller is subject to the {@link AccessRules}; a copy must keep it
+ * @param isSubject whether the name is a JWT's subject, which outlives the token. The name of a
+ *     static token or a certificate changes with each rotation
  */
 public record Principal(
     String name,
@@ -25,7 +27,19 @@ public record Principal(
     Scopes scopes,
     Optional<Instant> until,
     Optional<String> device,
-    Optional<User> user) {
+    Optional<User> user,
+    boolean isSubject) {
+  /** Creates a principal whose name is not a JWT's subject. */
+  public Principal(
+      String name,
+      Role role,
+      Scopes scopes,
+      Optional<Instant> until,
+      Optional<String> device,
+      Optional<User> user) {
+    this(name, role, scopes, until, device, user, false);
+  }
+
   /** Creates a principal that is not subject to access rules. */
   public Principal(
       String name, Role role, Scopes scopes, Optional<Instant> until, Optional<String> device) {
@@ -58,7 +72,12 @@ public record Principal(
 
   /** Returns the same caller with another role. */
   public Principal withRole(Role other) {
-    return new Principal(name, other, scopes, until, device, user);
+    return new Principal(name, other, scopes, until, device, user, isSubject);
+  }
+
+  /** Returns the same caller, as the subject of a JWT or not. */
+  public Principal withSubject(boolean is) {
+    return new Principal(name, role, scopes, until, device, user, is);
   }
 
   /** Returns whether the caller is anonymous. */

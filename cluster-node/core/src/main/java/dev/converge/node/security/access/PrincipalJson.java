@@ -26,7 +26,7 @@ public final class PrincipalJson {
     who.until().ifPresent(until -> node.put("until", until.toString()));
     who.device().ifPresent(device -> node.put("device", device));
     who.user().ifPresent(user -> node.put("user", user.id()).set("groups", array(user.groups())));
-    return node;
+    return who.isSubject() ? node.put("subject", true) : node;
   }
 
   /**
@@ -41,7 +41,8 @@ public final class PrincipalJson {
         new Scopes(strings(node, "keys"), strings(node, "types")),
         text(node, "until").map(Instant::parse),
         text(node, "device"),
-        text(node, "user").map(id -> new User(id, Set.copyOf(strings(node, "groups")))));
+        text(node, "user").map(id -> new User(id, Set.copyOf(strings(node, "groups")))),
+        node.path("subject").asBoolean());
   }
 
   private static ArrayNode array(Collection<String> strings) {

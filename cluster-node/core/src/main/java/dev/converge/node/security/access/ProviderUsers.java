@@ -29,7 +29,13 @@ public record ProviderUsers(Credentials provider, Predicate<String> isTaken)
     String name = who.name();
     return name.startsWith(PREFIX) || name.startsWith(DEVICE) || isTaken.test(name)
         ? new Principal(
-            PREFIX + name, who.role(), who.scopes(), who.until(), who.device(), who.user())
+            PREFIX + name,
+            who.role(),
+            who.scopes(),
+            who.until(),
+            who.device(),
+            who.user(),
+            who.isSubject())
         : who;
   }
 }

@@ -42,6 +42,11 @@ final class Claims {
    * @throws RefusedException if it names nobody, or allows nothing; says which claim is missing
    */
   Principal principal(Map<String, Object> claims, Instant until) throws RefusedException {
+    return permissions(claims, until)
+        .withSubject(claims.get("sub") instanceof String sub && !sub.isBlank());
+  }
+
+  private Principal permissions(Map<String, Object> claims, Instant until) throws RefusedException {
     String name = name(claims);
     checkOverage(name, claims, List.of(config.roles(), config.keys(), config.types()));
     List<String> roles = texts(claims, config.roles(), " ").orElse(List.of());

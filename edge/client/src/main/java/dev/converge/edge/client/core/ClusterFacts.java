@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import org.jspecify.annotations.Nullable;
 
@@ -11,31 +12,50 @@ import org.jspecify.annotations.Nullable;
  * @param commandLimit the size in bytes of the largest write that the last gateway accepts; 0 if
  *     unknown
  * @param access the user's groups at the checkpoint; null without access rules
+ * @param subject {@code user}, if that is known to be a JWT's subject. Release 3 also stored the
+ *     name of a static token as the user
+ * @param owner the user that the application has named, or null
  */
 public record ClusterFacts(
     @Nullable String history,
     @Nullable String user,
     int commandLimit,
-    Frame.@Nullable Access access) {
+    Frame.@Nullable Access access,
+    @Nullable String subject,
+    @Nullable String owner) {
   /** The facts of a device that has never connected. */
   public static final ClusterFacts NONE = new ClusterFacts(null, null, 0);
 
-  /** Creates facts without groups. */
+  /** Creates facts without groups, subject and owner. */
   public ClusterFacts(@Nullable String history, @Nullable String user, int commandLimit) {
-    this(history, user, commandLimit, null);
+    this(history, user, commandLimit, null, null, null);
   }
 
   /** Returns a copy with other groups. */
   public ClusterFacts withAccess(Frame.@Nullable Access next) {
-    return new ClusterFacts(history, user, commandLimit, next);
+    return new ClusterFacts(history, user, commandLimit, next, subject, owner);
   }
 
   ClusterFacts history(String next) {
-    return new ClusterFacts(next, user, commandLimit, access);
+    return new ClusterFacts(next, user, commandLimit, access, subject, owner);
   }
 
+  ClusterFacts ownedBy(String next) {
+    return new ClusterFacts(history, user, commandLimit, access, subject, next);
+  }
+
+  ClusterFacts withoutUser() {
+    return new ClusterFacts(history, null, commandLimit, access, null, owner);
+  }
+
+  /** Takes a welcome that names no other user. It drops a user that was only a token's name. */
   ClusterFacts welcomed(Frame.Welcome welcome) {
-    return new ClusterFacts(
-        history, user == null ? welcome.user() : user, welcome.limits().item(), access);
+    int limit = welcome.limits().item();
+    if (!welcome.can().contains(Capabilities.SUBJECTS)) {
+      return new ClusterFacts(
+          history, user == null ? welcome.user() : user, limit, access, subject, owner);
+    }
+    String next = welcome.user() == null ? subject : welcome.user();
+    return new ClusterFacts(history, next, limit, access, next, owner);
   }
 }

@@ -90,7 +90,7 @@ public final class DeviceSync {
       wake(turn, wake.isWanted());
     } else if (input instanceof Input.Opened opened) {
       if (opened.link() == turn.link && turn.phase == Phase.CONNECTING) {
-        turn.connection = new Link(opened.keepsOrder(), 0, false);
+        turn.connection = Link.of(opened);
         Messages.hello(turn);
       }
     } else if (input instanceof Input.Lost lost) {
@@ -108,10 +108,14 @@ public final class DeviceSync {
       end(turn, new SyncError(SyncError.PAUSED, ""));
       turn.go(Phase.PAUSED);
     } else if (input instanceof Input.AcceptNewUser) {
-      turn.facts =
-          new ClusterFacts(
-              turn.facts.history(), null, turn.facts.commandLimit(), turn.facts.access());
+      turn.facts = turn.facts.withoutUser();
       if (turn.phase != Phase.PAUSED) {
+        begin(turn);
+      }
+    } else if (input instanceof Input.Claim claim) {
+      turn.facts = turn.facts.ownedBy(claim.owner());
+    } else if (input instanceof Input.NewToken) {
+      if (turn.phase == Phase.IDLE) {
         begin(turn);
       }
     } else if (input instanceof Input.Resume) {

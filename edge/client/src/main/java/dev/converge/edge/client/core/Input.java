@@ -38,8 +38,14 @@ public sealed interface Input {
    * A newly opened connection.
    *
    * @param keepsOrder whether its messages reach one gateway once and in the order sent
+   * @param hasSuppliedToken whether the next connection may get another token
    */
-  record Opened(long link, boolean keepsOrder) implements Input {
+  record Opened(long link, boolean keepsOrder, boolean hasSuppliedToken) implements Input {
+    /** Reports a connection whose token is fixed. */
+    public Opened(long link, boolean keepsOrder) {
+      this(link, keepsOrder, false);
+    }
+
     /** Reports a connection that may repeat and reorder messages. */
     public Opened(long link) {
       this(link, false);
@@ -103,6 +109,12 @@ public sealed interface Input {
 
   /** The application gives the device's data to the user that the next gateway names. */
   record AcceptNewUser() implements Input {}
+
+  /** The application names the user that the device's data belongs to. */
+  record Claim(String owner) implements Input {}
+
+  /** The application has another token than the connection. */
+  record NewToken() implements Input {}
 
   /** No sync until {@link Resume}. */
   record Pause() implements Input {}

@@ -12,24 +12,49 @@ import java.util.List;
  * @param isCaughtUp whether the last states came without {@link Frame.Changes#more}
  * @param suspects the states that the gateway is to confirm, as the sums of their groups differ
  * @param holdsAsk the request that has named the first suspects; 0 for none
+ * @param token whether the application may have a newer token than the connection
  */
 record Link(
     boolean keepsOrder,
     long firstAsk,
     boolean isCaughtUp,
     List<EntityName> suspects,
-    long holdsAsk) {
-  static final Link NONE = new Link(false, 0, false);
+    long holdsAsk,
+    Token token) {
+  static final Link NONE = new Link(false, 0, false, List.of(), 0, Token.FIXED);
 
-  Link(boolean keepsOrder, long firstAsk, boolean isCaughtUp) {
-    this(keepsOrder, firstAsk, isCaughtUp, List.of(), 0);
+  /** The age of a connection's token. */
+  enum Token {
+    /** The application has no supplier. */
+    FIXED,
+    /** It was supplied for the sync in progress. */
+    FRESH,
+    /** It was supplied for an earlier sync. */
+    AGED
+  }
+
+  static Link of(Input.Opened opened) {
+    Token token = opened.hasSuppliedToken() ? Token.FRESH : Token.FIXED;
+    return new Link(opened.keepsOrder(), 0, false, List.of(), 0, token);
+  }
+
+  /** Returns the connection after a repeated hello. */
+  Link greeted(long nextAsk) {
+    return new Link(keepsOrder, nextAsk, false, List.of(), 0, token);
+  }
+
+  /** Returns the connection after a sync. */
+  Link synced() {
+    return token == Token.FRESH
+        ? new Link(keepsOrder, firstAsk, isCaughtUp, suspects, holdsAsk, Token.AGED)
+        : this;
   }
 
   Link caughtUp(boolean is) {
-    return new Link(keepsOrder, firstAsk, is, suspects, holdsAsk);
+    return new Link(keepsOrder, firstAsk, is, suspects, holdsAsk, token);
   }
 
   Link suspecting(List<EntityName> names, long ask) {
-    return new Link(keepsOrder, firstAsk, isCaughtUp, List.copyOf(names), ask);
+    return new Link(keepsOrder, firstAsk, isCaughtUp, List.copyOf(names), ask, token);
   }
 }

@@ -58,7 +58,7 @@ final class Messages {
    */
   static void helloAgain(Turn turn, Session session) {
     if (turn.connection.keepsOrder() && session.can(Capabilities.HISTORY)) {
-      turn.connection = new Link(true, turn.counter + 1, false);
+      turn.connection = turn.connection.greeted(turn.counter + 1);
       turn.session = session.polling(0, 0);
       hello(turn);
     } else {
@@ -78,6 +78,8 @@ final class Messages {
         }
       } else if (frame instanceof Frame.Reset reset) {
         Divergence.reset(turn, reset);
+        return;
+      } else if (Renewal.retries(turn, frame)) {
         return;
       } else if (frame instanceof Frame.Welcome welcome) {
         if (turn.phase == Phase.HANDSHAKE) {

@@ -140,6 +140,7 @@ final class Rounds {
   private static void finish(Turn turn) {
     turn.failures = 0;
     turn.health = turn.health.synced();
+    turn.connection = turn.connection.synced();
     turn.lastSync = turn.now.wall();
     Removals.scrubDenied(turn);
     Groups.forgetAbsent(turn);

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** The source of a device's current token. No message of this class contains the token. */
 public final class BearerToken {
   private final Supplier<? extends @Nullable String> supplier;
+  private volatile @Nullable String last;
 
   /** Asks {@code supplier} for each request or connection. */
   public BearerToken(Supplier<? extends @Nullable String> supplier) {
@@ -19,6 +20,23 @@ public final class BearerToken {
 
   /** Returns the token, or the empty string for none. Blocks for as long as the supplier does. */
   public String get() throws UnavailableException {
+    String token = supplied();
+    last = token;
+    return token;
+  }
+
+  /**
+   * Returns whether the supplier has a usable token that differs from the last one of {@link #get}.
+   */
+  public boolean hasChanged() {
+    try {
+      return !supplied().equals(last);
+    } catch (UnavailableException e) {
+      return false; // the connection still works with the old one
+    }
+  }
+
+  private String supplied() throws UnavailableException {
     String token;
     try {
       token = supplier.get();

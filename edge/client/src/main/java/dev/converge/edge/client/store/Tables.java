@@ -106,12 +106,17 @@ final class Tables {
     return new ClusterFacts(
         database.value(READ_META, "history"),
         database.value(READ_META, "user"),
-        limit == null ? 0 : Integer.parseInt(limit));
+        limit == null ? 0 : Integer.parseInt(limit),
+        null,
+        database.value(READ_META, "subject"),
+        database.value(READ_META, "owner"));
   }
 
   static void writeFacts(SqlDatabase database, ClusterFacts facts) {
     database.execute(WRITE_META, "history", facts.history());
     database.execute(WRITE_META, "user", facts.user());
+    database.execute(WRITE_META, "subject", facts.subject());
+    database.execute(WRITE_META, "owner", facts.owner());
     database.execute(WRITE_META, "commandLimit", String.valueOf(facts.commandLimit()));
   }
 

@@ -1,0 +1,66 @@
+package dev.converge.edge.client;
+
+import dev.converge.edge.client.core.Input;
+import dev.converge.edge.client.core.Phase;
+import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.shell.BearerToken;
+import dev.converge.edge.protocol.Filter;
+import java.util.List;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A poll of the application's token supplier, with back-off, while a subscription is denied. It has
+ * its own thread, because the supplier may block. Thread-safe.
+ */
+final class TokenWatch {
+  private final BearerToken token;
+  private final Settings settings;
+  private final Loop loop;
+  private final ScheduledThreadPoolExecutor timer = Threads.single("converge-token");
+
+  private List<Filter> denied = List.of();
+  private int checks;
+  private @Nullable ScheduledFuture<?> next;
+
+  /** Creates a watch for the token that the loop's transport uses. */
+  TokenWatch(BearerToken token, Settings settings, Loop loop) {
+    this.token = token;
+    this.settings = settings;
+    this.loop = loop;
+  }
+
+  /** Takes the denials of a welcome. The back-off continues if a new token has changed nothing. */
+  synchronized void welcomed(List<Filter> nowDenied) {
+    if (!nowDenied.equals(denied)) {
+      denied = nowDenied;
+      checks = 0;
+      schedule();
+    }
+  }
+
+  private synchronized void schedule() {
+    if (next != null) {
+      next.cancel(false);
+    }
+    if (!denied.isEmpty() && !timer.isShutdown()) {
+      long wait = settings.backoff(++checks, ThreadLocalRandom.current().nextDouble());
+      next = timer.schedule(this::check, wait, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void check() {
+    // A reconnection would interrupt a sync, and an offline device gets a new token anyway.
+    if (loop.state().phase() == Phase.IDLE && token.hasChanged()) {
+      loop.take(new Input.NewToken());
+    }
+    schedule();
+  }
+
+  synchronized void close() {
+    timer.shutdownNow();
+  }
+}

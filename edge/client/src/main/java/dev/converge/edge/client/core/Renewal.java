@@ -1,0 +1,64 @@
+package dev.converge.edge.client.core;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The second attempt at what an old token is denied. A connection keeps its token for hours, while
+ * the user may gain scopes or a role. So a denial counts only if the token is fresh; otherwise the
+ * device reconnects, which asks the application's supplier, and repeats the request.
+ */
+final class Renewal {
+  private Renewal() {}
+
+  /** Reconnects if the frame denies something to an old token, and returns whether it did. */
+  static boolean retries(Turn turn, Frame frame) {
+    Session session = turn.session;
+    if (session == null || turn.connection.token() != Link.Token.AGED) {
+      return false;
+    }
+    boolean isDenial =
+        frame instanceof Frame.Verdicts verdicts
+            ? takesBack(turn, session, verdicts)
+            : isNewDenial(session, frame);
+    if (isDenial) {
+      DeviceSync.begin(turn);
+    }
+    return isDenial;
+  }
+
+  private static boolean isNewDenial(Session session, Frame frame) {
+    if (frame instanceof Frame.Welcome welcome) {
+      return !session.welcome().denied().containsAll(welcome.denied());
+    }
+    Frame.Problem problem = frame instanceof Frame.Answer answer ? answer.problem() : null;
+    return problem != null && problem.code().equals(Frame.Problem.NOT_ALLOWED);
+  }
+
+  /** Returns the denied writes of a batch to the queue, and takes the other verdicts. */
+  private static boolean takesBack(Turn turn, Session session, Frame.Verdicts verdicts) {
+    // An access rule may deny one write to an entity and accept the next, which must not pass it.
+    if (verdicts.batch() != session.batch() || session.can(Capabilities.GROUPS)) {
+      return false;
+    }
+    List<Verdict> others = new ArrayList<>();
+    for (Verdict verdict : verdicts.items()) {
+      Queued write = turn.queue.find(verdict.name());
+      Long tried = write == null ? null : session.flying().get(write.seq());
+      if (write != null && tried != null && Frame.Problem.NOT_ALLOWED.equals(verdict.rule())) {
+        turn.put(write.notTaken(tried));
+      } else {
+        others.add(verdict);
+      }
+    }
+    if (others.size() == verdicts.items().size()) {
+      return false;
+    }
+    Uploads.verdicts(turn, session, others);
+    Applier.safe(turn, verdicts.safe());
+    return true;
+  }
+}
