@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +86,7 @@ final class LagWatch {
 
   /** Starts the rounds, and returns the action that stops them. */
   Runnable start(CompletableFuture<Throwable> ended) {
-    Worker worker = new Worker("access-lag", 1, ended);
+    ThreadScheduler worker = new ThreadScheduler("access-lag", 1, ended);
     worker.repeat(Duration.ZERO, TICK, this::tick);
     return worker::shutdown;
   }

@@ -10,7 +10,7 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ sealed class LocalPartitions implements Partitions permits WorkerPartitions {
   private final List<PartitionSlot> slots;
   private final CompletableFuture<Void> over;
   private final CompletableFuture<Throwable> ended;
-  private final Worker worker;
+  private final ThreadScheduler worker;
 
   /** Whether a partition can close while the node runs. */
   private final boolean reopens;
@@ -102,7 +102,7 @@ sealed class LocalPartitions implements Partitions permits WorkerPartitions {
                 number -> new PartitionSlot(layout.id(number), journals, () -> closed(number)))
             .toList();
     states = OpenPartitions.none(layout.count(), reason);
-    worker = new Worker("converge-partitions", THREADS, ended);
+    worker = new ThreadScheduler("converge-partitions", THREADS, ended);
     worker.setKeepAliveTime(1, TimeUnit.SECONDS);
     worker.allowCoreThreadTimeOut(true);
   }
@@ -294,7 +294,7 @@ sealed class LocalPartitions implements Partitions permits WorkerPartitions {
 
   private synchronized void later(Duration delay, Runnable task) {
     if (!isStopping) {
-      worker.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      worker.later(delay, task);
     }
   }
 

@@ -5,7 +5,7 @@ import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.threads.Daemon;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
@@ -35,7 +35,7 @@ final class PluginActors {
   private final NodeSetup setup;
   private final NodeWiring wiring;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
-  private final Worker thread = new Worker("converge-plugin-actors", 1, ended);
+  private final ThreadScheduler thread = new ThreadScheduler("converge-plugin-actors", 1, ended);
   private volatile @Nullable ActorCluster cluster;
 
   /** Confined to the thread. */

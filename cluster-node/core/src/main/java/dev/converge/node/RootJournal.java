@@ -6,7 +6,7 @@ import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ final class RootJournal implements AutoCloseable {
   private final JournalGroup group;
   private final CompletableFuture<Void> over;
   private final CompletableFuture<Throwable> ended;
-  private final Worker worker;
+  private final ThreadScheduler worker;
   private @Nullable JournalDatabase database;
 
   /**
@@ -42,7 +42,7 @@ final class RootJournal implements AutoCloseable {
     this.group = group;
     this.over = over;
     this.ended = ended;
-    this.worker = new Worker("converge-root-journal", 1, ended);
+    this.worker = new ThreadScheduler("converge-root-journal", 1, ended);
   }
 
   void serve(JournalBinding binding) {

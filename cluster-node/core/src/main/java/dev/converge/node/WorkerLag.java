@@ -3,7 +3,7 @@ package dev.converge.node;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ final class WorkerLag {
 
   /** Starts the rounds, and returns the action that stops them. */
   Runnable start(CompletableFuture<Throwable> ended) {
-    Worker worker = new Worker("access-lag", 1, ended);
+    ThreadScheduler worker = new ThreadScheduler("access-lag", 1, ended);
     worker.repeat(Duration.ZERO, LagWatch.TICK, () -> hosted.values().forEach(LagWatch::tick));
     return worker::shutdown;
   }

@@ -4,7 +4,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.Leases;
 import dev.converge.node.region.RegionProvider;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ final class Attendance {
   private final String worker;
   private final Supplier<ClusterSeat> seats;
   private final Roster roster;
-  private final Worker thread;
+  private final ThreadScheduler thread;
   private volatile ClusterSeat seat;
   private volatile long renewedAt;
   private volatile boolean isLeaving;
@@ -67,7 +67,7 @@ final class Attendance {
       roster.close();
       throw e;
     }
-    this.thread = new Worker("converge-region", 1, parts.ended());
+    this.thread = new ThreadScheduler("converge-region", 1, parts.ended());
     thread.repeat(Duration.ZERO, TICK, this::tick);
   }
 

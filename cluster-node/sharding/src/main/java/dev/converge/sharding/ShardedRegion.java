@@ -12,7 +12,7 @@ import dev.converge.pekko.region.Region.Hold;
 import dev.converge.pekko.region.Region.Request;
 import dev.converge.pekko.region.Region.Service;
 import dev.converge.pekko.region.Region.WorkerState;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.sharding.Message.Outcome;
 import dev.converge.sharding.Services.Result;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ final class ShardedRegion implements RegionMember {
   private final Services services;
   private final Exchange.Ends ends;
   private final Calls calls;
-  private final Worker timer;
+  private final ThreadScheduler timer;
   private final Map<String, Supplier<String>> suppliers = new ConcurrentHashMap<>();
   private volatile @Nullable Attendance attendance;
 
@@ -74,7 +74,7 @@ final class ShardedRegion implements RegionMember {
             () -> seat().filter(it -> !lacksDatabase()).map(it -> it.exchange),
             parts.executor(),
             Runtime.getRuntime().maxMemory() / 8);
-    timer = new Worker("converge-region-reports", 1, parts.ended());
+    timer = new ThreadScheduler("converge-region-reports", 1, parts.ended());
   }
 
   @Override

@@ -15,7 +15,7 @@ import dev.converge.pekko.peer.LinkSettings;
 import dev.converge.pekko.peer.PeerLink;
 import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.replication.MembershipSide;
-import dev.converge.pekko.replication.ReplicationLoop;
+import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.TaskGroup;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Forms;
@@ -43,6 +43,7 @@ import org.slf4j.LoggerFactory;
 @Deprecated
 public final class Replication implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
+  private static final Duration STOP_LOOP = Duration.ofSeconds(2);
   private static final Duration STOP_READS = Duration.ofSeconds(2);
 
   private final ReplicaHome home;
@@ -50,7 +51,7 @@ public final class Replication implements AutoCloseable {
   private final CompletableFuture<Throwable> ended;
   private final SharedResources shared;
   private final boolean ownsShared;
-  private final ReplicationLoop loop;
+  private final SerialExecutor loop;
   private final TaskGroup blocking;
   private final PeerLink link;
   private final Replicas replicas;
@@ -153,7 +154,7 @@ public final class Replication implements AutoCloseable {
             blocking,
             settings.link(),
             new Random(seeds.nextLong()),
-            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+            loop::millis,
             clock.wallMillis(),
             shared.links());
     this.replicas =
@@ -236,6 +237,9 @@ public final class Replication implements AutoCloseable {
     }
     // The loop first: the callbacks of the failed requests must not run beside one of its tasks.
     loop.close();
+    if (!loop.awaitIdle(STOP_LOOP)) {
+      LOG.warn("timed out waiting for a replication task");
+    }
     link.close();
     replicas.failRequests();
     blocking.close();

@@ -7,11 +7,11 @@ import dev.converge.pekko.journal.JournalLease;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.LinkGroup;
-import dev.converge.pekko.replication.ReplicationLoop;
 import dev.converge.pekko.threads.BlockingPool;
+import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.TaskGroup;
+import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.threads.Ticker;
-import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * them, which it closes without affecting the others. Threads start on demand. Thread-safe.
  */
 public final class SharedResources implements AutoCloseable {
+  private static final String LOOP = "converge-replication";
   private static final int IO_THREADS = 4;
   private static final int IO_THREADS_PER_PARTITION = 3;
   private static final Duration SLOW_IO = Duration.ofMillis(100);
@@ -40,12 +41,9 @@ public final class SharedResources implements AutoCloseable {
   private final EntityResources entities;
   private final LinkGroup links;
 
-  /** Differs between nodes, so that their periodic work is not in step. */
-  private final long origin = System.nanoTime();
-
-  private final List<Worker> loops = new ArrayList<>();
+  private final List<ThreadScheduler> loops = new ArrayList<>();
   private final AtomicInteger nextLoop = new AtomicInteger();
-  private final Worker timer;
+  private final ThreadScheduler timer;
   private final Ticker polls;
   private final BlockingPool io;
   private final BlockingPool housekeeping;
@@ -73,12 +71,12 @@ public final class SharedResources implements AutoCloseable {
         isWorker ? JournalGroup.leased(layout, lease.orElseThrow()) : new JournalGroup(layout);
     this.entities = new EntityResources(budget, layout.count());
     this.links = new LinkGroup(layout.count());
+    ThreadScheduler timers = new ThreadScheduler("converge-timer", 1, ended);
+    long origin = timers.nanoTime(); // differs between nodes, so that their work is not in step
     int cores = Runtime.getRuntime().availableProcessors();
     for (int i = 0; i < Math.min(cores, layout.count()); i++) {
-      loops.add(new Worker(ReplicationLoop.THREAD, 1, ended));
+      loops.add(new ThreadScheduler(LOOP, 1, origin, ended));
     }
-    Worker timers = new Worker("converge-timer", 1, ended);
-    timers.setRemoveOnCancelPolicy(true);
     this.timer = timers;
     this.polls = new Ticker(task -> startPolling(timers, task));
     this.io = new BlockingPool("converge-replication-io", IO_THREADS, SLOW_IO, timers);
@@ -91,7 +89,7 @@ public final class SharedResources implements AutoCloseable {
     return isWorker;
   }
 
-  private static Runnable startPolling(Worker timer, Runnable task) {
+  private static Runnable startPolling(ThreadScheduler timer, Runnable task) {
     Future<?> polling =
         timer.scheduleWithFixedDelay(task, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     return () -> polling.cancel(false);
@@ -122,9 +120,9 @@ public final class SharedResources implements AutoCloseable {
   }
 
   /** Returns a replica's loop, on the next thread in turn. */
-  ReplicationLoop loop(ReplicaId replica, CompletableFuture<Throwable> ended) {
-    Worker thread = loops.get(Math.floorMod(nextLoop.getAndIncrement(), loops.size()));
-    return ReplicationLoop.on(ReplicationLoop.THREAD + label(replica), thread, origin, ended);
+  SerialExecutor loop(ReplicaId replica, CompletableFuture<Throwable> ended) {
+    ThreadScheduler thread = loops.get(Math.floorMod(nextLoop.getAndIncrement(), loops.size()));
+    return new SerialExecutor(LOOP + label(replica), thread, thread, ended);
   }
 
   /** Returns a replica's executor for the database calls of replication. */
@@ -156,7 +154,7 @@ public final class SharedResources implements AutoCloseable {
   /** Stops all threads. Close every partition first. */
   @Override
   public void close() {
-    loops.forEach(Worker::shutdownNow);
+    loops.forEach(ThreadScheduler::shutdownNow);
     io.close();
     housekeeping.close();
     timer.shutdownNow();

@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.cluster.ClusterView.MemberView;
 import dev.converge.node.lifecycle.PekkoManifests;
 import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,7 +57,7 @@ public final class ActorCluster implements AutoCloseable {
   private final Config settings;
   private final Consumer<ActorSystem<Void>> program;
   private final Optional<ClassLoader> loader;
-  private final Worker thread;
+  private final ThreadScheduler thread;
   private volatile ActorSystem<Void> system;
 
   /** Nodes that had a system when they were asked last. */
@@ -80,7 +80,7 @@ public final class ActorCluster implements AutoCloseable {
     this.nodes = nodes;
     this.settings = settings;
     this.program = program;
-    this.thread = new Worker(NAME, 1, ended);
+    this.thread = new ThreadScheduler(NAME, 1, ended);
     this.system = begin();
   }
 

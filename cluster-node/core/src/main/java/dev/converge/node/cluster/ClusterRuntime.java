@@ -10,7 +10,7 @@ import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class ClusterRuntime implements AutoCloseable {
   private final PeerSearch search;
   private final PeerDirectory directory;
   private final Introduction introduction;
-  private final Worker timer;
+  private final ThreadScheduler timer;
   private volatile Supplier<List<MemberView>> actors = List::of;
 
   /** Confined to the timer. */
@@ -68,7 +68,7 @@ public final class ClusterRuntime implements AutoCloseable {
     this.search = new PeerSearch(config, connections, http, faults);
     this.directory = new PeerDirectory(config, hasHttp, questions, partitions.region());
     this.introduction = new Introduction(config, partitions, secret, connections, http);
-    this.timer = new Worker("converge-discovery", 1, ended);
+    this.timer = new ThreadScheduler("converge-discovery", 1, ended);
   }
 
   /** Begins to look for the peers, without waiting for them. */

@@ -5,7 +5,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.membership.Replicas;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class HealthMonitor implements AutoCloseable {
   private final IntPredicate isElsewhere;
   private final StoreCondition store;
   private final CompletableFuture<Throwable> ended;
-  private final Worker worker;
+  private final ThreadScheduler worker;
   private volatile Optional<DiskSpace> disk = Optional.empty();
   private volatile boolean isDiskFull;
   private volatile boolean isHeapFull;
@@ -75,7 +75,7 @@ public final class HealthMonitor implements AutoCloseable {
     this.closedBecause = closedBecause;
     this.store = store;
     this.ended = ended;
-    this.worker = new Worker("converge-health", 1, ended);
+    this.worker = new ThreadScheduler("converge-health", 1, ended);
     sample();
     partitions.onOpen(partition -> partition.replicas().suspendWrites(refusal(isDiskFull)));
     worker.repeat(INTERVAL, INTERVAL, this::sample);

@@ -7,7 +7,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class HostedIndexes {
    *
    * @param bytes the heap for the waiting changes of all partitions
    */
-  void start(Function<PartitionId, Path> folders, Worker updates, long bytes) {
+  void start(Function<PartitionId, Path> folders, ThreadScheduler updates, long bytes) {
     PartitionLayout layout = partitions.layout();
     if (partitions.region().isPresent()) {
       // A worker that has crashed may never host these partitions again.
@@ -70,7 +70,7 @@ final class HostedIndexes {
             attach(partition, folders.apply(partition.id()), updates, bytes / layout.count()));
   }
 
-  private void attach(Partition partition, Path folder, Worker updates, long bytes) {
+  private void attach(Partition partition, Path folder, ThreadScheduler updates, long bytes) {
     int number = partition.id().number();
     Optional<IndexHandover> handover =
         partitions

@@ -7,7 +7,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -36,11 +36,11 @@ public final class IndexService implements Indexes, AutoCloseable {
   private final Partitions partitions;
   private final HostedIndexes hosted;
   private final Optional<RegionProgress> others;
-  private final Worker updates;
-  private final Worker queries;
+  private final ThreadScheduler updates;
+  private final ThreadScheduler queries;
 
   /** Waits for other workers. On the threads of queries, two workers could wait for each other. */
-  private final Worker callers;
+  private final ThreadScheduler callers;
 
   /**
    * An entry of an index {@linkplain IndexDefinition#byTime by time}.
@@ -64,12 +64,11 @@ public final class IndexService implements Indexes, AutoCloseable {
       MemoryBudget budget,
       CompletableFuture<Throwable> ended) {
     this.partitions = partitions;
-    this.updates = new Worker("converge-indexes", 1, ended);
-    updates.setRemoveOnCancelPolicy(true);
+    this.updates = new ThreadScheduler("converge-indexes", 1, ended);
     updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     int threads = Math.max(MIN_QUERY_THREADS, Runtime.getRuntime().availableProcessors());
-    this.queries = new Worker("converge-index-queries", threads, ended);
-    this.callers = new Worker("converge-index-calls", 2 * threads, ended);
+    this.queries = new ThreadScheduler("converge-index-queries", threads, ended);
+    this.callers = new ThreadScheduler("converge-index-calls", 2 * threads, ended);
     this.hosted = new HostedIndexes(definitions, partitions);
     hosted.start(folders, updates, budget.bytes(MemoryBudget.Share.QUEUES) / 2);
     this.others = partitions.region().map(region -> RegionProgress.exchange(region, hosted));

@@ -5,7 +5,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -45,7 +45,8 @@ final class PartitionIndexes implements StateReader.Observer {
   private final List<IndexedType> types;
   private final Set<String> typeNames;
   private final PendingChanges pending;
-  private final NextRun next;
+  private final ThreadScheduler worker;
+  private final Runnable nextRun = this::run;
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
   private volatile @Nullable IndexFile file;
@@ -60,7 +61,7 @@ final class PartitionIndexes implements StateReader.Observer {
   private @Nullable IndexUpdater updater;
   private boolean hasTakenOver;
   private final Set<String> repaired = new HashSet<>();
-  private long savedAt = System.nanoTime();
+  private long savedAt;
 
   /** The changes of states so far: those by rows, and the number of the others. */
   private record Progress(VersionVector rows, long invalidations) {
@@ -82,7 +83,7 @@ final class PartitionIndexes implements StateReader.Observer {
       Path folder,
       Optional<IndexHandover> handover,
       List<IndexedType> types,
-      Worker worker,
+      ThreadScheduler worker,
       long maxBytes) {
     this.partition = partition;
     this.journal = partition.database();
@@ -91,7 +92,8 @@ final class PartitionIndexes implements StateReader.Observer {
     this.types = types;
     this.typeNames = types.stream().map(IndexedType::name).collect(Collectors.toSet());
     this.pending = new PendingChanges(typeNames, maxBytes);
-    this.next = new NextRun(worker, this::run);
+    this.worker = worker;
+    this.savedAt = worker.nanoTime();
   }
 
   /** Starts following the journal, and opens the file in the background. */
@@ -125,7 +127,7 @@ final class PartitionIndexes implements StateReader.Observer {
 
   private void schedule(boolean isUrgent) {
     if (!isClosed) {
-      next.within(isUrgent && failure == null ? Duration.ZERO : PAUSE);
+      worker.within(isUrgent && failure == null ? Duration.ZERO : PAUSE, nextRun);
     }
   }
 
@@ -204,9 +206,9 @@ final class PartitionIndexes implements StateReader.Observer {
     if (!isRetrying) {
       reached = new Progress(present.upTo(), batch.invalidations());
     }
-    if (System.nanoTime() - savedAt > SAVE_NANOS) {
+    if (worker.nanoTime() - savedAt > SAVE_NANOS) {
       present.saveProgress();
-      savedAt = System.nanoTime();
+      savedAt = worker.nanoTime();
     }
     return isBuilding || isRetrying || !present.upTo().covers(batch.to());
   }

@@ -1,7 +1,7 @@
 package dev.converge.node.region;
 
 import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -37,7 +37,7 @@ public final class Leases implements AutoCloseable {
   private final DatabaseAddress server;
   private final String owner;
   private final ServerConnection connection;
-  private final Worker thread;
+  private final ThreadScheduler thread;
 
   // Guarded by this.
   private final Map<String, Held> held = new HashMap<>();
@@ -107,7 +107,7 @@ public final class Leases implements AutoCloseable {
     this.server = server;
     this.owner = owner;
     this.connection = new ServerConnection(server);
-    this.thread = new Worker("converge-leases", 1, ended);
+    this.thread = new ThreadScheduler("converge-leases", 1, ended);
     thread.repeat(RENEWAL, RENEWAL, this::renew);
   }
 

@@ -3,6 +3,7 @@ package dev.converge.node.store;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ final class Expirer implements AutoCloseable {
   private final @Nullable StoreDatabase database;
   private final LongSupplier millis;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
-  private final Lane timer;
+  private final SerialExecutor timer;
 
   private Set<String> others;
   private long lookedAt;

@@ -3,6 +3,7 @@ package dev.converge.node.store;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ final class Follower {
   private final StoreCalls calls;
   private final RegionReads reads;
   private final RegionLists lists;
-  private final Lane lane;
+  private final SerialExecutor lane;
   private final Audience audience = new Audience();
 
   /** The keys to read, each with the subscriptions that wait for its first value. */
@@ -69,7 +70,8 @@ final class Follower {
 
   private long readAt;
 
-  Follower(int partition, StoreCalls calls, RegionReads reads, RegionLists lists, Lane lane) {
+  Follower(
+      int partition, StoreCalls calls, RegionReads reads, RegionLists lists, SerialExecutor lane) {
     this.partition = partition;
     this.calls = calls;
     this.reads = reads;
@@ -139,7 +141,7 @@ final class Follower {
                 // The outage may have begun at the end of the poll's wait.
                 failed(polledAt + POLL.toMillis(), error);
               }
-              lane.after(error == null ? COALESCING : RETRY, this::poll);
+              lane.later(error == null ? COALESCING : RETRY, this::poll);
             },
             lane);
   }
@@ -178,7 +180,7 @@ final class Follower {
       lane.execute(this::read);
     } catch (RuntimeException e) {
       failed(readAt, e);
-      lane.after(RETRY, this::read);
+      lane.later(RETRY, this::read);
     }
   }
 

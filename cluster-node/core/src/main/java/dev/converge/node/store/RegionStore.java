@@ -6,6 +6,7 @@ import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,8 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     export = new RegionExport(calls);
     Follower.serve(calls);
     for (int partition = 0; partition < count; partition++) {
-      Lane lane = threads.following("the store's subscriptions in partition " + partition);
+      SerialExecutor lane =
+          threads.following("the store's subscriptions in partition " + partition);
       followers.add(new Follower(partition, calls, reads, lists, lane));
     }
   }

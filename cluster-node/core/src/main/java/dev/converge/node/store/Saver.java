@@ -7,6 +7,7 @@ import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.journal.CommitPace;
 import dev.converge.pekko.journal.FencedException;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class Saver implements AutoCloseable {
   private final StoreDatabase database;
   private final Consumer<List<Part>> tell;
   private final Duration checkInterval;
-  private final Lane lane;
+  private final SerialExecutor lane;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CommitPace pace = new CommitPace();
@@ -253,7 +254,7 @@ final class Saver implements AutoCloseable {
 
   private void pause() {
     isPaused = true;
-    lane.after(
+    lane.later(
         RETRY,
         () -> {
           isPaused = false;

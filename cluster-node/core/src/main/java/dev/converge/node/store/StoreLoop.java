@@ -11,6 +11,7 @@ import dev.converge.node.store.sync.StoreMessage.Sender;
 import dev.converge.node.store.sync.StoreSerializer;
 import dev.converge.node.store.type.WireFormatException;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ final class StoreLoop implements AutoCloseable {
   private final StoreSync exchange;
   private final Sender self;
   private final BucketRange buckets;
-  private final Lane thread;
+  private final SerialExecutor thread;
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
   /** True while a notification of writes has been sent to the thread but not yet processed. */
@@ -189,7 +190,7 @@ final class StoreLoop implements AutoCloseable {
     if (isFlushDue && !isCoalescing && exchange.wantsWrites()) {
       isFlushDue = false;
       isCoalescing = true;
-      thread.after(COALESCING, this::coalesced);
+      thread.later(COALESCING, this::coalesced);
       isFlushTold.set(false);
       List<Part> parts = new ArrayList<>();
       for (LocalStore.Taken taken : store.takeChanged()) {

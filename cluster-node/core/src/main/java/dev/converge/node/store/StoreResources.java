@@ -1,6 +1,7 @@
 package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.BucketRange;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -21,13 +22,13 @@ interface StoreResources {
   }
 
   /** Returns a lane for tasks that do not block. */
-  default Lane exchange(String name, CompletableFuture<Throwable> ended) {
-    return Lane.withOwnThread(name, ended);
+  default SerialExecutor exchange(String name, CompletableFuture<Throwable> ended) {
+    return SerialExecutor.withOwnThread(name, ended);
   }
 
   /** Returns a lane for tasks that block on the database. */
-  default Lane database(String name, CompletableFuture<Throwable> ended) {
-    return Lane.withOwnThread(name, ended);
+  default SerialExecutor database(String name, CompletableFuture<Throwable> ended) {
+    return SerialExecutor.withOwnThread(name, ended);
   }
 
   /** Returns how often an idle store checks that the database still has its data. */

@@ -9,6 +9,7 @@ import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.PartitionTables;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,7 @@ final class StoreShare {
   private final Partition partition;
   private final Partitions partitions;
   private final PartitionTables tables;
-  private final Lane sealing;
+  private final SerialExecutor sealing;
   private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
   private volatile boolean isSealStored;
   private volatile boolean isClosed;
@@ -101,12 +102,12 @@ final class StoreShare {
       BucketRange buckets, WorkerThreads threads, BooleanSupplier heap, long firstRequest)
       implements StoreResources {
     @Override
-    public Lane exchange(String name, CompletableFuture<Throwable> ended) {
+    public SerialExecutor exchange(String name, CompletableFuture<Throwable> ended) {
       return threads.exchange(name, ended);
     }
 
     @Override
-    public Lane database(String name, CompletableFuture<Throwable> ended) {
+    public SerialExecutor database(String name, CompletableFuture<Throwable> ended) {
       return threads.database(name, ended);
     }
 

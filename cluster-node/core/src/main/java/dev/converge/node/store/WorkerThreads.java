@@ -1,8 +1,9 @@
 package dev.converge.node.store;
 
 import dev.converge.pekko.threads.BlockingPool;
+import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.TaskGroup;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,9 +23,9 @@ final class WorkerThreads implements AutoCloseable {
   private static final int MOST_CALLS = 16;
 
   private final CompletableFuture<Throwable> ended;
-  private final Worker timer;
-  private final Worker exchange;
-  private final Worker loading;
+  private final ThreadScheduler timer;
+  private final ThreadScheduler exchange;
+  private final ThreadScheduler loading;
   private final BlockingPool database;
   private final BlockingPool following;
   private final BlockingPool serving;
@@ -33,9 +34,9 @@ final class WorkerThreads implements AutoCloseable {
   WorkerThreads(CompletableFuture<Throwable> ended) {
     this.ended = ended;
     int cores = Runtime.getRuntime().availableProcessors();
-    timer = new Worker("converge-store-timer", 1, ended);
-    exchange = new Worker("converge-store-exchange", Math.min(cores, ACTIVE), ended);
-    loading = new Worker("converge-store-loader", LOADING, ended);
+    timer = new ThreadScheduler("converge-store-timer", 1, ended);
+    exchange = new ThreadScheduler("converge-store-exchange", Math.min(cores, ACTIVE), ended);
+    loading = new ThreadScheduler("converge-store-loader", LOADING, ended);
     loading.setKeepAliveTime(1, TimeUnit.SECONDS);
     loading.allowCoreThreadTimeOut(true);
     database = new BlockingPool("converge-store-saver", SAVING, SLOW, timer);
@@ -44,17 +45,17 @@ final class WorkerThreads implements AutoCloseable {
     calls = new TaskGroup("converge-store-calls", serving, MOST_CALLS, ended);
   }
 
-  Lane exchange(String name, CompletableFuture<Throwable> failed) {
-    return new Lane(name, exchange, timer, failed);
+  SerialExecutor exchange(String name, CompletableFuture<Throwable> failed) {
+    return new SerialExecutor(name, exchange, timer, failed);
   }
 
-  Lane database(String name, CompletableFuture<Throwable> failed) {
-    return new Lane(name, database, timer, failed);
+  SerialExecutor database(String name, CompletableFuture<Throwable> failed) {
+    return new SerialExecutor(name, database, timer, failed);
   }
 
   /** Returns a lane for tasks that wait for {@link #calls}. */
-  Lane following(String name) {
-    return new Lane(name, following, timer, ended);
+  SerialExecutor following(String name) {
+    return new SerialExecutor(name, following, timer, ended);
   }
 
   Executor loading() {

@@ -11,7 +11,7 @@ import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 public final class Edge implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(5);
 
-  private final Worker worker;
+  private final ThreadScheduler worker;
   private final LocalNode host;
   private final NodeSide node;
   private final PartitionEvents hostEvents;
@@ -63,7 +63,7 @@ public final class Edge implements AutoCloseable {
             edge.maxWriteBytes(),
             (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE));
     recorder = new Recorder(partitions, types);
-    worker = new Worker("edge", 2, ended);
+    worker = new ThreadScheduler("edge", 2, ended);
     GatewayMemory memory = new GatewayMemory(budget);
     ScopeIndexes indexes = new ScopeIndexes(metrics, ended);
     host =

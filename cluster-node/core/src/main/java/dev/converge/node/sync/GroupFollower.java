@@ -3,7 +3,6 @@ package dev.converge.node.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.index.NextRun;
 import dev.converge.node.index.PendingChanges;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.EntityType;
@@ -13,7 +12,7 @@ import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +70,8 @@ final class GroupFollower implements StateReader.Observer {
   private final NavigableMap<String, EntityType<?, ?, ?>> types;
   private final GroupNews news;
   private final PendingChanges pending;
-  private final NextRun next;
+  private final ThreadScheduler worker;
+  private final Runnable nextRun = this::run;
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private final GrantingRows granting;
 
@@ -89,8 +89,8 @@ final class GroupFollower implements StateReader.Observer {
   // Guarded by this.
   private @Nullable GroupUpdater updater;
   private final Set<String> repaired = new HashSet<>();
-  private long savedAt = System.nanoTime();
-  private long prunedAt = System.nanoTime() - PRUNE_EVERY.toNanos();
+  private long savedAt;
+  private long prunedAt;
 
   /**
    * Creates the follower, which does nothing until it is started.
@@ -103,7 +103,7 @@ final class GroupFollower implements StateReader.Observer {
       AccessRules rules,
       NavigableMap<String, EntityType<?, ?, ?>> types,
       GroupNews news,
-      Worker worker,
+      ThreadScheduler worker,
       long maxBytes) {
     this.partition = partition;
     this.journal = partition.database();
@@ -112,7 +112,9 @@ final class GroupFollower implements StateReader.Observer {
     this.types = types;
     this.news = news;
     this.pending = new PendingChanges(types.keySet(), maxBytes);
-    this.next = new NextRun(worker, this::run);
+    this.worker = worker;
+    this.savedAt = worker.nanoTime();
+    this.prunedAt = savedAt - PRUNE_EVERY.toNanos();
     this.granting = new GrantingRows(rules.grantingTypes(), news, REPORT_WAIT_MILLIS);
   }
 
@@ -155,9 +157,9 @@ final class GroupFollower implements StateReader.Observer {
       return;
     }
     if (failure != null) {
-      next.within(IDLE_PAUSE);
+      worker.within(IDLE_PAUSE, nextRun);
     } else {
-      next.within(isUrgent ? Duration.ZERO : news.isAwaited() ? LIVE_PAUSE : IDLE_PAUSE);
+      worker.within(isUrgent ? Duration.ZERO : news.isAwaited() ? LIVE_PAUSE : IDLE_PAUSE, nextRun);
     }
   }
 
@@ -227,7 +229,7 @@ final class GroupFollower implements StateReader.Observer {
     if (hasMore) {
       schedule(true);
     } else if (!isClosed) {
-      next.within(PRUNE_EVERY);
+      worker.within(PRUNE_EVERY, nextRun);
     }
   }
 
@@ -284,7 +286,7 @@ final class GroupFollower implements StateReader.Observer {
     if (!isBuilding) {
       reached = new Progress(present.upTo(), batch.invalidations());
     }
-    long now = System.nanoTime();
+    long now = worker.nanoTime();
     if (now - prunedAt >= PRUNE_EVERY.toNanos()) {
       present.prune(System.currentTimeMillis() - DEPARTURES_KEPT.toMillis());
       prunedAt = now;

@@ -8,7 +8,7 @@ import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,8 +34,8 @@ final class GroupFollowers implements AutoCloseable {
   private final AccessRules rules;
   private final Optional<Path> sharedDir;
   private final NavigableMap<String, EntityType<?, ?, ?>> types = new TreeMap<>();
-  private final Worker updates;
-  private final Worker queries;
+  private final ThreadScheduler updates;
+  private final ThreadScheduler queries;
   private final Map<Integer, GroupFollower> followers = new ConcurrentHashMap<>();
 
   /**
@@ -52,9 +52,8 @@ final class GroupFollowers implements AutoCloseable {
     this.config = config;
     this.rules = rules;
     this.sharedDir = sharedDir;
-    this.updates = new Worker("group-index", 1, ended);
-    this.queries = new Worker("group-queries", 2, ended);
-    updates.setRemoveOnCancelPolicy(true);
+    this.updates = new ThreadScheduler("group-index", 1, ended);
+    this.queries = new ThreadScheduler("group-queries", 2, ended);
     updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     for (HostedType<?, ?, ?> type : hosted) {
       if (rules.types().contains(type.type().name())) {

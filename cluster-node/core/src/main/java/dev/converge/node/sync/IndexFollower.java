@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,20 +33,21 @@ final class IndexFollower {
 
   private final Path folder;
   private final JournalDatabase log;
-  private final Worker worker;
+  private final ThreadScheduler worker;
   private final Runnable onLag;
 
   // Of the worker's thread alone.
   private @Nullable ScopeIndex index;
-  private long completeAt = System.nanoTime();
+  private long completeAt;
   private long lag;
   private String trouble = "";
 
   /** Creates a follower that calls {@code onLag} each time it has measured its {@link #lag}. */
-  IndexFollower(Path folder, JournalDatabase log, Worker worker, Runnable onLag) {
+  IndexFollower(Path folder, JournalDatabase log, ThreadScheduler worker, Runnable onLag) {
     this.folder = folder;
     this.log = log;
     this.worker = worker;
+    this.completeAt = worker.nanoTime();
     this.onLag = onLag;
   }
 
@@ -80,7 +81,7 @@ final class IndexFollower {
     try {
       for (int i = 0; i < batches && index != null; i++) {
         if (index.follow(held) == 0) {
-          completeAt = System.nanoTime();
+          completeAt = worker.nanoTime();
           lag = 0;
           onLag.run();
           return index;
@@ -89,7 +90,7 @@ final class IndexFollower {
     } catch (SQLException | JournalException e) {
       failed(e);
     }
-    lag = System.nanoTime() - completeAt;
+    lag = worker.nanoTime() - completeAt;
     onLag.run();
     return null;
   }

@@ -2,7 +2,7 @@ package dev.converge.node.sync;
 
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,13 +23,13 @@ final class ScopeIndexes implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final SyncMetrics metrics;
-  private final Worker worker;
+  private final ThreadScheduler worker;
   private final Set<IndexFollower> followers = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isRepeating = new AtomicBoolean();
 
   ScopeIndexes(SyncMetrics metrics, CompletableFuture<Throwable> ended) {
     this.metrics = metrics;
-    this.worker = new Worker("scope-index", 1, ended);
+    this.worker = new ThreadScheduler("scope-index", 1, ended);
   }
 
   /** Returns the follower of a journal. It is started if devices have used this node before. */

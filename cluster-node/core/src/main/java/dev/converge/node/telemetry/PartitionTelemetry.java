@@ -4,7 +4,7 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -30,14 +30,15 @@ final class PartitionTelemetry {
   private final Entities entities;
   private final TelemetryTiers tiers;
   private final ColdLock lock;
-  private final Worker worker;
+  private final ThreadScheduler worker;
 
   /** Segments by device since it was last archived for its size. Confined to the commit thread. */
   private final Map<String, Integer> arrivals = new HashMap<>();
 
   private volatile boolean isClosed;
 
-  PartitionTelemetry(Entities entities, TelemetryTiers tiers, ColdLock lock, Worker worker) {
+  PartitionTelemetry(
+      Entities entities, TelemetryTiers tiers, ColdLock lock, ThreadScheduler worker) {
     this.entities = entities;
     this.tiers = tiers;
     this.lock = lock;

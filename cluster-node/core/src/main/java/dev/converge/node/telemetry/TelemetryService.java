@@ -13,7 +13,7 @@ import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.telemetry.ReadingSchemas;
 import dev.converge.telemetry.TelemetryType;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -42,10 +41,10 @@ public final class TelemetryService implements AutoCloseable {
   private static final long LONGEST_PAUSE = 3_600_000;
 
   private final Partitions partitions;
-  private final Worker worker;
+  private final ThreadScheduler worker;
   private final Map<Integer, PartitionTelemetry> attached = new ConcurrentHashMap<>();
 
-  private TelemetryService(Partitions partitions, Worker worker) {
+  private TelemetryService(Partitions partitions, ThreadScheduler worker) {
     this.partitions = partitions;
     this.worker = worker;
   }
@@ -79,7 +78,7 @@ public final class TelemetryService implements AutoCloseable {
           ColdPlaces.requireNoneLeftBehind(node, region.get(), partitions.layout());
         }
         TelemetryService service =
-            new TelemetryService(partitions, new Worker("converge-telemetry", 1, ended));
+            new TelemetryService(partitions, new ThreadScheduler("converge-telemetry", 1, ended));
         partitions.onOpen(
             partition -> {
               Path root =
@@ -127,11 +126,7 @@ public final class TelemetryService implements AutoCloseable {
           attached.remove(number, own);
           own.close();
         });
-    try {
-      worker.schedule(own::sweep, SHORTEST_PAUSE, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      // The node stops, and sweeps after its next start.
-    }
+    worker.later(Duration.ofMillis(SHORTEST_PAUSE), own::sweep);
   }
 
   /**

@@ -7,7 +7,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public final class Timers implements AutoCloseable {
   private final TimerSettings settings;
   private final TimerMetrics metrics;
   private final LongSupplier wallMillis;
-  private final Worker thread;
+  private final ThreadScheduler thread;
   private final TimerQueue queue;
   private final TimerLog log = new TimerLog();
   private final Map<Integer, PartitionTimers> open = new HashMap<>();
@@ -70,9 +70,9 @@ public final class Timers implements AutoCloseable {
     this.settings = settings;
     this.metrics = metrics;
     this.wallMillis = wallMillis;
-    this.thread = new Worker("converge-entity-timers", 1, ended);
+    this.thread = new ThreadScheduler("converge-entity-timers", 1, ended);
     this.queue =
-        new TimerQueue(settings.maxRate(), settings.takeoverDelay().toMillis(), steadyMillis());
+        new TimerQueue(settings.maxRate(), settings.takeoverDelay().toMillis(), thread.millis());
   }
 
   /** Starts to fire the timers of every partition that is open or opens later. */
@@ -90,7 +90,7 @@ public final class Timers implements AutoCloseable {
     region = partitions.region();
     int count = partitions.layout().count();
     thread.repeat(Duration.ZERO, READ_PAUSE, () -> readAll(count));
-    thread.repeat(START_PAUSE, START_PAUSE, () -> queue.start(steadyMillis()).forEach(this::fire));
+    thread.repeat(START_PAUSE, START_PAUSE, () -> queue.start(thread.millis()).forEach(this::fire));
   }
 
   private void run(Runnable task) {
@@ -106,7 +106,7 @@ public final class Timers implements AutoCloseable {
     queue.pause(partition.id().number());
     open.put(
         partition.id().number(),
-        new PartitionTimers(partition, connectMillis, thread, steadyMillis()));
+        new PartitionTimers(partition, connectMillis, thread, thread.millis()));
   }
 
   private void closed(Partition partition) {
@@ -120,7 +120,7 @@ public final class Timers implements AutoCloseable {
   private void readAll(int partitions) {
     int active = 0;
     for (PartitionTimers one : open.values()) {
-      if (!one.prepare(steadyMillis())) {
+      if (!one.prepare(thread.millis())) {
         queue.pause(one.number());
         continue;
       }
@@ -148,7 +148,7 @@ public final class Timers implements AutoCloseable {
               .handleAsync(
                   (entries, error) -> {
                     if (error != null) {
-                      log.indexFailed(type, timer, Failures.cause(error), steadyMillis());
+                      log.indexFailed(type, timer, Failures.cause(error), thread.millis());
                       return false;
                     }
                     for (IndexService.Due it : entries) {
@@ -167,7 +167,7 @@ public final class Timers implements AutoCloseable {
                 // Beyond the limit, the entries of one index could overtake those of another.
                 List<DueTimer> first =
                     found.stream().sorted(DueTimer.EARLIEST_FIRST).limit(limit).toList();
-                queue.read(number, first, from.self(), from.reachablePeers(), steadyMillis());
+                queue.read(number, first, from.self(), from.reachablePeers(), thread.millis());
               }
             },
             thread);
@@ -189,7 +189,7 @@ public final class Timers implements AutoCloseable {
             (done, error) -> {
               queue.finished(due);
               if (error != null) {
-                log.indexFailed(due.type(), due.timer(), Failures.cause(error), steadyMillis());
+                log.indexFailed(due.type(), due.timer(), Failures.cause(error), thread.millis());
               }
             },
             thread);
@@ -205,7 +205,7 @@ public final class Timers implements AutoCloseable {
 
   private CompletableFuture<Void> settle(DueTimer due, Firing.Result result) {
     metrics.attempted(due.type(), due.timer(), result.outcome().label());
-    log.attempted(due, result, steadyMillis());
+    log.attempted(due, result, thread.millis());
     if (result.outcome() == Outcome.FIRED) {
       metrics.fired(secondsSince(result.due()));
     } else if (result.outcome() == Outcome.WAITING) {
@@ -235,11 +235,6 @@ public final class Timers implements AutoCloseable {
   private double secondsSince(Instant time) {
     double seconds = (double) time.getEpochSecond() + time.getNano() / 1e9;
     return Math.max(0, (double) wallMillis.getAsLong() / 1e3 - seconds);
-  }
-
-  /** The rate and the takeover delay must not react to a jump of the wall clock. */
-  private static long steadyMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /** Starts no more attempts. Those in flight end like any other command. */

@@ -1,7 +1,7 @@
 package dev.converge.pekko.connection;
 
 import dev.converge.pekko.replication.PeerRequests;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -34,7 +34,7 @@ public final class AddressExchange implements AutoCloseable {
   private final PeerRequests requests;
   private final Supplier<Set<String>> known;
   private final PeerConnections connections;
-  private final Worker timer;
+  private final ThreadScheduler timer;
 
   /** The number of pauses for which each peer has been unconnected. */
   private final Map<String, Integer> missing = new ConcurrentHashMap<>();
@@ -47,7 +47,7 @@ public final class AddressExchange implements AutoCloseable {
     this.requests = requests;
     this.known = known;
     this.connections = connections;
-    this.timer = new Worker("converge-addresses", 1, ended);
+    this.timer = new ThreadScheduler("converge-addresses", 1, ended);
   }
 
   /**

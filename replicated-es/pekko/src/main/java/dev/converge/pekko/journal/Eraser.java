@@ -2,11 +2,13 @@ package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.ErasedEntities.Stage;
 import dev.converge.pekko.journal.database.FileScrubber;
-import dev.converge.pekko.journal.database.Upkeep;
+import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,13 +24,13 @@ import org.slf4j.LoggerFactory;
 final class Eraser implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
   private static final int CHUNK = 200;
-  private static final long AGAIN_MILLIS = 1_000;
+  private static final Duration AGAIN = Duration.ofSeconds(1);
 
   private final WriteAccess writing;
   private final LogReader reader;
   private final ErasedEntities erased;
   private final FileScrubber scrubber;
-  private final Upkeep worker;
+  private final SerialExecutor worker;
 
   /** The entities that are overwritten and wait for the scrubber. Used by the worker only. */
   private final Set<String> overwritten = new HashSet<>();
@@ -38,20 +40,20 @@ final class Eraser implements AutoCloseable {
       LogReader reader,
       ErasedEntities erased,
       FileScrubber scrubber,
-      Upkeep worker) {
+      SerialExecutor worker) {
     this.writing = writing;
     this.reader = reader;
     this.erased = erased;
     this.scrubber = scrubber;
     this.worker = worker;
-    erased.onDecided(() -> begin(0));
+    erased.onDecided(() -> begin(Duration.ZERO));
     if (erased.hasDecided()) {
-      begin(0);
+      begin(Duration.ZERO);
     }
   }
 
-  private void begin(long delayMillis) {
-    worker.schedule(this::work, delayMillis);
+  private void begin(Duration delay) {
+    worker.later(delay, this::work);
   }
 
   private void work() {
@@ -68,7 +70,7 @@ final class Eraser implements AutoCloseable {
     }
     if (!keys.isEmpty()) {
       overwritten.addAll(keys);
-      scrubber.scrub().thenRun(() -> worker.schedule(() -> finish(keys), 0));
+      scrubber.scrub().thenRun(() -> worker.execute(() -> finish(keys)));
     }
   }
 
@@ -89,7 +91,7 @@ final class Eraser implements AutoCloseable {
       return; // the new owner resumes the erasure
     }
     LOG.warn("an erasure failed and will be retried: {}", cause.getMessage());
-    begin(AGAIN_MILLIS);
+    begin(AGAIN);
   }
 
   /**
@@ -150,7 +152,7 @@ final class Eraser implements AutoCloseable {
   /** Ends after what is under way. */
   @Override
   public void close() {
-    if (!worker.stop()) {
+    if (!UpkeepThreads.stop(worker)) {
       LOG.warn("timed out waiting for an erasure in progress; it resumes at the next start");
     }
   }

@@ -1,7 +1,8 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.database.Upkeep;
+import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -21,7 +22,7 @@ final class StoredKeys implements AutoCloseable {
   private final KeyFilter filter = new KeyFilter(0);
   private final KeyFilter withSnapshot = new KeyFilter(0);
   private final int partitions;
-  private volatile @Nullable Upkeep loading;
+  private volatile @Nullable SerialExecutor loading;
   private volatile boolean isComplete;
   private volatile boolean isClosed;
 
@@ -59,10 +60,10 @@ final class StoredKeys implements AutoCloseable {
   }
 
   /** Reads the keys of the database: of a small one at once, otherwise in the background. */
-  void read(DataSource source, Upkeep background) {
+  void read(DataSource source, SerialExecutor background) {
     if (!read(source, 1)) {
       loading = background;
-      background.schedule(() -> read(source, Integer.MAX_VALUE), 0);
+      background.execute(() -> read(source, Integer.MAX_VALUE));
     }
   }
 
@@ -106,9 +107,9 @@ final class StoredKeys implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    Upkeep background = loading;
+    SerialExecutor background = loading;
     if (background != null) {
-      boolean unused = background.stop();
+      boolean unused = UpkeepThreads.stop(background);
     }
   }
 }

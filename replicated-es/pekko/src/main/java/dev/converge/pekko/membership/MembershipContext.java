@@ -4,8 +4,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
-import dev.converge.pekko.replication.Loop;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class MembershipContext {
   /** Whether the host would restart for a {@link Succession}. Set from any thread. */
   volatile boolean maySucceed = true;
 
-  private final Loop loop;
+  private final Scheduler loop;
   private final Executor blocking;
   private final List<Runnable> endings = new ArrayList<>();
   private boolean ended;
@@ -43,7 +43,7 @@ final class MembershipContext {
   private volatile boolean isLoopClosed;
 
   MembershipContext(
-      Loop loop,
+      Scheduler loop,
       Executor blocking,
       ReplicaLog log,
       LinkSide link,
@@ -123,7 +123,7 @@ final class MembershipContext {
     loop.later(delay, unlessOver(task));
   }
 
-  /** Schedules the next round of periodic work; see {@link Loop#aligned}. */
+  /** Schedules the next round of periodic work; see {@link Scheduler#aligned}. */
   void aligned(Duration interval, Runnable task) {
     loop.aligned(interval, unlessOver(task));
   }

@@ -8,9 +8,9 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
-import dev.converge.pekko.replication.Loop;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.ReplicaState;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
 import java.util.Collection;
@@ -52,7 +52,7 @@ public final class Replicas implements ReplicaState {
    * @param random for waits with chance in them
    */
   public Replicas(
-      Loop loop,
+      Scheduler loop,
       Executor blocking,
       ReplicaLog log,
       LinkSide link,

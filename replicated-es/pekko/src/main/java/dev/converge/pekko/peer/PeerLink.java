@@ -4,9 +4,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.LinkSide;
-import dev.converge.pekko.replication.Loop;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.PeerException;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.wire.Frames;
 import dev.converge.pekko.wire.LogRow;
@@ -57,7 +57,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   private final ReplicaLog log;
   private final PeerTransport transport;
   private final MembershipSide membership;
-  private final Loop loop;
+  private final Scheduler loop;
   private final Executor blocking;
   private final LinkGroup.Share share;
   private final TickSchedule ticks;
@@ -95,7 +95,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       PeerTransport transport,
       Set<String> peers,
       MembershipSide membership,
-      Loop loop,
+      Scheduler loop,
       Executor blocking,
       LinkSettings settings,
       RandomGenerator random,
@@ -121,7 +121,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       PeerTransport transport,
       Set<String> peers,
       MembershipSide membership,
-      Loop loop,
+      Scheduler loop,
       Executor blocking,
       LinkSettings nodeSettings,
       RandomGenerator random,

@@ -1,6 +1,6 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.replication.Loop;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 
 /**
@@ -9,7 +9,7 @@ import java.time.Duration;
  * loop.
  */
 final class TickSchedule {
-  private final Loop loop;
+  private final Scheduler loop;
   private final LinkSettings.Timing timing;
   private final Runnable tick;
   private boolean isStarted;
@@ -20,7 +20,7 @@ final class TickSchedule {
 
   private volatile boolean isStopped;
 
-  TickSchedule(Loop loop, LinkSettings.Timing timing, Runnable tick) {
+  TickSchedule(Scheduler loop, LinkSettings.Timing timing, Runnable tick) {
     this.loop = loop;
     this.timing = timing;
     this.tick = tick;

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The operations that membership needs from the peer link. To be called on the thread of the {@link
- * ReplicationLoop}.
+ * The operations that membership needs from the peer link. To be called on the thread of the
+ * replica's loop.
  */
 public interface LinkSide {
   /** Returns the names of the peers that are configured or were added. */

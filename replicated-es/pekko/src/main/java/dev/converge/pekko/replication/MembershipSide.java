@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * The peer link's queries and notifications to membership. All calls come on the thread of the
- * {@link ReplicationLoop}; none blocks.
+ * replica's loop; none blocks.
  */
 public interface MembershipSide {
   /** Returns the epoch that this node is in; -1 while no set of replicas is formed. */

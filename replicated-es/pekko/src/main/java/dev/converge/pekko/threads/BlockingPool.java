@@ -8,8 +8,6 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockingPool implements Executor, AutoCloseable {
   private final ExecutorService threads;
-  private final ScheduledExecutorService timer;
+  private final Scheduler timer;
   private final int limit;
   private final long slowNanos;
 
@@ -40,7 +38,7 @@ public final class BlockingPool implements Executor, AutoCloseable {
    * @param limit the most tasks that run at once, not counting slow ones
    * @param slow the running time from which a task is slow
    */
-  public BlockingPool(String name, int limit, Duration slow, ScheduledExecutorService timer) {
+  public BlockingPool(String name, int limit, Duration slow, Scheduler timer) {
     this.threads = Daemon.onDemand(name);
     this.timer = timer;
     this.limit = limit;
@@ -84,7 +82,7 @@ public final class BlockingPool implements Executor, AutoCloseable {
     if (waiting.isEmpty()) {
       return null;
     }
-    long now = System.nanoTime();
+    long now = timer.nanoTime();
     counted.removeIf(run -> now - run.since() >= slowNanos);
     if (counted.size() < limit) {
       Run run = new Run(waiting.remove(), now);
@@ -94,7 +92,7 @@ public final class BlockingPool implements Executor, AutoCloseable {
     if (!isCheckPlanned) {
       isCheckPlanned = true;
       long untilSlow = counted.get(0).since() + slowNanos - now;
-      var unused = timer.schedule(this::check, untilSlow, TimeUnit.NANOSECONDS);
+      timer.later(Duration.ofNanos(untilSlow), this::check);
     }
     return null;
   }

@@ -81,7 +81,7 @@ public final class TaskGroup implements Executor, AutoCloseable {
       return;
     }
     try {
-      Worker.runFor(name, ended, task);
+      ThreadScheduler.runFor(name, ended, task);
     } finally {
       boolean hasMore = end();
       Thread.interrupted(); // an interrupt for this task must not reach another owner's
@@ -124,11 +124,11 @@ public final class TaskGroup implements Executor, AutoCloseable {
     running.forEach(Thread::interrupt);
   }
 
-  /** Waits until no task is running; returns false after the timeout or an interrupt. */
+  /** Waits for the tasks on other threads; returns false after the timeout or an interrupt. */
   public synchronized boolean awaitIdle(Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      while (!running.isEmpty()) {
+      while (running.size() > (running.contains(Thread.currentThread()) ? 1 : 0)) {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
           return false;

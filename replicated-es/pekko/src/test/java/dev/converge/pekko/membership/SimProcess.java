@@ -9,7 +9,7 @@ import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.replication.Loop;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** One process: all that a crash takes. It is the host of its {@link Replicas}. */
-final class SimProcess implements ReplicasHost, Loop {
+final class SimProcess implements ReplicasHost, Scheduler {
   private final SimWorld world;
   private final SimNode node;
   private final SimDisk disk;

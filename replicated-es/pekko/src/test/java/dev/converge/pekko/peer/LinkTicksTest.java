@@ -3,7 +3,7 @@ package dev.converge.pekko.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.replication.Loop;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ class LinkTicksTest {
   private final Node b = new Node("b", "a", new LinkGroup(1));
   private boolean isCut;
 
-  private static final class VirtualLoop implements Loop {
+  private static final class VirtualLoop implements Scheduler {
     private final TreeMap<Long, Queue<Runnable>> agenda = new TreeMap<>();
     long millis = 100_000;
     int tasks;

@@ -11,7 +11,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.PeerException;
-import dev.converge.pekko.replication.ReplicationLoop;
+import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.wire.Forms;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -86,7 +86,8 @@ class PeerLinkTest {
   private final class Node implements AutoCloseable {
     final FakeLog log;
     final FakeMembership membership;
-    final ReplicationLoop loop = new ReplicationLoop();
+    final SerialExecutor loop =
+        SerialExecutor.withOwnThread("test-loop", new CompletableFuture<>());
     final PeerLink link;
 
     Node(FakeLog log, long clockOffset, String... peers) {
@@ -127,6 +128,7 @@ class PeerLinkTest {
     public void close() {
       link.close();
       loop.close();
+      assertThat(loop.awaitIdle(Duration.ofSeconds(20))).isTrue();
     }
   }
 

@@ -85,7 +85,7 @@ class TaskGroupTest {
 
   @Test
   void blocked_groups_do_not_starve_another_and_can_be_awaited() throws Exception {
-    Worker timer = new Worker("test-timer", 1, new CompletableFuture<>());
+    ThreadScheduler timer = new ThreadScheduler("test-timer", 1, new CompletableFuture<>());
     CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
     try (BlockingPool shared = new BlockingPool("test-pool", 1, Duration.ofMillis(5), timer)) {
       List<TaskGroup> blocked = new ArrayList<>();

@@ -12,7 +12,7 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.Gateway;
 import dev.converge.node.sync.MqttProvider;
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class MqttGateway implements MqttProvider.Connection {
   private final Broker broker;
   private final String group;
   private final LinkContext context;
-  private final Worker worker;
+  private final ThreadScheduler worker;
   private @Nullable Attempt current;
   private volatile String lastWarning = "";
 
@@ -75,7 +75,7 @@ final class MqttGateway implements MqttProvider.Connection {
             metrics,
             metrics.registerMqtt(),
             executor);
-    worker = new Worker("mqtt", 1, ended);
+    worker = new ThreadScheduler("mqtt", 1, ended);
     worker.repeat(Duration.ZERO, TICK, this::tick);
   }
 

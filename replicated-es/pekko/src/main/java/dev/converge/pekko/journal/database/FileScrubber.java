@@ -1,10 +1,12 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.threads.SerialExecutor;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +33,7 @@ public final class FileScrubber implements AutoCloseable {
   private static final long RETRY_MILLIS = 1_000;
 
   private final WriteAccess writing;
-  private final Upkeep worker;
+  private final SerialExecutor worker;
   private final CountDownLatch stopping = new CountDownLatch(1);
 
   /** The pass that has been requested and has not begun. Guarded by this. */
@@ -41,7 +43,7 @@ public final class FileScrubber implements AutoCloseable {
   private volatile @Nullable RandomAccessFile file;
 
   /** Creates a scrubber. The files that share a thread are scrubbed one after the other. */
-  public FileScrubber(WriteAccess writing, Upkeep worker) {
+  public FileScrubber(WriteAccess writing, SerialExecutor worker) {
     this.writing = writing;
     this.worker = worker;
   }
@@ -61,7 +63,7 @@ public final class FileScrubber implements AutoCloseable {
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
     requested = done;
-    worker.schedule(() -> begin(done), 0);
+    worker.execute(() -> begin(done));
     return done;
   }
 
@@ -82,7 +84,7 @@ public final class FileScrubber implements AutoCloseable {
         LOG.warn(
             "Deleted data cannot be removed from the database file; retrying: {}", e.toString());
       }
-      worker.schedule(() -> pass(done, true), RETRY_MILLIS);
+      worker.later(Duration.ofMillis(RETRY_MILLIS), () -> pass(done, true));
     }
   }
 
@@ -133,7 +135,7 @@ public final class FileScrubber implements AutoCloseable {
   /** Ends after the current chunk. Call it before closing the connections. */
   public void stop() {
     stopping.countDown();
-    boolean unused = worker.stop();
+    boolean unused = UpkeepThreads.stop(worker);
   }
 
   /** Closes the file. Call it after closing the connections. */

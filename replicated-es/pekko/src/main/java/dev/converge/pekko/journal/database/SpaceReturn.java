@@ -1,10 +1,11 @@
 package dev.converge.pekko.journal.database;
 
+import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SpaceReturn implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReturn.class);
-  private static final long LOOK_MILLIS = 1_000;
+  private static final Duration LOOK = Duration.ofSeconds(1);
 
   /** Pages of 4 KiB that may be unused, and how many are freed at a time. */
   private static final int LEAST_UNUSED = 2_500;
@@ -32,20 +33,20 @@ public final class SpaceReturn implements AutoCloseable {
   private static final int PATIENCE_MILLIS = 100;
 
   private final WriteAccess writing;
-  private final Upkeep upkeep;
+  private final SerialExecutor upkeep;
 
   /** The number of write transactions at the last look. Like the next field, for one thread. */
   private long written = -1;
 
   private boolean isDone;
 
-  private SpaceReturn(WriteAccess writing, Upkeep upkeep) {
+  private SpaceReturn(WriteAccess writing, SerialExecutor upkeep) {
     this.writing = writing;
     this.upkeep = upkeep;
   }
 
   /** Starts returning free space; close the result before the connections. */
-  public static SpaceReturn start(WriteAccess writing, Upkeep upkeep) {
+  public static SpaceReturn start(WriteAccess writing, SerialExecutor upkeep) {
     SpaceReturn space = new SpaceReturn(writing, upkeep);
     if (writing.turns() instanceof SqliteLock) {
       space.lookLater();
@@ -55,8 +56,7 @@ public final class SpaceReturn implements AutoCloseable {
 
   /** All files are looked at in the same instant, so the thread wakes once for all of them. */
   private void lookLater() {
-    long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    upkeep.schedule(this::look, LOOK_MILLIS - Math.floorMod(now, LOOK_MILLIS));
+    upkeep.aligned(LOOK, this::look);
   }
 
   private void look() {
@@ -74,7 +74,7 @@ public final class SpaceReturn implements AutoCloseable {
   private void freePiece(boolean isQuiet) {
     try {
       if (inTurn(SpaceReturn::free)) {
-        upkeep.schedule(() -> freePiece(isQuiet), 0);
+        upkeep.execute(() -> freePiece(isQuiet));
         return;
       }
       // The file only gets shorter when the log is brought in.
@@ -154,6 +154,6 @@ public final class SpaceReturn implements AutoCloseable {
   /** Ends after the piece under way. */
   @Override
   public void close() {
-    boolean unused = upkeep.stop();
+    boolean unused = UpkeepThreads.stop(upkeep);
   }
 }

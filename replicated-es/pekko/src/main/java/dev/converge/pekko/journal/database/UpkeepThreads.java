@@ -1,9 +1,10 @@
 package dev.converge.pekko.journal.database;
 
-import dev.converge.pekko.threads.Worker;
+import dev.converge.pekko.threads.SerialExecutor;
+import dev.converge.pekko.threads.ThreadScheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,54 +12,63 @@ import java.util.concurrent.TimeUnit;
  * there are. A thread exists only while it has tasks. Thread-safe.
  */
 public final class UpkeepThreads implements AutoCloseable {
-  private final Worker timers = worker("converge-database-timers");
-  private final Worker space = worker("converge-space");
-  private final Worker scrubbing = worker("converge-scrubber");
-  private final Worker erasing = worker("converge-eraser");
-  private final Worker loading = worker("converge-keys");
+  private final ThreadScheduler timers = worker("converge-database-timers");
+  private final ThreadScheduler space = worker("converge-space");
+  private final ThreadScheduler scrubbing = worker("converge-scrubber");
+  private final ThreadScheduler erasing = worker("converge-eraser");
+  private final ThreadScheduler loading = worker("converge-keys");
 
-  private static Worker worker(String name) {
-    // Upkeep reports an error to the database whose task raised it.
-    Worker worker = new Worker(name, 1, new CompletableFuture<>());
+  private static ThreadScheduler worker(String name) {
+    // The serial executor reports an error to the database whose task raised it.
+    ThreadScheduler worker = new ThreadScheduler(name, 1, new CompletableFuture<>());
     worker.setKeepAliveTime(10, TimeUnit.SECONDS);
     worker.allowCoreThreadTimeOut(true);
-    worker.setRemoveOnCancelPolicy(true);
     worker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     return worker;
   }
 
+  private static SerialExecutor access(ThreadScheduler thread, CompletableFuture<Throwable> ended) {
+    return new SerialExecutor("the upkeep of a database", thread, thread, ended);
+  }
+
+  /** Drops the waiting tasks of one database, and waits for a running one; false after 10 s. */
+  public static boolean stop(SerialExecutor upkeep) {
+    upkeep.close();
+    return upkeep.awaitIdle(Duration.ofSeconds(10));
+  }
+
   /** Returns the executor for tasks that never block, such as the maintenance of pools. */
-  public ScheduledExecutorService timers() {
+  public ThreadScheduler timers() {
     return timers;
   }
 
   /** Returns one database's access to the thread that returns free space. */
-  public Upkeep space(CompletableFuture<Throwable> ended) {
-    return new Upkeep(space, ended);
+  public SerialExecutor space(CompletableFuture<Throwable> ended) {
+    return access(space, ended);
   }
 
   /** Returns one database's access to the thread that scrubs files. */
-  public Upkeep scrubbing(CompletableFuture<Throwable> ended) {
-    return new Upkeep(scrubbing, ended);
+  public SerialExecutor scrubbing(CompletableFuture<Throwable> ended) {
+    return access(scrubbing, ended);
   }
 
   /** Returns one journal's access to the thread that erases entities. */
-  public Upkeep erasing(CompletableFuture<Throwable> ended) {
-    return new Upkeep(erasing, ended);
+  public SerialExecutor erasing(CompletableFuture<Throwable> ended) {
+    return access(erasing, ended);
   }
 
   /** Returns one journal's access to the thread that loads stored keys. */
-  public Upkeep loading(CompletableFuture<Throwable> ended) {
-    return new Upkeep(loading, ended);
+  public SerialExecutor loading(CompletableFuture<Throwable> ended) {
+    return access(loading, ended);
   }
 
   /** Stops the threads. Call it after closing the databases and their pools. */
   @Override
   public void close() {
-    List<Worker> all = List.of(timers, space, scrubbing, erasing, loading);
-    all.forEach(Worker::shutdown);
+    List<ThreadScheduler> all = List.of(timers, space, scrubbing, erasing, loading);
+    all.forEach(ThreadScheduler::shutdown);
     try {
-      for (Worker worker : all) {
+      for (ThreadScheduler worker : all) {
         boolean unused = worker.awaitTermination(1, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {

@@ -1,8 +1,7 @@
-package dev.converge.pekko.replication;
+package dev.converge.pekko.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.threads.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,16 +11,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ReplicationLoopTest {
+class SerialExecutorTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   private final CompletableFuture<Throwable> nodeEnded = new CompletableFuture<>();
   private final CompletableFuture<Throwable> firstEnded = new CompletableFuture<>();
   private final CompletableFuture<Throwable> secondEnded = new CompletableFuture<>();
-  private final Worker thread = new Worker("test-loop", 1, nodeEnded);
   private final long origin = System.nanoTime() - Duration.ofMinutes(40).toNanos();
-  private final ReplicationLoop first = ReplicationLoop.on("first", thread, origin, firstEnded);
-  private final ReplicationLoop second = ReplicationLoop.on("second", thread, origin, secondEnded);
+  private final ThreadScheduler thread = new ThreadScheduler("test-loop", 1, origin, nodeEnded);
+  private final SerialExecutor first = new SerialExecutor("first", thread, thread, firstEnded);
+  private final SerialExecutor second = new SerialExecutor("second", thread, thread, secondEnded);
   private final List<String> ran = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -29,7 +28,7 @@ class ReplicationLoopTest {
     thread.shutdownNow();
   }
 
-  private static void drain(Loop loop) {
+  private static void drain(Scheduler loop) {
     CompletableFuture.runAsync(() -> {}, loop).orTimeout(20, TimeUnit.SECONDS).join();
   }
 
@@ -78,5 +77,36 @@ class ReplicationLoopTest {
 
     Delayed timer = (Delayed) thread.getQueue().element();
     assertThat(timer.getDelay(TimeUnit.MINUTES)).isBetween(10L, 20L);
+  }
+
+  @Test
+  void a_task_that_closes_its_executor_does_not_wait_for_itself() {
+    CompletableFuture<Boolean> isIdle =
+        CompletableFuture.supplyAsync(
+            () -> {
+              first.close();
+              return first.awaitIdle(HOUR);
+            },
+            first);
+
+    assertThat(isIdle.orTimeout(20, TimeUnit.SECONDS).join()).isTrue();
+  }
+
+  @Test
+  void a_repeated_task_outlasts_its_failures() {
+    CompletableFuture<Boolean> ranAgain = new CompletableFuture<>();
+    first.repeat(
+        Duration.ZERO,
+        Duration.ofMillis(1),
+        () -> {
+          if (ran.isEmpty()) {
+            ran.add("failed");
+            throw new IllegalStateException("expected by the test");
+          }
+          ranAgain.complete(true);
+        });
+
+    assertThat(ranAgain.orTimeout(20, TimeUnit.SECONDS).join()).isTrue();
+    assertThat(firstEnded).isNotDone();
   }
 }
