@@ -22,6 +22,7 @@ import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.Scheduler;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -441,8 +442,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     IllegalStateException failure =
         new IllegalStateException(name + " cannot continue: " + why, why);
     try {
-      CompletableFuture.delayedExecutor(FAILURE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> terminated.completeExceptionally(failure));
+      Scheduler.common().later(FAILURE_LIMIT, () -> terminated.completeExceptionally(failure));
       Thread thread =
           new Thread(
               () -> {

@@ -1,6 +1,6 @@
 package dev.converge.spring;
 
-import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.ThreadScheduler;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -16,13 +16,13 @@ import io.prometheus.metrics.model.snapshots.Label;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeMeters implements MeterBinder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMeters.class);
-  private static final long POLL_SECONDS = 5;
+  private static final Duration POLL = Duration.ofSeconds(5);
 
   private record Key(MeterRegistry registry, String name, Labels labels) {}
 
@@ -45,8 +45,8 @@ final class NodeMeters implements MeterBinder, AutoCloseable {
   private final Supplier<CompletionStage<MetricSnapshots>> metrics;
   private final List<MeterRegistry> registries = new ArrayList<>();
   private final Map<Key, Series> series = new HashMap<>();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(task -> Daemon.thread("converge-meters", task));
+  private final ThreadScheduler timer =
+      new ThreadScheduler("converge-meters", 1, new CompletableFuture<>());
 
   NodeMeters(Supplier<CompletionStage<MetricSnapshots>> metrics) {
     this.metrics = metrics;
@@ -57,7 +57,7 @@ final class NodeMeters implements MeterBinder, AutoCloseable {
     registries.add(registry);
     poll();
     if (registries.size() == 1) {
-      timer.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+      timer.repeat(POLL, POLL, this::poll);
     }
   }
 

@@ -6,11 +6,11 @@ import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
 import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.pekko.feed.MergedRows;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -30,8 +30,7 @@ final class MergedFeed implements FeedSource {
   }
 
   static void later(Duration delay, Runnable task) {
-    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(task);
+    Scheduler.on(Runnable::run).later(delay, task);
   }
 
   @Override

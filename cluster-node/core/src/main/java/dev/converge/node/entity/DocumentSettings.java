@@ -5,6 +5,7 @@ import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ public final class DocumentSettings {
 
   private static final Logger LOG = LoggerFactory.getLogger(DocumentSettings.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
-  private static final long PAUSE_MILLIS = 50;
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final Map<String, DocumentPolicy> configured = new HashMap<>();
 
@@ -139,8 +139,7 @@ public final class DocumentSettings {
     public void start(PeerRequests peers, ReplicaState replicas, Executor executor) {
       store(storedIn(log)).toCompletableFuture().join();
       peers.handle(NAME, request -> CompletableFuture.completedFuture(known.encode()));
-      Executor later =
-          CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor);
+      Executor later = Scheduler.on(executor).delayed(PAUSE);
       learn(peers, () -> replicas.refusesWrites() == null, later);
     }
 

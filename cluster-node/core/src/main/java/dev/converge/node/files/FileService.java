@@ -11,6 +11,7 @@ import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
@@ -23,8 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -46,8 +45,8 @@ public final class FileService implements AutoCloseable {
   private final ExecutorService disk = Daemon.pool("files", 4);
   private final ExecutorService transfers = Daemon.pool("files-transfer", 4);
   private final ExecutorService offers = Daemon.pool("files-offer", 2);
-  private final ScheduledExecutorService timer =
-      Executors.newScheduledThreadPool(2, Daemon.threads("files-upkeep"));
+  private final ThreadScheduler timer =
+      new ThreadScheduler("files-upkeep", 2, new CompletableFuture<>());
   private final FileSettings settings;
   private final Optional<RegionFiles> region;
   private final FileStore store;
@@ -125,8 +124,8 @@ public final class FileService implements AutoCloseable {
             partition.database().addRowListener(rows -> committed(rows, collector, upkeep)));
     region.ifPresent(it -> it.serve(questions, this::isErased, replicator::offered, statistics));
     peers.serve(store, disk, region.isPresent() ? region.get()::offered : replicator::offered);
-    timer.scheduleWithFixedDelay(upkeep::run, 0, 1, TimeUnit.SECONDS);
-    timer.scheduleWithFixedDelay(catchUp::run, 0, 1, TimeUnit.SECONDS);
+    timer.repeat(Duration.ZERO, Duration.ofSeconds(1), upkeep::run);
+    timer.repeat(Duration.ZERO, Duration.ofSeconds(1), catchUp::run);
   }
 
   private void committed(List<LogRow> rows, Collector collector, Upkeep upkeep) {

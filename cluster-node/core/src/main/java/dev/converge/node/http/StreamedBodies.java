@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.node.http.listener.HttpListener;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -157,9 +157,9 @@ final class StreamedBodies {
     byte[] id = response.rest().getBytes(UTF_8);
     AtomicBoolean isStarted = new AtomicBoolean();
     // The body of a HEAD or of a 304 is never read.
-    CompletableFuture.delayedExecutor(
-            UNREAD.toMillis(), TimeUnit.MILLISECONDS, materializer.executionContext()::execute)
-        .execute(
+    Scheduler.on(materializer.executionContext()::execute)
+        .later(
+            UNREAD,
             () -> {
               if (!isStarted.get()) {
                 region.callWorker(worker, CANCEL, id, TIMEOUT);

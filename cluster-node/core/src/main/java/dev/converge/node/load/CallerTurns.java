@@ -3,6 +3,7 @@ package dev.converge.node.load;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.pekko.threads.Daemon;
+import dev.converge.pekko.threads.Scheduler;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public final class CallerTurns {
   /** Shared by the nodes of a JVM, like its processors; the threads end when idle. */
   private static final Executor EXPENSIVE = Daemon.pool("converge-expensive", PROCESSORS / 2);
 
-  private final Executor cheap;
+  private final Scheduler cheap;
   private final Executor expensive;
 
   /** A caller that is evicted merely starts again without a history. */
@@ -64,7 +65,7 @@ public final class CallerTurns {
 
   /** Creates limits that start expensive tasks on the given executor, as a simulation requires. */
   public CallerTurns(Executor cheap, Executor expensive) {
-    this.cheap = cheap;
+    this.cheap = Scheduler.on(cheap);
     this.expensive = expensive;
   }
 
@@ -83,7 +84,7 @@ public final class CallerTurns {
       Supplier<CompletionStage<T>> task,
       ToLongFunction<T> cost) {
     TurnQueue queue =
-        queues.get(caller, first -> new TurnQueue(PROCESSORS, System::nanoTime, this::later));
+        queues.get(caller, first -> new TurnQueue(PROCESSORS, cheap::nanoTime, cheap::later));
     CompletableFuture<Boolean> turn = queue.request(minCost);
     if (turn.isDone() && !queue.isExpensive(minCost)) {
       return start(queue, minCost, task, cost);
@@ -100,10 +101,6 @@ public final class CallerTurns {
         },
         starter ->
             (turn.join() && queue.isExpensive(minCost) ? expensive : cheap).execute(starter));
-  }
-
-  private void later(Duration delay, Runnable task) {
-    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, cheap).execute(task);
   }
 
   /** Works like {@link #run} for a task that does not wait, whose cost is its processor time. */

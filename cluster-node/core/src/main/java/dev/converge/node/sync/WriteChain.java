@@ -4,6 +4,7 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -187,10 +187,7 @@ final class WriteChain {
     if (!isLeft) {
       return CompletableFuture.allOf();
     }
-    Executor when =
-        hasChanged
-            ? Runnable::run
-            : CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    Executor when = hasChanged ? Runnable::run : Scheduler.common().delayed(PAUSE);
     return CompletableFuture.runAsync(() -> {}, when).thenCompose(due -> run());
   }
 }

@@ -3,8 +3,8 @@ package dev.converge.node.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.Subscription;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The latest value of one probed subject on one node, and its arrival time. Thread-safe. */
 final class ProbedStream implements AutoCloseable {
-  private static final long PAUSE_MILLIS = 200;
+  private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** Subscribes to the value of a subject. */
   interface Watch {
@@ -51,8 +51,7 @@ final class ProbedStream implements AutoCloseable {
         .whenComplete(
             (closed, rejection) -> {
               if (rejection != null) {
-                CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(this::subscribe);
+                Scheduler.common().later(PAUSE, this::subscribe);
               }
             });
   }

@@ -4,12 +4,11 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -112,9 +111,7 @@ public final class EntityRoute {
 
   private void expireLater() {
     long before = openings;
-    CompletableFuture.delayedExecutor(
-            reopeningLimit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(() -> expire(before));
+    Scheduler.on(Runnable::run).later(reopeningLimit, () -> expire(before));
   }
 
   private void expire(long before) {

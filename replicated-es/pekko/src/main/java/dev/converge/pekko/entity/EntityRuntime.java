@@ -23,6 +23,7 @@ import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.threads.Backlog;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
@@ -127,9 +128,7 @@ public final class EntityRuntime implements EntityHost {
     this.shared = resources.open(system, partition);
     this.residents = resources.residents();
     this.executor = system.executionContext();
-    this.wakeups =
-        new Wakeups(
-            CompletableFuture.delayedExecutor(QUIET.toMillis(), TimeUnit.MILLISECONDS, executor));
+    this.wakeups = new Wakeups(Scheduler.on(executor).delayed(QUIET));
     this.oldEvents = shared.oldEvents;
     this.directory =
         new Registry.Directory(

@@ -2,7 +2,7 @@ package dev.converge.pekko.journal;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import java.util.concurrent.ScheduledExecutorService;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +23,14 @@ record JournalPools(
     implements AutoCloseable {
 
   static JournalPools ofFile(
-      DatabaseAddress address,
-      int partitions,
-      ScheduledExecutorService timers,
-      Committers committers) {
+      DatabaseAddress address, int partitions, ThreadScheduler timers, Committers committers) {
     HikariDataSource readers = address.start(address.readers(), partitions, timers);
     return new JournalPools(
         address, readers, writers(address, partitions, timers, readers), committers, null);
   }
 
   static JournalPools ofServer(
-      DatabaseAddress first, int partitions, ScheduledExecutorService timers, LongSupplier nanos) {
+      DatabaseAddress first, int partitions, ThreadScheduler timers, LongSupplier nanos) {
     DatabaseAddress address = first.schema() == null ? first : first.withoutSchema();
     HikariDataSource readers = address.start(address.readers(), partitions, timers);
     HikariDataSource writers = writers(address, partitions, timers, readers);
@@ -47,10 +44,7 @@ record JournalPools(
 
   /** Starts the pool for writing, and closes {@code readers} if that fails. */
   private static HikariDataSource writers(
-      DatabaseAddress address,
-      int partitions,
-      ScheduledExecutorService timers,
-      HikariDataSource readers) {
+      DatabaseAddress address, int partitions, ThreadScheduler timers, HikariDataSource readers) {
     try {
       HikariConfig config = address.writers();
       if (partitions > 1) {

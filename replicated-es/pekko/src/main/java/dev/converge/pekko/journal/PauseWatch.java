@@ -1,8 +1,7 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,7 +9,7 @@ import java.util.function.LongSupplier;
  * apart from a database outage, during which a node keeps serving from memory. Thread-safe.
  */
 final class PauseWatch {
-  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration TICK = Duration.ofSeconds(1);
 
   private final long periodNanos;
   private final LongSupplier nanos;
@@ -21,7 +20,7 @@ final class PauseWatch {
 
   /** Creates a watch for pauses of at least {@code period}, and at least three ticks. */
   PauseWatch(Duration period, LongSupplier nanos) {
-    this.periodNanos = Math.max(period.toNanos(), 3 * TICK_NANOS);
+    this.periodNanos = Math.max(period.toNanos(), 3 * TICK.toNanos());
     this.nanos = nanos;
     long now = nanos.getAsLong();
     this.lastTick = now;
@@ -29,9 +28,9 @@ final class PauseWatch {
   }
 
   /** Starts a watch that runs as long as {@code timers}, whose tasks must not block. */
-  static PauseWatch start(Duration period, LongSupplier nanos, ScheduledExecutorService timers) {
+  static PauseWatch start(Duration period, LongSupplier nanos, Scheduler timers) {
     PauseWatch watch = new PauseWatch(period, nanos);
-    timers.scheduleWithFixedDelay(watch::tick, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
+    timers.repeat(TICK, TICK, watch::tick);
     return watch;
   }
 
