@@ -3,6 +3,7 @@ package dev.converge.node;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.threads.Backoff;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionSlot {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
-  private static final Duration FIRST_DELAY = Duration.ofMillis(100);
-  private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
+  private static final Backoff DELAY_MILLIS = new Backoff(100, 5_000);
 
   /** A host that ran for this long did not fail because of how it was opened. */
   private static final Duration STABLE = Duration.ofSeconds(30);
@@ -93,8 +93,7 @@ final class PartitionSlot {
   /** Returns the pause before the next opening: none at first, then twice as long each time. */
   synchronized Duration nextDelay() {
     Duration next = delay;
-    Duration doubled = next.isZero() ? FIRST_DELAY : next.multipliedBy(2);
-    delay = doubled.compareTo(LONGEST_DELAY) < 0 ? doubled : LONGEST_DELAY;
+    delay = Duration.ofMillis(DELAY_MILLIS.after(next.toMillis()));
     return next;
   }
 }

@@ -7,6 +7,8 @@ import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.region.Region.Request;
+import dev.converge.pekko.threads.Backoff;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.sharding.Message.Outcome;
 import dev.converge.sharding.Services.Result;
 import java.time.Duration;
@@ -14,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * outlives the worker's actor systems. Thread-safe; nothing blocks.
  */
 final class Calls {
-  private static final long FIRST_PAUSE_MILLIS = 10;
-  private static final long LONGEST_PAUSE_MILLIS = 80;
+  private static final Backoff PAUSE_MILLIS = new Backoff(10, 80);
 
   /** What a waiting call costs beside its request. */
   private static final int CALL_BYTES = 4 << 10;
@@ -106,7 +106,7 @@ final class Calls {
     private final byte[] request;
     private final Delivery delivery;
     private final long deadline;
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private int retries;
 
     /** The last attempt that may have run; null if none has. */
     private @Nullable Result unknown;
@@ -161,9 +161,7 @@ final class Calls {
         complete(response, result, "the host of partition " + partition);
         return;
       }
-      CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, executor)
-          .execute(this::next);
-      pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+      Scheduler.on(executor).later(Duration.ofMillis(PAUSE_MILLIS.pause(retries++)), this::next);
     }
 
     void fail(String cause) {

@@ -1,6 +1,7 @@
 package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.threads.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
-  private static final long FIRST_RETRY = Duration.ofSeconds(1).toNanos();
   private static final long INTERVAL = Duration.ofMinutes(10).toNanos();
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1).toNanos(), INTERVAL);
   private static final EntityKey BEFORE_ALL = new EntityKey("", "");
 
   private final FileStore store;
@@ -61,7 +62,7 @@ final class CatchUp {
         Pause last = pauses.get(peer);
         if (last == null || System.nanoTime() - last.start() >= last.nanos()) {
           // A file may be ahead of the event that references it, above all while this node joins.
-          long retry = last == null ? FIRST_RETRY : Math.min(INTERVAL, 2 * last.nanos());
+          long retry = RETRY.after(last == null ? 0 : last.nanos());
           long nanos = copyAll(peer) ? INTERVAL : retry;
           pauses.put(peer, new Pause(System.nanoTime(), nanos));
         }

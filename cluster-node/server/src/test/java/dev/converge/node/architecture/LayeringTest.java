@@ -151,7 +151,6 @@ class LayeringTest {
     String pausing =
         String.join(
             "|",
-            "Backoff",
             "CommitPace",
             "Connections",
             "DrainCommand",
@@ -159,7 +158,8 @@ class LayeringTest {
             "FeedCommand",
             "LastRows",
             "NodeWiring",
-            "ProbeCommand");
+            "ProbeCommand",
+            "Retries");
     noClasses()
         .that()
         .haveNameNotMatching(".*\\.(" + pausing + ")(\\$.*)?")

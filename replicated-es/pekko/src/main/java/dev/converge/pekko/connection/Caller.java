@@ -1,5 +1,6 @@
 package dev.converge.pekko.connection;
 
+import dev.converge.pekko.threads.Backoff;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +23,7 @@ final class Caller {
   /** A call that is not answered within so many milliseconds has failed. */
   static final long CONNECT = 1_000;
 
-  /** The longest pause between two calls. */
-  static final long PAUSE_AT_MOST = 500;
-
-  private static final long PAUSE = 50;
+  private static final Backoff PAUSE_MILLIS = new Backoff(50, 500);
 
   private final RandomGenerator random;
   private @Nullable String address;
@@ -92,9 +90,7 @@ final class Caller {
   /** Schedules the next attempt after a connection closed or failed to open. */
   void ended(long now) {
     isCalling = false;
-    long pause = Math.min(PAUSE << Math.min(failures, 10), PAUSE_AT_MOST);
-    failures++;
-    callAt = now + pause / 2 + random.nextLong(pause / 2 + 1);
+    callAt = now + PAUSE_MILLIS.jittered(failures++, random);
   }
 
   /** Allows an immediate attempt, because the peer has connected to this node. */

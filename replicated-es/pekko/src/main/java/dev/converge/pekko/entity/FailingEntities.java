@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.threads.Backoff;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailingEntities {
   private static final long SECOND = 1_000_000_000L;
+  private static final Backoff PAUSE_NANOS = new Backoff(SECOND, 64 * SECOND);
   private static final int MAX_ERROR_CHARS = 200;
 
   private final Map<String, Entity> byKey = new TreeMap<>();
@@ -122,7 +124,7 @@ final class FailingEntities {
       entity.event = entry.dot().toString();
     }
     entity.error = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
-    schedule(entity, now + (SECOND << Math.min(6, entity.attempts++)));
+    schedule(entity, now + PAUSE_NANOS.pause(entity.attempts++));
   }
 
   /** Ends a retry whose event is not final yet. */

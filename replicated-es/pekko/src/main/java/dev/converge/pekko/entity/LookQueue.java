@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.threads.Backoff;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -21,10 +22,9 @@ final class LookQueue {
   /** The most entities checked at once. */
   static final int AT_ONCE = 100;
 
-  private static final int FIRST_PAUSE = 2;
-  private static final int LONGEST_PAUSE = 256;
+  private static final Backoff PAUSE_TICKS = new Backoff(2, 256);
 
-  private record Failed(int pause, long again) {}
+  private record Failed(long pause, long again) {}
 
   private final Set<String> waiting = new LinkedHashSet<>();
   private final Set<String> underWay = new HashSet<>();
@@ -73,7 +73,7 @@ final class LookQueue {
     underWay.remove(key);
     Failed last = failed.remove(key);
     if (!isLookedAt) {
-      int pause = last == null ? FIRST_PAUSE : Math.min(last.pause() * 2, LONGEST_PAUSE);
+      long pause = PAUSE_TICKS.after(last == null ? 0 : last.pause());
       failed.put(key, new Failed(pause, tick + pause));
     }
   }

@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.database.Standby;
+import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
@@ -47,10 +48,8 @@ final class CommitQueue implements AutoCloseable {
   /** The same for a file, where a commit may have to wait for the turn of a long upkeep task. */
   private static final long FILE_STALL_SECONDS = 10;
 
-  /** The bounds of the delay after which a locked journal is tried again. */
-  private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-  private static final long MAX_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** The delay after which a locked journal is tried again. */
+  private static final Backoff RETRY_NANOS = new Backoff(5_000_000, 500_000_000);
 
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long UNLOCKED = Long.MIN_VALUE;
@@ -248,7 +247,7 @@ final class CommitQueue implements AutoCloseable {
       lockedSince = now;
     }
     long waited = now - lockedSince;
-    retryAt = now + Math.max(MIN_RETRY_NANOS, Math.min(waited / 2, MAX_RETRY_NANOS));
+    retryAt = now + RETRY_NANOS.bounded(waited / 2);
     if (waited < connections.address().patience().toNanos()) {
       postponed.addAll(jobs);
     } else {

@@ -3,6 +3,7 @@ package dev.converge.pekko.peer;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.replication.MembershipSide;
+import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.wire.PeerMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -234,7 +235,7 @@ final class Fetches {
   }
 
   private long pause(int attempts) {
-    return Math.min(timing.fetchAgain() << Math.min(attempts, 16), timing.fetchAtMost());
+    return new Backoff(timing.fetchAgain(), timing.fetchAtMost()).pause(attempts);
   }
 
   /** Chooses a peer that has the rows and no pending request, rotating with each attempt. */

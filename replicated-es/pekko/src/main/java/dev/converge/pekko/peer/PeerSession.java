@@ -2,6 +2,7 @@ package dev.converge.pekko.peer;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.wire.PeerMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,9 +64,8 @@ final class PeerSession {
     if (state == State.UP || now < nextHello) {
       return false;
     }
-    long pause = Math.min(timing.greetAfter() << Math.min(attempts, 20), timing.greetAtMost());
-    attempts++;
-    nextHello = now + pause / 2 + random.nextLong(pause / 2 + 1);
+    nextHello =
+        now + new Backoff(timing.greetAfter(), timing.greetAtMost()).jittered(attempts++, random);
     lastHello = now;
     return true;
   }

@@ -1,5 +1,7 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.threads.Backoff;
+
 /**
  * The acknowledgement timeout: RFC 6298, <em>Computing TCP's Retransmission Timer</em>, with Karn's
  * rule that only rows sent once are measured. Single-threaded. Milliseconds.
@@ -44,7 +46,7 @@ final class RoundTrips {
   long limit() {
     // As long as nothing is known, patience: what is sent twice is not measured.
     long base = smoothed < 0 ? UNKNOWN * least : (long) (smoothed + 4 * variation);
-    return Math.min(Math.max(least, base) << doublings, most);
+    return new Backoff(Math.max(least, base), most).pause(doublings);
   }
 
   /** Returns the smoothed time; -1 if nothing was measured. */

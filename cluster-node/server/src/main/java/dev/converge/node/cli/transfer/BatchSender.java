@@ -64,17 +64,17 @@ final class BatchSender {
         rejected.add(new Failure(step, problem));
       }
     }
-    Backoff backoff = endpoint.backoff();
+    Retries retries = endpoint.retries();
     while (!pending.isEmpty()) {
       List<Failure> temporary = new ArrayList<>();
       attempt(pending, rejected, temporary);
       if (temporary.size() < pending.size()) {
-        backoff = endpoint.backoff();
+        retries = endpoint.retries();
       }
       pending = temporary.stream().map(Failure::step).toList();
       if (!temporary.isEmpty()) {
         Failure first = temporary.get(0);
-        backoff.pause("Line " + first.step().origin().line() + " failed: " + first.reason());
+        retries.pause("Line " + first.step().origin().line() + " failed: " + first.reason());
       }
     }
     rejected.sort(Comparator.comparingLong(failure -> failure.step().number()));

@@ -77,8 +77,8 @@ public record Endpoint(
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  Backoff backoff() {
-    return new Backoff(retryFor, terminal);
+  Retries retries() {
+    return new Retries(retryFor, terminal);
   }
 
   /** Returns the failure for an error response. */
@@ -96,7 +96,7 @@ public record Endpoint(
    */
   Response send(String query, Map<String, String> headers, @Nullable JsonNode body)
       throws IOException {
-    Backoff backoff = backoff();
+    Retries retries = retries();
     while (true) {
       Scratch scratch = new Scratch();
       String failure;
@@ -110,7 +110,7 @@ public record Endpoint(
         failure = node + " did not respond: " + innermost(e);
       }
       scratch.close();
-      backoff.pause(failure);
+      retries.pause(failure);
     }
   }
 
