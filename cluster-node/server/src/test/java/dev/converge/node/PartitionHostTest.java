@@ -4,7 +4,6 @@ import static dev.converge.node.CountingNode.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.converge.node.cli.local.FreePorts;
@@ -12,13 +11,14 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfigBuilder;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.region.TestPostgres;
 import dev.converge.pekko.Partition;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -30,8 +30,6 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,45 +40,24 @@ class PartitionHostTest {
   /** More than a shared pool grows on demand, and fewer than the openings of a test. */
   private static final int POOL_GROWTH = 10;
 
-  private static @Nullable EmbeddedPostgres postgres;
-
   private final int port = FreePorts.row(2, new Random());
 
   @TempDir Path folder;
 
-  @AfterAll
-  static void stopPostgresql() throws IOException {
-    if (postgres != null) {
-      postgres.close();
-    }
-  }
-
-  private static EmbeddedPostgres server() {
-    try {
-      if (postgres == null) {
-        postgres = EmbeddedPostgres.builder().start();
-      }
-      return postgres;
-    } catch (IOException | IllegalStateException e) {
-      return abort("PostgreSQL cannot run here: " + e);
-    }
-  }
-
-  private static void sql(String command) throws SQLException {
-    try (Connection connection = server().getPostgresDatabase().getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(command);
-    }
-  }
+  private String database = "";
 
   private NodeConfigBuilder config() {
     return NodeConfig.builder("node-1").dataDir(folder).ports(port, port + 1);
   }
 
-  private NodeConfig inSchema(String schema) throws SQLException {
+  private void sql(String command) {
+    TestPostgres.execute(database, command);
+  }
+
+  private NodeConfig inSchema(String schema) {
+    database = TestPostgres.newDatabase();
     sql("CREATE SCHEMA " + schema);
-    String url =
-        "jdbc:postgresql://127.0.0.1:" + server().getPort() + "/postgres?currentSchema=" + schema;
+    String url = database + "?currentSchema=" + schema;
     return config()
         .database(
             new DatabaseConfig(
@@ -100,10 +77,12 @@ class PartitionHostTest {
     }
   }
 
-  private static long sessions() throws SQLException {
-    try (Connection connection = server().getPostgresDatabase().getConnection();
+  private long sessions() throws SQLException {
+    try (Connection connection = DriverManager.getConnection(database, "postgres", "");
         Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT count(*) FROM pg_stat_activity")) {
+        ResultSet row =
+            statement.executeQuery(
+                "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()")) {
       row.next();
       return row.getLong(1);
     }
@@ -181,7 +160,7 @@ class PartitionHostTest {
 
   @Test
   void closingLeavesNoThreadTimerActorOrConnectionOnPostgresql() throws Exception {
-    assertNothingIsLeft(inSchema("few"), 20, PartitionHostTest::sessions);
+    assertNothingIsLeft(inSchema("few"), 20, this::sessions);
   }
 
   @Test
@@ -193,7 +172,7 @@ class PartitionHostTest {
   @Test
   @Tag("full")
   void twoHundredClosingsLeaveNothingOnPostgresql() throws Exception {
-    assertNothingIsLeft(inSchema("many"), 200, PartitionHostTest::sessions);
+    assertNothingIsLeft(inSchema("many"), 200, this::sessions);
   }
 
   @Test

@@ -13,10 +13,9 @@ import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -28,7 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,21 +43,13 @@ class DatabaseFailoverTest {
   private static final Config RAW = ConfigFactory.parseString("pekko.fail-mixed-versions = off");
 
   @TempDir static Path folder;
-  private static EmbeddedPostgres server;
+  private static String url = "";
 
   private final List<RestartingNode> nodes = new ArrayList<>();
 
   @BeforeAll
-  static void startServer() {
-    server =
-        PostgresServer.start(EmbeddedPostgres.builder().setServerConfig("max_connections", "200"));
-  }
-
-  @AfterAll
-  static void stopServer() throws IOException {
-    if (server != null) {
-      server.close();
-    }
+  static void createDatabase() throws SQLException {
+    url = PostgresServer.newDatabase();
   }
 
   @AfterEach
@@ -99,14 +89,14 @@ class DatabaseFailoverTest {
   private static DatabaseConfig database(String schema) {
     return new DatabaseConfig(
         DatabaseConfig.Kind.POSTGRESQL,
-        server.getJdbcUrl("postgres", "postgres") + "&currentSchema=" + schema,
+        url + "&currentSchema=" + schema,
         "postgres",
         "",
         DatabaseConfig.Durability.PROCESS);
   }
 
   private static void run(String sql) throws SQLException {
-    try (Connection connection = server.getPostgresDatabase().getConnection();
+    try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.MultiNodeTest;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -55,41 +54,39 @@ class ProjectionTest extends Scenario {
 
   @Test
   void eachEventIsAppliedOnce() throws IOException, SQLException {
-    try (EmbeddedPostgres server = PostgresServer.start(EmbeddedPostgres.builder())) {
-      url = server.getJdbcUrl("postgres", "postgres");
-      try (Connection connection = DriverManager.getConnection(url);
-          Statement create = connection.createStatement()) {
-        create.execute(ProjectionTestNode.TABLE);
-      }
-      ProjectionTestNode.useDatabase(group, url);
-      awaitWritable(all);
-      awaitActors(1);
-      // This write may arrive as a state or as an event. All later ones are events.
-      add(1, "first");
-      awaitApplied("at the beginning", EARLY);
-
-      for (int round = 1; round <= ROUNDS; round++) {
-        killTheRunnerInATransaction();
-        runTwoRunnersInANetworkPartition();
-        deployOneByOne();
-        compact(round);
-      }
-      addAProjection();
-      retireTheRunner();
-
-      assertThat(
-              rows(
-                  "SELECT count(*) || ' ' || count(DISTINCT amount) FROM applied"
-                      + " WHERE projection = 'early' AND is_event AND id <> 'first'"))
-          .containsExactly((writes - 1) + " " + (writes - 1));
-      assertThat(
-              rows(
-                  "SELECT projection || ' ' || id || ' ' || state FROM (SELECT *, sum(amount) OVER"
-                      + " (PARTITION BY projection, id ORDER BY n) AS total FROM applied) AS sums"
-                      + " WHERE total <> state"))
-          .as("changes whose state is not the sum of the changes up to them")
-          .isEmpty();
+    url = PostgresServer.newDatabase();
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement create = connection.createStatement()) {
+      create.execute(ProjectionTestNode.TABLE);
     }
+    ProjectionTestNode.useDatabase(group, url);
+    awaitWritable(all);
+    awaitActors(1);
+    // This write may arrive as a state or as an event. All later ones are events.
+    add(1, "first");
+    awaitApplied("at the beginning", EARLY);
+
+    for (int round = 1; round <= ROUNDS; round++) {
+      killTheRunnerInATransaction();
+      runTwoRunnersInANetworkPartition();
+      deployOneByOne();
+      compact(round);
+    }
+    addAProjection();
+    retireTheRunner();
+
+    assertThat(
+            rows(
+                "SELECT count(*) || ' ' || count(DISTINCT amount) FROM applied"
+                    + " WHERE projection = 'early' AND is_event AND id <> 'first'"))
+        .containsExactly((writes - 1) + " " + (writes - 1));
+    assertThat(
+            rows(
+                "SELECT projection || ' ' || id || ' ' || state FROM (SELECT *, sum(amount) OVER"
+                    + " (PARTITION BY projection, id ORDER BY n) AS total FROM applied) AS sums"
+                    + " WHERE total <> state"))
+        .as("changes whose state is not the sum of the changes up to them")
+        .isEmpty();
   }
 
   private void killTheRunnerInATransaction() throws SQLException {

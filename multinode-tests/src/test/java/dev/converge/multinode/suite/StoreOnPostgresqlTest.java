@@ -11,9 +11,8 @@ import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.FencedException;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
-import java.io.IOException;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -21,7 +20,6 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,18 +29,11 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class StoreOnPostgresqlTest {
   private static final AtomicLong PROCESSES = new AtomicLong(1);
-  private static EmbeddedPostgres server;
+  private static String url = "";
 
   @BeforeAll
-  static void start() {
-    server = PostgresServer.start(EmbeddedPostgres.builder());
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    if (server != null) {
-      server.close();
-    }
+  static void createDatabase() throws SQLException {
+    url = PostgresServer.newDatabase();
   }
 
   @BeforeEach
@@ -51,7 +42,7 @@ class StoreOnPostgresqlTest {
   }
 
   private static long ask(String sql) throws SQLException {
-    try (Connection connection = server.getPostgresDatabase().getConnection();
+    try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
       boolean isResult = statement.execute(sql);
       while (!isResult && statement.getUpdateCount() >= 0) {
@@ -72,8 +63,7 @@ class StoreOnPostgresqlTest {
         1,
         StoreLimits.DEFAULT,
         ForkJoinPool.commonPool(),
-        StoreDatabase.at(
-            DatabaseAddress.postgresql(server.getJdbcUrl("postgres", "postgres"), "postgres", "")));
+        StoreDatabase.at(DatabaseAddress.postgresql(url, "postgres", "")));
   }
 
   private static void increment(ReplicatedStore store, String key) {

@@ -2,12 +2,12 @@ package dev.converge.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.region.TestPostgres;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.ReplicatedStore;
@@ -23,7 +23,6 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.UnfinishedRestore;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -200,24 +199,8 @@ class BackupFileTest {
         .hasMessageContaining("node aborted it: row 17 is damaged; repair it");
   }
 
-  private DatabaseAddress address(Dialect dialect, EmbeddedPostgres server, String name) {
-    return dialect == Dialect.POSTGRESQL
-        ? DatabaseAddress.postgresql(
-            "jdbc:postgresql://localhost:" + server.getPort() + "/postgres", "postgres", "")
-        : new DatabaseFile(dialect, folder, name).address(false);
-  }
-
-  private static @Nullable EmbeddedPostgres server(Dialect dialect) {
-    try {
-      return dialect == Dialect.POSTGRESQL ? EmbeddedPostgres.builder().start() : null;
-    } catch (IOException | RuntimeException e) {
-      return abort("PostgreSQL cannot run here: " + e);
-    }
-  }
-
   @ParameterizedTest
   @EnumSource(Dialect.class)
-  @SuppressWarnings("NullAway") // a file needs no server
   void itGoesIntoEachDatabaseAlsoAfterAnAttemptThatWasCutShort(Dialect dialect) throws IOException {
     Path file = folder.resolve("x.backup");
     Files.write(file, backup);
@@ -225,38 +208,40 @@ class BackupFileTest {
     Files.write(damaged, Arrays.copyOf(backup, backup.length - 10));
     BackupContents contents = BackupContents.check(file);
     Instant until = Instant.ofEpochMilli(100_500);
-    try (EmbeddedPostgres server = server(dialect)) {
-      DatabaseAddress address = address(dialect, server, "journal");
-      DatabaseAddress ofStore = address(dialect, server, "store");
-      try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
-          StoreDatabase store = StoreDatabase.at(ofStore)) {
-        Restoring cut = Restoring.prepare(damaged, contents, null);
-        assertThatThrownBy(() -> cut.into(List.of(journal), store))
-            .isInstanceOf(BackupException.class);
-        assertThat(UnfinishedRestore.isIn(journal)).isTrue();
+    boolean isServer = dialect == Dialect.POSTGRESQL;
+    DatabaseAddress address =
+        isServer
+            ? DatabaseAddress.postgresql(TestPostgres.newDatabase(), "postgres", "")
+            : new DatabaseFile(dialect, folder, "journal").address(false);
+    DatabaseAddress ofStore =
+        isServer ? address : new DatabaseFile(dialect, folder, "store").address(false);
+    try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
+        StoreDatabase store = StoreDatabase.at(ofStore)) {
+      Restoring cut = Restoring.prepare(damaged, contents, null);
+      assertThatThrownBy(() -> cut.into(List.of(journal), store))
+          .isInstanceOf(BackupException.class);
+      assertThat(UnfinishedRestore.isIn(journal)).isTrue();
+    }
+    assertThat(UnfinishedRestore.isPossibleAt(address)).isTrue();
+    try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
+        StoreDatabase store = StoreDatabase.at(ofStore)) {
+      Restoring.Report report =
+          Restoring.prepare(file, contents, until).into(List.of(journal), store);
+      assertThat(report.events()).isEqualTo(200);
+      assertThat(UnfinishedRestore.isIn(journal)).isFalse();
+      for (ReplicaId origin : List.of(B, C)) {
+        List<LogRow> rows = journal.log(origin, 0, 1_000, 1 << 20);
+        assertThat(rows).hasSize(100);
+        assertThat(((LogEntry.Event) rows.get(99).entry()).record().time()).isEqualTo(time(100));
       }
-      assertThat(UnfinishedRestore.isPossibleAt(address)).isTrue();
-      try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
-          StoreDatabase store = StoreDatabase.at(ofStore)) {
-        Restoring.Report report =
-            Restoring.prepare(file, contents, until).into(List.of(journal), store);
-        assertThat(report.events()).isEqualTo(200);
-        assertThat(UnfinishedRestore.isIn(journal)).isFalse();
-        for (ReplicaId origin : List.of(B, C)) {
-          List<LogRow> rows = journal.log(origin, 0, 1_000, 1 << 20);
-          assertThat(rows).hasSize(100);
-          assertThat(((LogEntry.Event) rows.get(99).entry()).record().time()).isEqualTo(time(100));
-        }
-        assertThat(journal.promise().time()).isGreaterThanOrEqualTo(time(100));
-      }
-      assertThat(UnfinishedRestore.isPossibleAt(address)).isFalse();
-      try (ReplicatedStore store = store(StoreDatabase.at(ofStore))) {
-        for (int i = 0; i < 50; i++) {
-          assertThat(
-                  store.get(key(i), Consistency.LOCAL).toCompletableFuture().join().orElseThrow())
-              .extracting(counter -> counter.value().intValueExact())
-              .isEqualTo(i + 1);
-        }
+      assertThat(journal.promise().time()).isGreaterThanOrEqualTo(time(100));
+    }
+    assertThat(UnfinishedRestore.isPossibleAt(address)).isFalse();
+    try (ReplicatedStore store = store(StoreDatabase.at(ofStore))) {
+      for (int i = 0; i < 50; i++) {
+        assertThat(store.get(key(i), Consistency.LOCAL).toCompletableFuture().join().orElseThrow())
+            .extracting(counter -> counter.value().intValueExact())
+            .isEqualTo(i + 1);
       }
     }
   }

@@ -5,7 +5,6 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
@@ -22,12 +21,12 @@ import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.region.TestPostgres;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.UnfinishedRestore;
 import dev.converge.pekko.partition.PartitionLayout;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -255,27 +254,25 @@ class PartitionedRestoreTest {
   @Test
   void aBackupMovesTheDataToPostgresqlAndBack() throws Exception {
     Path second = folder.resolve("second.backup");
-    try (EmbeddedPostgres server = postgresql()) {
-      Path config =
-          config(
-              "north",
-              0,
-              "database { kind = postgresql, user = postgres, password = \"\", url = \"%s\" }"
-                  .formatted("jdbc:postgresql://localhost:" + server.getPort() + "/postgres"));
-      run("restore-from", backup, "--config", config).expect(0);
-      assertThat(run("restore-from", backup, "--config", config).expect(1).err())
-          .contains("Data of north already exists");
-      start(config);
-      try {
-        awaitCounters(0, AT_BACKUP);
-        run("backup", "--url", uri(0, ""), "--out", second).expect(0);
-      } finally {
-        stopNodes();
-      }
-    }
-    Path config = config("south", 2, "");
-    run("restore-from", second, "--config", config).expect(0);
+    Path config =
+        config(
+            "north",
+            0,
+            "database { kind = postgresql, user = postgres, password = \"\", url = \"%s\" }"
+                .formatted(TestPostgres.newDatabase()));
+    run("restore-from", backup, "--config", config).expect(0);
+    assertThat(run("restore-from", backup, "--config", config).expect(1).err())
+        .contains("Data of north already exists");
     start(config);
+    try {
+      awaitCounters(0, AT_BACKUP);
+      run("backup", "--url", uri(0, ""), "--out", second).expect(0);
+    } finally {
+      stopNodes();
+    }
+    Path south = config("south", 2, "");
+    run("restore-from", second, "--config", south).expect(0);
+    start(south);
 
     awaitCounters(2, AT_BACKUP);
     awaitStore(2);
@@ -329,14 +326,6 @@ class PartitionedRestoreTest {
     line.setErr(new PrintWriter(err, true));
     int exitCode = line.execute(Arrays.stream(args).map(Object::toString).toArray(String[]::new));
     return new Result(exitCode, out.toString(), err.toString());
-  }
-
-  private static EmbeddedPostgres postgresql() {
-    try {
-      return EmbeddedPostgres.builder().start();
-    } catch (IOException | RuntimeException e) {
-      return abort("PostgreSQL cannot run here: " + e);
-    }
   }
 
   private static void putOldEvent(String url, String id, long sequence, String event)

@@ -2,12 +2,7 @@ package dev.converge.node.lifecycle;
 
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.region.TestPostgres;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -43,36 +38,19 @@ class LifecycleTest {
   @Test
   @Tag("full")
   void theSameHoldsOnPostgresql(@TempDir Path folder) throws Exception {
-    try (EmbeddedPostgres server = EmbeddedPostgres.builder().start()) {
-      AtomicInteger databases = new AtomicInteger();
-      play(FIRST, folder, () -> create(server, "node" + databases.incrementAndGet()));
-    }
+    play(FIRST, folder, LifecycleTest::newDatabase);
   }
 
   @Test
   @Tag("full")
   void theSameHoldsInThreeRegionsOfTwoWorkers(@TempDir Path folder) throws Exception {
-    Supplier<DatabaseConfig> databases =
-        () ->
-            new DatabaseConfig(
-                DatabaseConfig.Kind.POSTGRESQL,
-                TestPostgres.newDatabase(),
-                "postgres",
-                "",
-                DatabaseConfig.Durability.PROCESS);
-    play(FIRST, folder, databases, Lifecycle::useRegions);
+    play(FIRST, folder, LifecycleTest::newDatabase, Lifecycle::useRegions);
   }
 
-  private static DatabaseConfig create(EmbeddedPostgres server, String name) {
-    try (Connection connection = server.getPostgresDatabase().getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute("CREATE DATABASE " + name);
-    } catch (SQLException e) {
-      throw new IllegalStateException(e);
-    }
+  private static DatabaseConfig newDatabase() {
     return new DatabaseConfig(
         DatabaseConfig.Kind.POSTGRESQL,
-        "jdbc:postgresql://localhost:" + server.getPort() + "/" + name,
+        TestPostgres.newDatabase(),
         "postgres",
         "",
         DatabaseConfig.Durability.PROCESS);

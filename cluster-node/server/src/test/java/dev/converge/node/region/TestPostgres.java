@@ -27,7 +27,7 @@ public final class TestPostgres {
       }
     }
     String base = "jdbc:postgresql://127.0.0.1:" + server.getPort() + "/";
-    String name = "region_" + ++databases;
+    String name = "test_" + ++databases;
     execute(base + "postgres", "CREATE DATABASE " + name);
     return base + name;
   }

@@ -1,11 +1,10 @@
 package dev.converge.node.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
-import java.io.IOException;
+import dev.converge.node.region.TestPostgres;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -18,14 +17,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("integration")
 class LocalStorageTest {
-  private static EmbeddedPostgres postgres() {
-    try {
-      return EmbeddedPostgres.builder().start();
-    } catch (IOException | IllegalStateException e) {
-      return abort("PostgreSQL cannot run here: " + e);
-    }
-  }
-
   private static List<String> schemas(Statement statement) throws SQLException {
     List<String> names = new ArrayList<>();
     try (ResultSet rows =
@@ -39,10 +30,9 @@ class LocalStorageTest {
 
   @Test
   void freshDropsTheSchemasOfTheNodesOrRegionsAndNoOthers() throws Exception {
-    try (EmbeddedPostgres server = postgres();
-        Connection connection = server.getPostgresDatabase().getConnection();
+    String url = TestPostgres.newDatabase() + "?user=postgres";
+    try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
-      String url = "jdbc:postgresql://127.0.0.1:" + server.getPort() + "/postgres?user=postgres";
       LocalStorage storage = new LocalStorage(OptionalInt.of(4), Optional.of(url));
       statement.execute("CREATE SCHEMA converge_node_1_p3_attic_7");
       statement.execute("CREATE SCHEMA converge_node_1_reports");
