@@ -71,6 +71,7 @@ import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,6 +133,7 @@ final class NodeWiring {
   private final NodeConfig config;
   private final LongSupplier wallMillis;
   private final StartedParts parts;
+  private final Scheduler scheduler;
   private volatile Supplier<Optional<Cause>> transition = () -> Optional.of(Cause.STARTING);
 
   /**
@@ -187,7 +189,8 @@ final class NodeWiring {
             ? worker.get().actorJournal
             : Entities.config(partitions.openJournals().get(0));
     system = startSystem(setup, shared, journal, parts, over, ended);
-    worker.ifPresent(it -> it.attach(system.executionContext()::execute, parts));
+    scheduler = Scheduler.on(system.executionContext());
+    worker.ifPresent(it -> it.attach(scheduler, parts));
 
     plugins = Plugins.in(config.entities().plugins());
     List<HostedType<?, ?, ?>> served =
@@ -411,10 +414,10 @@ final class NodeWiring {
    * longer, and reports that. A peer with another layout shows itself during the same wait.
    */
   private void awaitWrites() {
-    long end = System.nanoTime() + WRITE_GRACE.toNanos();
+    long end = scheduler.nanoTime() + WRITE_GRACE.toNanos();
     while ((refusesWrites() || isForming() || (config.peers().isEmpty() && rules.isLagging()))
         && cluster.mismatchThatPreventsStartup().isEmpty()
-        && System.nanoTime() < end) {
+        && end - scheduler.nanoTime() > 0) {
       LockSupport.parkNanos(POLL.toNanos());
     }
   }
@@ -422,11 +425,11 @@ final class NodeWiring {
   /** Joins the region, and waits for a while until its partitions accept writes. */
   void joinRegion(ConvergeNode node) throws StartupException {
     worker.orElseThrow().join(node, plugins, parts);
-    long end = System.nanoTime() + JOIN_GRACE.toNanos();
+    long end = scheduler.nanoTime() + JOIN_GRACE.toNanos();
     while (!monitor.health(worker.flatMap(WorkerWiring::absence)).isReady()
         && cluster.mismatchThatPreventsStartup().isEmpty()
         && !ended.isDone()
-        && end - System.nanoTime() > 0) {
+        && end - scheduler.nanoTime() > 0) {
       LockSupport.parkNanos(POLL.toNanos());
     }
     if (ended.isDone()) {

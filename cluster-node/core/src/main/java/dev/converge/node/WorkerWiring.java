@@ -3,6 +3,7 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.TimeFactor;
 import dev.converge.node.health.Cause;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.Hosting;
@@ -16,6 +17,7 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Scheduler;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +27,7 @@ import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,13 +45,14 @@ final class WorkerWiring implements Hosting {
   private final NodeSetup setup;
   private final RegionSettings settings;
   private final PartitionLayout layout;
+  private final TimeFactor time;
   private final RegionProvider provider;
   private final Config remoting;
   private final boolean runsPlugins;
   private final CompletableFuture<Throwable> ended;
 
-  /** The partitions that have just opened, with the time at which they did. */
-  private final Map<Integer, Long> settling = new ConcurrentHashMap<>();
+  /** The partitions that have just opened, each with the check whether its time is up. */
+  private final Map<Integer, BooleanSupplier> settling = new ConcurrentHashMap<>();
 
   private volatile @Nullable WorkerPartitions partitions;
   private volatile @Nullable RegionMember member;
@@ -65,6 +68,7 @@ final class WorkerWiring implements Hosting {
     this.setup = setup;
     this.settings = setup.region().orElseThrow();
     this.layout = layout;
+    this.time = TimeFactor.from(setup.raw());
     this.ended = ended;
     provider = RegionProvider.load();
     remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
@@ -77,7 +81,7 @@ final class WorkerWiring implements Hosting {
     }
     RegionDatabases.require(setup.config(), settings, layout);
     actorJournal = provider.actorJournal(RegionDatabases.first(setup.config()));
-    leases = new PartitionLeases(settings.worker(), layout, ended);
+    leases = new PartitionLeases(settings.worker(), layout, time, ended);
     parts.add("leases", leases::close);
   }
 
@@ -96,15 +100,20 @@ final class WorkerWiring implements Hosting {
   }
 
   /** Creates the member, and makes it the region of the partitions. */
-  void attach(Executor executor, StartedParts parts) {
+  void attach(Scheduler scheduler, StartedParts parts) {
     DatabaseAddress first = RegionDatabases.first(setup.config());
     RegionMember created =
         provider.create(
             new RegionProvider.Parts(
-                settings, layout, first, leases.at(first), this, executor, ended));
+                settings, layout, first, leases.at(first), this, scheduler, time, ended));
     member = created;
     partitions().belongTo(created);
-    partitions().onOpen(partition -> settling.put(partition.id().number(), System.nanoTime()));
+    partitions()
+        .onOpen(
+            partition -> {
+              long end = scheduler.nanoTime() + SETTLING_NANOS;
+              settling.put(partition.id().number(), () -> scheduler.nanoTime() - end > 0);
+            });
     parts.add("cluster membership", created::close);
   }
 
@@ -164,16 +173,16 @@ final class WorkerWiring implements Hosting {
   @Override
   public boolean isServing(int number) {
     Partition partition = partitions().find(number).orElse(null);
-    Long openedAt = settling.get(number);
-    if (partition == null || openedAt == null) {
+    BooleanSupplier isTimeUp = settling.get(number);
+    if (partition == null || isTimeUp == null) {
       return partition != null;
     }
     // Without other regions, a replica may refuse writes for long, and can still be read.
     boolean isSettled =
         (partition.replicas().membershipRefusal() == null && !partition.replicas().isLevelRising())
-            || System.nanoTime() - openedAt > SETTLING_NANOS;
+            || isTimeUp.getAsBoolean();
     if (isSettled) {
-      settling.remove(number, openedAt);
+      settling.remove(number, isTimeUp);
     }
     return isSettled;
   }

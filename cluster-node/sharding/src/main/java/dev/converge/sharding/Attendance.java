@@ -1,9 +1,11 @@
 package dev.converge.sharding;
 
+import dev.converge.node.config.TimeFactor;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
 import dev.converge.node.region.Leases;
 import dev.converge.node.region.RegionProvider;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,6 +37,9 @@ final class Attendance {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
   private final RegionProvider.Parts parts;
+  private final Scheduler clock;
+  private final TimeFactor time;
+  private final Duration lease;
   private final String worker;
   private final Supplier<ClusterSeat> seats;
   private final Roster roster;
@@ -45,9 +50,9 @@ final class Attendance {
 
   // Confined to the thread.
   private final Lasting unjoined = new Lasting(JOIN_WARNING);
-  private final Lasting apart = new Lasting(SECOND_CLUSTER);
-  private final Lasting alone = new Lasting(ALONE_WITHOUT_DATABASE);
-  private final Seeds seeds = new Seeds();
+  private final Lasting apart;
+  private final Lasting alone;
+  private final Seeds seeds;
   private Leases.@Nullable Held founding;
   private boolean isRegisteredAsMember;
   private boolean hasWarned;
@@ -56,9 +61,15 @@ final class Attendance {
   /** Starts the first actor system and registers the worker. Blocks. */
   Attendance(RegionProvider.Parts parts, Supplier<ClusterSeat> seats) throws StartupException {
     this.parts = parts;
+    this.clock = parts.scheduler();
+    this.time = parts.time();
+    this.lease = time.timeout(LeaseTable.DURATION);
+    this.apart = new Lasting(time.timeout(SECOND_CLUSTER));
+    this.alone = new Lasting(time.timeout(ALONE_WITHOUT_DATABASE));
+    this.seeds = new Seeds(time);
     this.worker = parts.settings().worker();
     this.seats = seats;
-    this.roster = new Roster(worker, parts.first());
+    this.roster = new Roster(worker, parts.first(), lease);
     this.seat = seats.get();
     try {
       register();
@@ -68,16 +79,16 @@ final class Attendance {
       throw e;
     }
     this.thread = new ThreadScheduler("converge-region", 1, parts.ended());
-    thread.repeat(Duration.ZERO, TICK, this::tick);
+    thread.repeat(Duration.ZERO, time.interval(TICK), this::tick);
   }
 
   /** Waits for the row of a crashed predecessor to expire. */
   private void register() throws StartupException {
-    long end = System.nanoTime() + LeaseTable.DURATION.plus(RENEWAL).toNanos();
+    long end = clock.nanoTime() + lease.plus(time.timeout(RENEWAL)).toNanos();
     try {
       roster.prepare();
       while (!renew(false)) {
-        if (System.nanoTime() - end > 0) {
+        if (clock.nanoTime() - end > 0) {
           throw new StartupException(worker + " cannot start: " + nameTaken());
         }
         LockSupport.parkNanos(TICK.toNanos());
@@ -94,7 +105,7 @@ final class Attendance {
   }
 
   private boolean renew(boolean isMember) throws SQLException {
-    long askedAt = System.nanoTime();
+    long askedAt = clock.nanoTime();
     if (!roster.renew(seat.address(), isMember)) {
       return false;
     }
@@ -109,7 +120,7 @@ final class Attendance {
 
   /** Returns whether the first database has responded within the duration of a lease. */
   boolean hasDatabase() {
-    return System.nanoTime() - renewedAt < LeaseTable.DURATION.toNanos();
+    return clock.nanoTime() - renewedAt < lease.toNanos();
   }
 
   private void tick() {
@@ -118,7 +129,9 @@ final class Attendance {
     }
     boolean isMember = seat.isMember();
     try {
-      if (!isMember || !isRegisteredAsMember || System.nanoTime() - renewedAt > RENEWAL.toNanos()) {
+      if (!isMember
+          || !isRegisteredAsMember
+          || clock.nanoTime() - renewedAt > time.timeout(RENEWAL).toNanos()) {
         attend(isMember);
       }
     } catch (SQLException e) {
@@ -126,7 +139,7 @@ final class Attendance {
       seeds.databaseFailed();
     }
     if (alone.hasLasted(
-        isMember && !hasDatabase() && seat.directory.anyHasDatabase(), System.nanoTime())) {
+        isMember && !hasDatabase() && seat.directory.anyHasDatabase(), clock.nanoTime())) {
       LOG.warn(
           "{} is leaving the region until it reaches {} again, as other workers do",
           worker,
@@ -166,7 +179,7 @@ final class Attendance {
       return;
     }
     List<String> members = roster.members();
-    long now = System.nanoTime();
+    long now = clock.nanoTime();
     if (isMember) {
       releaseFounding(); // only now that the row shows the cluster
     } else if (!isLeaving && !hasLostSeat) {
@@ -194,7 +207,7 @@ final class Attendance {
     }
     String own = seat.address();
     boolean hasExpired = members.isEmpty() && roster.hasExpiredMembers();
-    List<String> chosen = seeds.choose(own, members, hasExpired, System.nanoTime());
+    List<String> chosen = seeds.choose(own, members, hasExpired, clock.nanoTime());
     if (chosen.contains(own)) {
       found();
     } else if (!chosen.isEmpty()) {

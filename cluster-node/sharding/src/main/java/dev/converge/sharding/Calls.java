@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ final class Calls {
   private final String worker;
   private final Services services;
   private final Supplier<Optional<Exchange>> exchange;
-  private final Executor executor;
+  private final Scheduler scheduler;
   private final long mostBytes;
   private final AtomicLong bytes = new AtomicLong();
   private volatile boolean isClosed;
@@ -48,12 +47,12 @@ final class Calls {
       String worker,
       Services services,
       Supplier<Optional<Exchange>> exchange,
-      Executor executor,
+      Scheduler scheduler,
       long mostBytes) {
     this.worker = worker;
     this.services = services;
     this.exchange = exchange;
-    this.executor = executor;
+    this.scheduler = scheduler;
     this.mostBytes = mostBytes;
   }
 
@@ -65,7 +64,8 @@ final class Calls {
           CallException.failed("the request exceeds " + Region.MAX_BYTES + " bytes"));
     }
     Attempts call =
-        new Attempts(partition, service, request, delivery, System.nanoTime() + timeout.toNanos());
+        new Attempts(
+            partition, service, request, delivery, scheduler.nanoTime() + timeout.toNanos());
     // Polls are few and small, and refusing one would only make its caller repeat it.
     if (delivery != Delivery.POLL && !services.isServing(partition)) {
       long cost = (long) request.length + CALL_BYTES;
@@ -128,7 +128,7 @@ final class Calls {
     }
 
     private void attempt() {
-      Duration left = Duration.ofNanos(deadline - System.nanoTime());
+      Duration left = Duration.ofNanos(deadline - scheduler.nanoTime());
       boolean isPoll = delivery == Delivery.POLL;
       Optional<Exchange> cluster = exchange.get();
       if (isClosed) {
@@ -141,13 +141,13 @@ final class Calls {
       } else if (services.isServing(partition)) {
         // A service must not run on the caller's thread, which may hold locks.
         CompletableFuture.completedFuture(new Request(partition, worker, left, request))
-            .thenComposeAsync(local -> services.run(service, local, isPoll), executor)
-            .thenAcceptAsync(this::ended, executor);
+            .thenComposeAsync(local -> services.run(service, local, isPoll), scheduler)
+            .thenAcceptAsync(this::ended, scheduler);
       } else if (cluster.isPresent()) {
         cluster
             .get()
             .call(partition, service, request, delivery, left)
-            .thenAcceptAsync(this::ended, executor);
+            .thenAcceptAsync(this::ended, scheduler);
       } else {
         ended(Result.NOT_HERE);
       }
@@ -161,7 +161,7 @@ final class Calls {
         complete(response, result, "the host of partition " + partition);
         return;
       }
-      Scheduler.on(executor).later(Duration.ofMillis(PAUSE_MILLIS.pause(retries++)), this::next);
+      scheduler.later(Duration.ofMillis(PAUSE_MILLIS.pause(retries++)), this::next);
     }
 
     void fail(String cause) {

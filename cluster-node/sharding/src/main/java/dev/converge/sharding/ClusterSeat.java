@@ -62,8 +62,7 @@ final class ClusterSeat {
     directory = new Directory(system.classicSystem());
     proxy = PartitionActor.startProxy(system.classicSystem());
     exchange = new Exchange(system.classicSystem(), ends, proxy);
-    shardRegion =
-        PartitionActor.startRegion(system.classicSystem(), ends.services(), exchange.endpoint());
+    shardRegion = PartitionActor.startRegion(system.classicSystem(), ends, exchange.endpoint());
   }
 
   String address() {

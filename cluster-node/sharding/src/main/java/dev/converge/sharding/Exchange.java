@@ -3,6 +3,7 @@ package dev.converge.sharding;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.region.Region.Request;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.sharding.Message.Call;
 import dev.converge.sharding.Message.Locate;
 import dev.converge.sharding.Message.Located;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,7 +57,7 @@ final class Exchange {
       String worker,
       int partitions,
       Services services,
-      Executor executor,
+      Scheduler scheduler,
       LongAdder sent,
       LongAdder unanswered) {}
 
@@ -88,21 +88,21 @@ final class Exchange {
   }
 
   private void locate(int partition) {
-    long now = System.nanoTime();
+    long now = ends.scheduler().nanoTime();
     locatedAt.set(partition, now);
     sharding.tell(new Locate(partition, now), endpoint);
   }
 
   boolean isServedElsewhere(int partition) {
     return routes
-        .find(partition, System.nanoTime())
+        .find(partition, ends.scheduler().nanoTime())
         .filter(it -> !it.endpoint().equals(endpoint))
         .isPresent();
   }
 
   CompletionStage<Result> call(
       int partition, String service, byte[] request, Delivery delivery, Duration timeout) {
-    long now = System.nanoTime();
+    long now = ends.scheduler().nanoTime();
     Route route = routes.find(partition, now).orElse(null);
     if (route == null) {
       if (now - locatedAt.get(partition) > LOCATE_PAUSE_NANOS) {
@@ -180,7 +180,7 @@ final class Exchange {
   }
 
   private void located(Located located, ActorRef host) {
-    long now = System.nanoTime();
+    long now = ends.scheduler().nanoTime();
     Optional<ActorRef> before = routes.find(located.partition(), now).map(Route::endpoint);
     routes.learn(located, host, now);
     Optional<ActorRef> after = routes.find(located.partition(), now).map(Route::endpoint);
@@ -211,11 +211,11 @@ final class Exchange {
   }
 
   private void received(Call call, ActorRef caller) {
-    long latest = System.nanoTime() + call.timeout();
+    long latest = ends.scheduler().nanoTime() + call.timeout();
     Long expiresAt = call.expiresAt();
     long deadline = expiresAt != null && expiresAt - latest < 0 ? expiresAt : latest;
     Payloads.unpack(call.payload(), system)
-        .thenComposeAsync(request -> run(call, request, deadline), ends.executor())
+        .thenComposeAsync(request -> run(call, request, deadline), ends.scheduler())
         .exceptionally(error -> Result.of(Outcome.UNKNOWN, Failures.cause(error).toString()))
         .thenAccept(
             result ->
@@ -225,7 +225,7 @@ final class Exchange {
   }
 
   private CompletionStage<Result> run(Call call, byte[] request, long deadline) {
-    Duration left = Duration.ofNanos(deadline - System.nanoTime());
+    Duration left = Duration.ofNanos(deadline - ends.scheduler().nanoTime());
     // After a pause of this worker, the caller may long have reported a failure and written again.
     return left.isNegative()
         ? CompletableFuture.completedFuture(Result.NOT_HERE)

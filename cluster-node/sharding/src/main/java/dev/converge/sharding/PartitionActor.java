@@ -1,6 +1,7 @@
 package dev.converge.sharding;
 
 import com.typesafe.config.Config;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.sharding.Message.Locate;
 import dev.converge.sharding.Message.Located;
 import java.util.Optional;
@@ -25,14 +26,16 @@ final class PartitionActor extends AbstractActor {
 
   private final int partition = Integer.parseInt(getSelf().path().name());
   private final Services services;
+  private final Scheduler clock;
   private final ActorRef endpoint;
 
   private enum Stop {
     HAND_OVER
   }
 
-  private PartitionActor(Services services, ActorRef endpoint) {
-    this.services = services;
+  private PartitionActor(Exchange.Ends ends, ActorRef endpoint) {
+    this.services = ends.services();
+    this.clock = ends.scheduler();
     this.endpoint = endpoint;
   }
 
@@ -42,12 +45,12 @@ final class PartitionActor extends AbstractActor {
   }
 
   /** Starts the shard region, which lets this worker host partitions. */
-  static ActorRef startRegion(ActorSystem system, Services services, ActorRef endpoint) {
+  static ActorRef startRegion(ActorSystem system, Exchange.Ends ends, ActorRef endpoint) {
     Config all = system.settings().config();
     return ClusterSharding.get(system)
         .start(
             TYPE,
-            Props.create(PartitionActor.class, () -> new PartitionActor(services, endpoint)),
+            Props.create(PartitionActor.class, () -> new PartitionActor(ends, endpoint)),
             ClusterShardingSettings.create(
                 all.getConfig("converge-region-sharding")
                     .withFallback(all.getConfig("pekko.cluster.sharding"))),
@@ -73,7 +76,7 @@ final class PartitionActor extends AbstractActor {
                         new Located(
                             partition,
                             locate.sentAt(),
-                            System.nanoTime(),
+                            clock.nanoTime(),
                             services.isServing(partition)),
                         endpoint))
         .matchEquals(

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -24,14 +25,13 @@ final class Roster implements AutoCloseable {
   private static final String RENEW =
       """
       INSERT INTO converge_workers AS old
-      VALUES (?, ?, ?, ?, clock_timestamp(), clock_timestamp() + interval '%d seconds')
+      VALUES (?, ?, ?, ?, clock_timestamp(), %s)
       ON CONFLICT (name) DO UPDATE SET run = excluded.run, address = excluded.address,
         is_member = excluded.is_member, expires = excluded.expires,
         since = CASE WHEN old.is_member AND old.run = excluded.run AND old.expires > clock_timestamp()
           THEN old.since ELSE excluded.since END
       WHERE old.run = excluded.run OR old.address = excluded.address OR old.expires < clock_timestamp()
-      """
-          .formatted(LeaseTable.DURATION.toSeconds());
+      """;
 
   private static final String MEMBERS =
       "SELECT address FROM converge_workers WHERE is_member AND expires > clock_timestamp()"
@@ -41,11 +41,13 @@ final class Roster implements AutoCloseable {
       "SELECT 1 FROM converge_workers WHERE is_member AND expires <= clock_timestamp()";
 
   private final String worker;
+  private final String renewal;
   private final String run = UUID.randomUUID().toString();
   private final ServerConnection connection;
 
-  Roster(String worker, DatabaseAddress first) {
+  Roster(String worker, DatabaseAddress first, Duration lease) {
     this.worker = worker;
+    this.renewal = RENEW.formatted(LeaseTable.expiry(lease));
     this.connection = new ServerConnection(first);
   }
 
@@ -65,7 +67,7 @@ final class Roster implements AutoCloseable {
 
   /** Renews this worker's row; returns false if a running worker has the same name. */
   boolean renew(String address, boolean isMember) throws SQLException {
-    return connection.use(it -> update(it, RENEW, worker, run, address, isMember)) == 1;
+    return connection.use(it -> update(it, renewal, worker, run, address, isMember)) == 1;
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.converge.sharding;
 
+import dev.converge.node.config.TimeFactor;
 import java.time.Duration;
 import java.util.List;
 
@@ -11,8 +12,12 @@ final class Seeds {
    */
   private static final Duration RECONNECTION = Duration.ofSeconds(6);
 
-  private final Lasting vacant = new Lasting(RECONNECTION);
+  private final Lasting vacant;
   private List<String> contacted = List.of();
+
+  Seeds(TimeFactor time) {
+    this.vacant = new Lasting(time.timeout(RECONNECTION));
+  }
 
   /**
    * Returns the members to contact, the worker's own address if it may found a cluster, or nothing

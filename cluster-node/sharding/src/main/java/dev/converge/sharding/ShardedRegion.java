@@ -1,7 +1,6 @@
 package dev.converge.sharding;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.converge.node.lifecycle.PekkoManifests;
 import dev.converge.node.lifecycle.StartupException;
@@ -64,7 +63,7 @@ final class ShardedRegion implements RegionMember {
             worker,
             parts.layout().count(),
             services,
-            parts.executor(),
+            parts.scheduler(),
             new LongAdder(),
             new LongAdder());
     calls =
@@ -72,7 +71,7 @@ final class ShardedRegion implements RegionMember {
             worker,
             services,
             () -> seat().filter(it -> !lacksDatabase()).map(it -> it.exchange),
-            parts.executor(),
+            parts.scheduler(),
             Runtime.getRuntime().maxMemory() / 8);
     timer = new ThreadScheduler("converge-region-reports", 1, parts.ended());
   }
@@ -80,15 +79,7 @@ final class ShardedRegion implements RegionMember {
   @Override
   public void join(Config settings, ClassLoader loader, Consumer<ActorSystem<Void>> program)
       throws StartupException {
-    Config config =
-        settings
-            .withFallback(ConfigFactory.defaultOverrides(loader))
-            .withFallback(
-                ConfigFactory.parseResources(
-                    ShardedRegion.class.getClassLoader(), "converge-region.conf"))
-            .withFallback(ConfigFactory.parseResources(loader, "converge-actors.conf"))
-            .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
-            .resolve();
+    Config config = ClusterSettings.of(settings, loader, parts.time());
     List<String> roles = new ArrayList<>(config.getStringList("pekko.cluster.roles"));
     roles.add(Directory.ROLE + worker());
     ActorSystemSetup setup =
@@ -110,7 +101,7 @@ final class ShardedRegion implements RegionMember {
               + "; check converge.actors.host and converge.actors.port",
           e);
     }
-    timer.repeat(Duration.ZERO, TICK, this::tick);
+    timer.repeat(Duration.ZERO, parts.time().interval(TICK), this::tick);
   }
 
   /** Returns the present actor system if it is a member of the cluster. */
@@ -123,7 +114,8 @@ final class ShardedRegion implements RegionMember {
     if (seat == null) {
       return;
     }
-    boolean isDue = ticks++ % TICKS_PER_SECOND == 0;
+    // Once a second even with shorter ticks, because reports cost processor time in every worker.
+    boolean isDue = ticks++ % (TICKS_PER_SECOND * parts.time().intervals()) == 0;
     if (isDue || IntStream.range(0, ends.partitions()).anyMatch(this::isMissing)) {
       seat.exchange.locateAll();
     }
@@ -176,10 +168,10 @@ final class ShardedRegion implements RegionMember {
       String worker, String service, byte[] request, Duration timeout) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     CompletableFuture.completedFuture(worker)
-        .thenComposeAsync(callee -> send(callee, service, request, timeout), parts.executor())
+        .thenComposeAsync(callee -> send(callee, service, request, timeout), parts.scheduler())
         .exceptionally(error -> Result.of(Outcome.UNKNOWN, error.toString()))
         .thenAcceptAsync(
-            result -> Calls.complete(response, result, "the worker " + worker), parts.executor());
+            result -> Calls.complete(response, result, "the worker " + worker), parts.scheduler());
     return response;
   }
 

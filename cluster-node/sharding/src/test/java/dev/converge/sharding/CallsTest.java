@@ -7,6 +7,7 @@ import dev.converge.node.region.Hosting;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +42,8 @@ class CallsTest {
               return open.contains(partition);
             }
           });
-  private final Calls calls = new Calls("w", services, Optional::empty, Runnable::run, 1 << 20);
+  private final Calls calls =
+      new Calls("w", services, Optional::empty, Scheduler.on(Runnable::run), 1 << 20);
 
   @AfterEach
   void close() {

@@ -2,6 +2,7 @@ package dev.converge.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.config.TimeFactor;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class SeedsTest {
   private static final String OWN = "eu-1";
 
-  private final Seeds seeds = new Seeds();
+  private final Seeds seeds = new Seeds(TimeFactor.NONE);
 
   /** Chooses at a given second, while the roster also has expired rows. */
   private List<String> afterOutage(int second, String... members) {

@@ -18,11 +18,8 @@ import java.util.Set;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class LeaseTable {
-  /** How long a lease lasts without renewal. */
+  /** How long a lease lasts without renewal, unless a test shortens it. */
   public static final Duration DURATION = Duration.ofSeconds(8);
-
-  private static final String END =
-      "clock_timestamp() + interval '%d seconds'".formatted(DURATION.toSeconds());
 
   /** Identifies the advisory lock under which a region's tables are created. */
   private static final long SETUP_LOCK = 0x636f_6e76_7267_6e31L;
@@ -32,6 +29,11 @@ public final class LeaseTable {
   /** Returns the name of a partition's lease. */
   public static String ofPartition(int number) {
     return "partition-" + number;
+  }
+
+  /** Returns the SQL expression for the time at which something expires that is renewed now. */
+  public static String expiry(Duration duration) {
+    return "clock_timestamp() + interval '" + duration.toMillis() + " milliseconds'";
   }
 
   /** Creates the table if it is missing. */
@@ -51,12 +53,12 @@ public final class LeaseTable {
   }
 
   /** Takes a lease that is free, has expired or is already the owner's. */
-  public static boolean acquire(Connection connection, String name, String owner)
+  public static boolean acquire(Connection connection, String name, String owner, Duration duration)
       throws SQLException {
     return update(
             connection,
             "INSERT INTO converge_leases AS held VALUES (?, ?, "
-                + END
+                + expiry(duration)
                 + ")"
                 + " ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, expires = excluded.expires"
                 + " WHERE held.owner = excluded.owner OR held.expires < clock_timestamp()",
@@ -66,11 +68,12 @@ public final class LeaseTable {
   }
 
   /** Extends those of the named leases that the owner still has, and returns them. */
-  public static Set<String> renew(Connection connection, Collection<String> names, String owner)
+  public static Set<String> renew(
+      Connection connection, Collection<String> names, String owner, Duration duration)
       throws SQLException {
     String sql =
         "UPDATE converge_leases SET expires = "
-            + END
+            + expiry(duration)
             + " WHERE owner = ? AND name = ANY (?) RETURNING name";
     try (PreparedStatement update = connection.prepareStatement(sql)) {
       update.setString(1, owner);

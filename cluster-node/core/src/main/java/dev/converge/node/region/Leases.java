@@ -1,7 +1,8 @@
 package dev.converge.node.region;
 
+import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.pekko.threads.Scheduler;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -31,13 +32,16 @@ public final class Leases implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
   private static final Duration RENEWAL = Duration.ofSeconds(1);
 
-  /** Shorter than the server's, because the two clocks run at slightly different rates. */
-  private static final long VALID_NANOS = LeaseTable.DURATION.minusMillis(250).toNanos();
+  /** A lease ends so much earlier here, because the two clocks run at slightly different rates. */
+  private static final Duration MARGIN = Duration.ofMillis(250);
 
   private final DatabaseAddress server;
   private final String owner;
   private final ServerConnection connection;
-  private final ThreadScheduler thread;
+  private final Scheduler scheduler;
+  private final Duration duration;
+  private final long validNanos;
+  private volatile boolean isClosed;
 
   // Guarded by this.
   private final Map<String, Held> held = new HashMap<>();
@@ -54,12 +58,12 @@ public final class Leases implements AutoCloseable {
 
     private Held(String name, long askedAt) {
       this.name = name;
-      this.validUntil = askedAt + VALID_NANOS;
+      this.validUntil = askedAt + validNanos;
     }
 
     /** Returns whether no other worker can hold it. An expired lease may still be renewed. */
     public boolean isValid() {
-      return validUntil - System.nanoTime() > 0;
+      return validUntil - scheduler.nanoTime() > 0;
     }
 
     /** Completes when another owner is found to have the lease. */
@@ -82,7 +86,7 @@ public final class Leases implements AutoCloseable {
     /** Frees the lease. If the server does not respond, it expires instead. Blocks. */
     public void release() {
       synchronized (Leases.this) {
-        validUntil = System.nanoTime();
+        validUntil = scheduler.nanoTime();
         if (held.remove(name, this) && !isFailing) {
           try {
             connection.use(
@@ -102,13 +106,16 @@ public final class Leases implements AutoCloseable {
    * Creates a set without leases, and starts renewing it.
    *
    * @param owner unique to this run of the worker
+   * @param scheduler runs the renewals, which block; other work must not delay them
    */
-  public Leases(DatabaseAddress server, String owner, CompletableFuture<Throwable> ended) {
+  public Leases(DatabaseAddress server, String owner, TimeFactor time, Scheduler scheduler) {
     this.server = server;
     this.owner = owner;
     this.connection = new ServerConnection(server);
-    this.thread = new ThreadScheduler("converge-leases", 1, ended);
-    thread.repeat(RENEWAL, RENEWAL, this::renew);
+    this.scheduler = scheduler;
+    this.duration = time.timeout(LeaseTable.DURATION);
+    this.validNanos = duration.minus(time.timeout(MARGIN)).toNanos();
+    scheduler.repeat(time.timeout(RENEWAL), time.timeout(RENEWAL), this::renew);
   }
 
   /** Takes a lease; returns empty if another owner has it. Blocks. */
@@ -116,8 +123,8 @@ public final class Leases implements AutoCloseable {
     if (table == null) {
       table = connection.use(Leases::createTable);
     }
-    long askedAt = System.nanoTime();
-    if (!connection.use(it -> LeaseTable.acquire(it, name, owner))) {
+    long askedAt = scheduler.nanoTime();
+    if (!connection.use(it -> LeaseTable.acquire(it, name, owner, duration))) {
       return Optional.empty();
     }
     isFailing = false;
@@ -141,13 +148,13 @@ public final class Leases implements AutoCloseable {
 
   /** Returns the leases that were lost. */
   private synchronized List<Held> renewAll() {
-    if (held.isEmpty()) {
+    if (held.isEmpty() || isClosed) {
       return List.of();
     }
-    long askedAt = System.nanoTime();
+    long askedAt = scheduler.nanoTime();
     Set<String> renewed;
     try {
-      renewed = connection.use(it -> LeaseTable.renew(it, held.keySet(), owner));
+      renewed = connection.use(it -> LeaseTable.renew(it, held.keySet(), owner, duration));
     } catch (SQLException e) {
       failed(e);
       return List.of();
@@ -159,7 +166,7 @@ public final class Leases implements AutoCloseable {
     List<Held> lost = new ArrayList<>();
     for (Held lease : List.copyOf(held.values())) {
       if (renewed.contains(lease.name)) {
-        lease.validUntil = askedAt + VALID_NANOS;
+        lease.validUntil = askedAt + validNanos;
       } else {
         lease.validUntil = askedAt;
         held.remove(lease.name);
@@ -170,7 +177,7 @@ public final class Leases implements AutoCloseable {
   }
 
   private void failed(SQLException cause) {
-    if (!isFailing && !thread.isShutdown()) {
+    if (!isFailing && !isClosed) {
       LOG.warn("cannot renew leases at {}, so they may expire: {}", server, cause.getMessage());
     }
     isFailing = true;
@@ -179,7 +186,7 @@ public final class Leases implements AutoCloseable {
   /** Stops renewing. Leases that were not released expire. */
   @Override
   public void close() {
-    thread.shutdown();
+    isClosed = true;
     connection.close();
   }
 }

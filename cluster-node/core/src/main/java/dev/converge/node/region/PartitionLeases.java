@@ -1,19 +1,24 @@
 package dev.converge.node.region;
 
+import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.JournalLease;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,7 +35,9 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
   private static final Pattern SCHEMA = Pattern.compile(".+_p(\\d+)(_attic_\\d+)?");
 
   private final String owner;
+  private final TimeFactor time;
   private final CompletableFuture<Throwable> ended;
+  private final List<ThreadScheduler> threads = new CopyOnWriteArrayList<>();
   private final Map<String, Leases> servers = new ConcurrentHashMap<>();
   private final Map<Integer, Leases.Held> held = new ConcurrentHashMap<>();
   private final boolean isSingle;
@@ -46,15 +53,24 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
 
   /** Creates the leases of one run of a worker. */
   public PartitionLeases(
-      String worker, PartitionLayout layout, CompletableFuture<Throwable> ended) {
+      String worker, PartitionLayout layout, TimeFactor time, CompletableFuture<Throwable> ended) {
     this.owner = worker + " " + UUID.randomUUID();
     this.isSingle = !layout.isPartitioned();
+    this.time = time;
     this.ended = ended;
   }
 
   /** Returns all leases of this worker on a server. */
   public Leases at(DatabaseAddress server) {
-    return servers.computeIfAbsent(server.url(), url -> new Leases(server, owner, ended));
+    return servers.computeIfAbsent(
+        server.url(), url -> new Leases(server, owner, time, newThread()));
+  }
+
+  /** Starts one for each server, so that a stalled server does not delay the leases on others. */
+  private Scheduler newThread() {
+    ThreadScheduler thread = new ThreadScheduler("converge-leases", 1, ended);
+    threads.add(thread);
+    return thread;
   }
 
   /**
@@ -117,6 +133,7 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
 
   @Override
   public void close() {
+    threads.forEach(ThreadScheduler::shutdown);
     servers.values().forEach(Leases::close);
   }
 }

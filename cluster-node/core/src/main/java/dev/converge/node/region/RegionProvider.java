@@ -2,13 +2,14 @@ package dev.converge.node.region;
 
 import com.typesafe.config.Config;
 import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.TimeFactor;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Scheduler;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /**
  * The service that {@code converge-sharding} provides, so that the core does not depend on Cluster
@@ -47,7 +48,7 @@ public interface RegionProvider {
    *
    * @param first the database that has the region's own tables
    * @param leases the worker's leases in that database
-   * @param executor runs handlers and completes calls
+   * @param scheduler tells the time, runs handlers and completes calls
    * @param ended is completed when the worker cannot continue
    */
   record Parts(
@@ -56,6 +57,7 @@ public interface RegionProvider {
       DatabaseAddress first,
       Leases leases,
       Hosting hosting,
-      Executor executor,
+      Scheduler scheduler,
+      TimeFactor time,
       CompletableFuture<Throwable> ended) {}
 }

@@ -51,7 +51,8 @@ public final class PartitionMove {
     this(config, number, LeaseTable.DURATION);
   }
 
-  PartitionMove(NodeConfig config, int number, Duration leaseDuration) {
+  /** Creates a move among workers whose leases a test has shortened. */
+  public PartitionMove(NodeConfig config, int number, Duration leaseDuration) {
     this.config = config;
     this.first = NodeStorage.server(config);
     this.number = number;
@@ -130,7 +131,7 @@ public final class PartitionMove {
     progress.accept(Step.SEIZED);
     // Until its lease ends, a host may serve reads from memory, which the next host would outdate.
     // Leases are timed by the server's clock.
-    Sql.strings(from.connection(), "SELECT pg_sleep(?)", (double) leaseDuration.toSeconds());
+    Sql.strings(from.connection(), "SELECT pg_sleep(?)", leaseDuration.toMillis() / 1e3);
     from.fence(move.aside());
     progress.accept(Step.FENCED);
     to.copy(from, move.aside());
@@ -157,7 +158,7 @@ public final class PartitionMove {
       try (MovedTables from = MovedTables.at(placement.serverOf(id), id)) {
         from.unfence(move.get().aside());
         // This lets a seized lease expire, so that it outlasts that of the previous host.
-        LeaseTable.renew(from.connection(), List.of(from.lease()), OWNER);
+        LeaseTable.renew(from.connection(), List.of(from.lease()), OWNER, LeaseTable.DURATION);
       } catch (SQLException e) {
         throw Sql.failure(placement.serverOf(id), e);
       }

@@ -5,6 +5,8 @@ import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
+import dev.converge.node.config.TimeFactor;
+import dev.converge.node.region.LeaseTable;
 import dev.converge.node.storage.PartitionMove;
 import dev.converge.node.storage.RegionDatabases;
 import dev.converge.pekko.journal.BaseSchema;
@@ -12,6 +14,7 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.JournalException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +41,13 @@ final class PartitionCommand {
         description = "Configuration file of any worker of the region.")
     private Path file = Path.of("");
 
-    NodeConfig load() throws InvalidConfigException, CommandFailedException {
+    LoadedConfig load() throws InvalidConfigException, CommandFailedException {
       LoadedConfig loaded = ConfigLoader.load(file);
       if (RegionSettings.from(loaded.raw(), loaded.node()).isEmpty()) {
         throw new CommandFailedException(
             file + " does not set converge.region.name; pass the configuration of a worker.");
       }
-      return loaded.node();
+      return loaded;
     }
   }
 
@@ -73,7 +76,7 @@ final class PartitionCommand {
 
     @Override
     public Integer call() throws InvalidConfigException, CommandFailedException {
-      NodeConfig config = worker.load();
+      NodeConfig config = worker.load().node();
       try {
         List<DatabaseAddress> servers = RegionDatabases.placement(config);
         if (servers.isEmpty()) {
@@ -126,7 +129,9 @@ final class PartitionCommand {
       if (cancels == (target != null)) {
         throw new ParameterException(spec.commandLine(), "Pass either --to or --cancel.");
       }
-      PartitionMove move = new PartitionMove(worker.load(), number);
+      LoadedConfig loaded = worker.load();
+      Duration lease = TimeFactor.from(loaded.raw()).timeout(LeaseTable.DURATION);
+      PartitionMove move = new PartitionMove(loaded.node(), number, lease);
       try {
         say(spec, target == null ? cancel(move) : move(move, target));
         return 0;

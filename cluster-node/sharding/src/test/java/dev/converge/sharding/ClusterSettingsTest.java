@@ -1,0 +1,45 @@
+package dev.converge.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.TimeFactor;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterSettingsTest {
+  private static Config settings(String own) {
+    Config raw = ConfigFactory.parseString(own);
+    return ClusterSettings.of(
+        raw, ClusterSettingsTest.class.getClassLoader(), TimeFactor.from(raw));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 3000, 5000, 500",
+    "converge-test.time-factor = 2, 1500, 2500, 250",
+    "converge-test.interval-factor = 5, 3000, 5000, 100"
+  })
+  void aFactorShortensFailureDetectionDowningAndGossipOrGossipAlone(
+      String own, long pause, long stableAfter, long gossip) {
+    Config cluster = settings(own).getConfig("pekko.cluster");
+
+    assertThat(
+            Stream.of(
+                    "failure-detector.acceptable-heartbeat-pause",
+                    "split-brain-resolver.stable-after",
+                    "gossip-interval")
+                .map(path -> cluster.getDuration(path).toMillis()))
+        .containsExactly(pause, stableAfter, gossip);
+  }
+
+  @Test
+  void aFactorMustBePositive() {
+    assertThatThrownBy(() -> settings("converge-test.time-factor = 0"))
+        .hasMessageContaining("at least 1");
+  }
+}
