@@ -40,7 +40,7 @@ final class LagWatch {
   private boolean isReported;
 
   /**
-   * Creates a watch that does nothing until it is {@linkplain #start started}.
+   * Creates a watch that does nothing between calls of {@link #tick}.
    *
    * @param round completes once this node has what a majority had when it was called
    */
@@ -57,13 +57,13 @@ final class LagWatch {
       LongSupplier wallMillis,
       StartedParts parts,
       CompletableFuture<Throwable> ended) {
+    ThreadScheduler thread = new ThreadScheduler("access-lag", 1, ended);
+    parts.add("access lag", thread::shutdown);
     if (partitions.region().isPresent()) {
-      WorkerLag lag = new WorkerLag(partitions, maxLag, wallMillis);
-      parts.add("access lag", lag.start(ended)::run);
-      return lag::isLagging;
+      return new WorkerLag(partitions, maxLag, wallMillis, thread)::isLagging;
     }
-    LagWatch watch = new LagWatch(maxLag, () -> catchUp(partitions.open()), System::nanoTime);
-    parts.add("access lag", watch.start(ended)::run);
+    LagWatch watch = new LagWatch(maxLag, () -> catchUp(partitions.open()), thread::nanoTime);
+    thread.repeat(Duration.ZERO, TICK, watch::tick);
     return watch::isLagging;
   }
 
@@ -82,13 +82,6 @@ final class LagWatch {
                         .thenCompose(held -> replicas.catchUp(CATCH_UP_TIMEOUT))
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
-  }
-
-  /** Starts the rounds, and returns the action that stops them. */
-  Runnable start(CompletableFuture<Throwable> ended) {
-    ThreadScheduler worker = new ThreadScheduler("access-lag", 1, ended);
-    worker.repeat(Duration.ZERO, TICK, this::tick);
-    return worker::shutdown;
   }
 
   /** Takes over the result of a round that began so long ago, before any round of its own. */

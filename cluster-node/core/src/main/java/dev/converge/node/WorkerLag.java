@@ -3,12 +3,11 @@ package dev.converge.node;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -27,24 +26,27 @@ final class WorkerLag {
   private final Region region;
   private final Duration maxLag;
   private final LongSupplier wallMillis;
+  private final Scheduler scheduler;
   private final Map<Integer, LagWatch> hosted = new ConcurrentHashMap<>();
 
   /** The last watch of each partition that was ever hosted here. */
   private final Map<Integer, LagWatch> published = new ConcurrentHashMap<>();
 
-  /** Follows a worker's partitions; the rounds begin with {@link #start}. */
-  WorkerLag(Partitions partitions, Duration maxLag, LongSupplier wallMillis) {
+  /** Follows a worker's partitions, and starts the rounds. */
+  WorkerLag(Partitions partitions, Duration maxLag, LongSupplier wallMillis, Scheduler scheduler) {
     this.region = partitions.region().orElseThrow();
     this.maxLag = maxLag;
     this.wallMillis = wallMillis;
+    this.scheduler = scheduler;
     partitions.onOpen(this::opened);
     region.publish(FACT, this::fact);
+    scheduler.repeat(Duration.ZERO, LagWatch.TICK, () -> hosted.values().forEach(LagWatch::tick));
   }
 
   private void opened(Partition partition) {
     int number = partition.id().number();
     LagWatch watch =
-        new LagWatch(maxLag, () -> LagWatch.catchUp(List.of(partition)), System::nanoTime);
+        new LagWatch(maxLag, () -> LagWatch.catchUp(List.of(partition)), scheduler::nanoTime);
     region.workers().stream()
         .flatMap(worker -> ENTRY.matcher(worker.facts().getOrDefault(FACT, "")).results())
         .filter(entry -> Integer.parseInt(entry.group(1)) == number)
@@ -68,13 +70,6 @@ final class WorkerLag {
                 .ifPresent(
                     age -> entries.add(number + ":" + (now - age.toMillis()) / 1_000 * 1_000)));
     return entries.toString();
-  }
-
-  /** Starts the rounds, and returns the action that stops them. */
-  Runnable start(CompletableFuture<Throwable> ended) {
-    ThreadScheduler worker = new ThreadScheduler("access-lag", 1, ended);
-    worker.repeat(Duration.ZERO, LagWatch.TICK, () -> hosted.values().forEach(LagWatch::tick));
-    return worker::shutdown;
   }
 
   boolean isLagging() {

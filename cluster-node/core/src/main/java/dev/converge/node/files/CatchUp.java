@@ -2,6 +2,7 @@ package dev.converge.node.files;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.threads.Backoff;
+import dev.converge.pekko.threads.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ final class CatchUp {
   }
 
   /** Runs the comparisons that are due. */
-  void run() {
+  void run(Scheduler clock) {
     Custody earlier = custody;
     custody = custodies.get();
     if (custody.hasGainedSince(earlier)) {
@@ -60,11 +61,11 @@ final class CatchUp {
     try {
       for (String peer : reachable) {
         Pause last = pauses.get(peer);
-        if (last == null || System.nanoTime() - last.start() >= last.nanos()) {
+        if (last == null || clock.nanoTime() - last.start() >= last.nanos()) {
           // A file may be ahead of the event that references it, above all while this node joins.
           long retry = RETRY.after(last == null ? 0 : last.nanos());
           long nanos = copyAll(peer) ? INTERVAL : retry;
-          pauses.put(peer, new Pause(System.nanoTime(), nanos));
+          pauses.put(peer, new Pause(clock.nanoTime(), nanos));
         }
       }
     } catch (InterruptedException e) {

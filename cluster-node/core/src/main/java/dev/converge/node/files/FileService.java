@@ -125,7 +125,7 @@ public final class FileService implements AutoCloseable {
     region.ifPresent(it -> it.serve(questions, this::isErased, replicator::offered, statistics));
     peers.serve(store, disk, region.isPresent() ? region.get()::offered : replicator::offered);
     timer.repeat(Duration.ZERO, Duration.ofSeconds(1), upkeep::run);
-    timer.repeat(Duration.ZERO, Duration.ofSeconds(1), catchUp::run);
+    timer.repeat(Duration.ZERO, Duration.ofSeconds(1), () -> catchUp.run(timer));
   }
 
   private void committed(List<LogRow> rows, Collector collector, Upkeep upkeep) {

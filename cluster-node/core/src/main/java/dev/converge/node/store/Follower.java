@@ -65,7 +65,7 @@ final class Follower {
   private boolean isPolling;
   private boolean isReading;
 
-  /** When the poll and the reads last succeeded or began, in {@link StoreLoop#now} time. */
+  /** When the poll and the reads last succeeded or began, in the lane's milliseconds. */
   private long polledAt;
 
   private long readAt;
@@ -102,7 +102,7 @@ final class Follower {
           }
           if (!isPolling) {
             isPolling = true;
-            polledAt = StoreLoop.now();
+            polledAt = lane.millis();
             poll();
           }
           startReading();
@@ -135,7 +135,7 @@ final class Follower {
         .whenCompleteAsync(
             (news, error) -> {
               if (error == null) {
-                polledAt = StoreLoop.now();
+                polledAt = lane.millis();
                 take(news);
               } else {
                 // The outage may have begun at the end of the poll's wait.
@@ -161,7 +161,7 @@ final class Follower {
   private void startReading() {
     if (!isReading) {
       isReading = true;
-      readAt = StoreLoop.now();
+      readAt = lane.millis();
       lane.execute(this::read);
     }
   }
@@ -176,7 +176,7 @@ final class Follower {
     try {
       report(due.keySet().stream().limit(PAGE).toList(), List.of());
       scan();
-      readAt = StoreLoop.now();
+      readAt = lane.millis();
       lane.execute(this::read);
     } catch (RuntimeException e) {
       failed(readAt, e);
@@ -219,7 +219,7 @@ final class Follower {
   }
 
   private void failed(long since, Throwable error) {
-    if (StoreLoop.now() - since > OUTAGE_LIMIT.toMillis() && !audience.isEmpty()) {
+    if (lane.millis() - since > OUTAGE_LIMIT.toMillis() && !audience.isEmpty()) {
       LOG.warn(
           "ending the subscriptions to the store in partition {}: {}",
           partition,

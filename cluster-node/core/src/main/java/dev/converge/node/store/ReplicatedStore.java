@@ -162,7 +162,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     if (expiry.rules().isEmpty()) {
       this.expirer = null;
     } else {
-      this.expirer = new Expirer(local, writer, database, StoreLoop::now, resources);
+      this.expirer = new Expirer(local, writer, database, loop::millis, resources);
       expirer.ended().thenAccept(ended::complete);
       expirer.start();
     }

@@ -55,8 +55,8 @@ final class Saver implements AutoCloseable {
   private @Nullable Purger purger;
   private boolean isFine = true;
   private boolean isPaused;
-  private long savedAt = StoreLoop.now();
-  private long checkedAt = StoreLoop.now();
+  private long savedAt;
+  private long checkedAt;
 
   /**
    * Starts.
@@ -79,6 +79,8 @@ final class Saver implements AutoCloseable {
     this.tell = tell;
     this.checkInterval = resources.checkInterval();
     this.lane = resources.database("converge-store-saver-" + name, ended);
+    this.savedAt = lane.millis();
+    this.checkedAt = savedAt;
     lane.execute(() -> run(this::purger));
     lane.repeat(IDLE, IDLE, () -> run(this::idle));
   }
@@ -134,13 +136,13 @@ final class Saver implements AutoCloseable {
 
   private Purger purger() {
     if (purger == null) {
-      purger = new Purger(store, database, StoreLoop::now);
+      purger = new Purger(store, database, lane::millis);
     }
     return purger;
   }
 
   private void idle() {
-    long now = StoreLoop.now();
+    long now = lane.millis();
     if (!isWoken.get() && now - savedAt >= IDLE.toMillis() / 2) {
       round(failure != null || now - checkedAt >= checkInterval.toMillis());
     }
@@ -173,7 +175,7 @@ final class Saver implements AutoCloseable {
         store.saveAgain();
       }
       if (isAsking) {
-        checkedAt = StoreLoop.now();
+        checkedAt = lane.millis();
         recovered();
       }
     } catch (SQLException e) {
@@ -218,7 +220,7 @@ final class Saver implements AutoCloseable {
       return false;
     }
     recovered();
-    savedAt = StoreLoop.now();
+    savedAt = lane.millis();
     CompletableFuture<Void> telling = new CompletableFuture<>();
     told = telling;
     taken.forEach(each -> store.bucket(each.bucket()).saved(each.unsaved()));

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -215,7 +214,7 @@ final class StoreLoop implements AutoCloseable {
   }
 
   private void step(StoreSync.Input input) {
-    for (Outgoing outgoing : exchange.step(input, now())) {
+    for (Outgoing outgoing : exchange.step(input, thread.millis())) {
       if (outgoing.whenSaved().isEmpty() || !store.isDurable()) {
         send(outgoing);
       } else {
@@ -235,8 +234,8 @@ final class StoreLoop implements AutoCloseable {
   }
 
   /** Returns monotonic milliseconds. */
-  public static long now() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  long millis() {
+    return thread.millis();
   }
 
   @Override

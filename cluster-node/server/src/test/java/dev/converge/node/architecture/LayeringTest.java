@@ -1,5 +1,10 @@
 package dev.converge.node.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -7,7 +12,9 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.time.Instant;
+import java.util.Timer;
 import java.util.UUID;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -171,6 +178,48 @@ class LayeringTest {
         .callMethod(LockSupport.class, "parkNanos", long.class)
         .orShould()
         .callMethod(LockSupport.class, "parkNanos", Object.class, long.class)
+        .check(ALL);
+  }
+
+  @Test
+  void delayed_tasks_run_on_a_scheduler() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("dev.converge.pekko..", "dev.converge.node..", "dev.converge.sharding")
+        .and()
+        .resideOutsideOfPackages("dev.converge.pekko.threads", "dev.converge.node.cli..")
+        .should()
+        .callCodeUnitWhere(
+            target(
+                nameMatching(
+                    "delayedExecutor|new(SingleThreadScheduledExecutor|ScheduledThreadPool)")))
+        .orShould()
+        .dependOnClassesThat(equivalentTo(Timer.class))
+        .orShould()
+        .callConstructorWhere(target(owner(equivalentTo(ScheduledThreadPoolExecutor.class))))
+        .check(ALL);
+  }
+
+  /** Other packages still time single requests, rates and commits by the system's clock. */
+  @Test
+  void leases_failure_detection_and_periodic_work_read_the_clock_of_their_scheduler() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "dev.converge.sharding",
+            "dev.converge.node.actors",
+            "dev.converge.node.cluster",
+            "dev.converge.node.files",
+            "dev.converge.node.health",
+            "dev.converge.node.region",
+            "dev.converge.node.sync.mqtt",
+            "dev.converge.node.telemetry",
+            "dev.converge.node.timer",
+            "dev.converge.pekko.membership",
+            "dev.converge.pekko.peer",
+            "dev.converge.pekko.replication")
+        .should()
+        .accessTargetWhere(target(owner(equivalentTo(System.class))).and(target(name("nanoTime"))))
         .check(ALL);
   }
 

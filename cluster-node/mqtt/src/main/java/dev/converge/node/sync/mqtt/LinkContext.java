@@ -4,7 +4,7 @@ import dev.converge.edge.mqtt.Topics;
 import dev.converge.node.metrics.MqttMetrics;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.Gateway;
-import java.util.concurrent.Executor;
+import dev.converge.pekko.threads.Scheduler;
 
 /** The parts of a node that all its MQTT links use. */
 record LinkContext(
@@ -15,4 +15,4 @@ record LinkContext(
     int maxLinks,
     SyncMetrics sync,
     MqttMetrics mqtt,
-    Executor executor) {}
+    Scheduler scheduler) {}

@@ -12,6 +12,7 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.Gateway;
 import dev.converge.node.sync.MqttProvider;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +75,7 @@ final class MqttGateway implements MqttProvider.Connection {
             edge.maxConnections(),
             metrics,
             metrics.registerMqtt(),
-            executor);
+            Scheduler.on(executor));
     worker = new ThreadScheduler("mqtt", 1, ended);
     worker.repeat(Duration.ZERO, TICK, this::tick);
   }
@@ -86,7 +87,7 @@ final class MqttGateway implements MqttProvider.Connection {
 
   private synchronized void tick() {
     if (current != null && !current.isLost) {
-      current.links.expire(System.nanoTime());
+      current.links.expire(context.scheduler().nanoTime());
     } else if (!worker.isShutdown()) {
       disconnect();
       try {

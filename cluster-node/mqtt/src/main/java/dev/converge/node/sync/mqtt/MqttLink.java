@@ -57,7 +57,7 @@ final class MqttLink {
   private long waitingBytes;
   private volatile int incomingBytes;
   private int running;
-  private volatile long lastHeard = System.nanoTime();
+  private volatile long lastHeard;
 
   private record Admitted(Principal who, SyncLink link) {}
 
@@ -68,6 +68,7 @@ final class MqttLink {
       Packet first,
       Runnable onClose) {
     this.context = context;
+    this.lastHeard = context.scheduler().nanoTime();
     this.broker = broker;
     this.device = device;
     this.id = first.link();
@@ -130,7 +131,7 @@ final class MqttLink {
       context.mqtt().dropped("malformed");
       return;
     }
-    lastHeard = System.nanoTime();
+    lastHeard = context.scheduler().nanoTime();
     context.sync().bytes("up", "sent", packet.payload().length);
     try {
       byte[] message = incoming.add(packet);
@@ -184,7 +185,7 @@ final class MqttLink {
                         send(answer);
                         work(1);
                       },
-                      context.executor()));
+                      context.scheduler()));
     }
   }
 
@@ -201,7 +202,7 @@ final class MqttLink {
               }
               push(link);
             },
-            context.executor());
+            context.scheduler());
   }
 
   private void send(byte[] message) {

@@ -14,6 +14,7 @@ import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.sync.SimulatedGateway;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.threads.Scheduler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Deque;
 import java.util.List;
@@ -45,7 +46,7 @@ class MqttLinksTest {
               2,
               metrics,
               metrics.registerMqtt(),
-              Runnable::run),
+              Scheduler.on(Runnable::run)),
           packet -> answers.add(new String(packet.payload(), UTF_8)));
 
   private static CompletableFuture<Principal> holder(Scopes scopes) {
