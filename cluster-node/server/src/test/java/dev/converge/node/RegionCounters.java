@@ -8,9 +8,6 @@ import dev.converge.node.region.TestRegion;
 import dev.converge.pekko.EntityRef;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.FutureTask;
 import org.awaitility.core.ThrowingRunnable;
 
 /** One counter in each partition, for tests of the replication between regions. */
@@ -18,19 +15,6 @@ final class RegionCounters {
   static final CounterType.Add ONE = new CounterType.Add(BigInteger.ONE);
 
   private RegionCounters() {}
-
-  /** Starts the first worker of each region at once, because they form their cluster together. */
-  static void found(TestRegion... regions) throws Exception {
-    List<FutureTask<TestRegion>> starts = new ArrayList<>();
-    for (TestRegion region : regions) {
-      FutureTask<TestRegion> start = new FutureTask<>(() -> region.start(1));
-      starts.add(start);
-      new Thread(start).start();
-    }
-    for (FutureTask<TestRegion> start : starts) {
-      start.get();
-    }
-  }
 
   static EntityRef<CounterType.Add, CounterType.Added, BigInteger> counter(
       TestRegion region, int partition) {

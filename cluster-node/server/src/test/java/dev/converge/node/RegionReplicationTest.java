@@ -35,7 +35,7 @@ class RegionReplicationTest {
         TestRegion eu = new TestRegion(directory, "eu", 4).settings(FAULTS);
         TestRegion us = new TestRegion(directory, "us", 4).settings(FAULTS)) {
       TestRegion.connect(eu, us);
-      RegionCounters.found(eu, us);
+      TestRegion.found(eu, us);
       addEverywhere(eu, us);
       awaitEverywhere(2, eu, us);
 

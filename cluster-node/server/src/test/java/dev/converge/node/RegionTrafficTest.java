@@ -44,7 +44,7 @@ class RegionTrafficTest {
         TestRegion us = new TestRegion(directory, "us", PARTITIONS)) {
       eu.settings("converge.regions.us.contact = [\"127.0.0.1:%d\"]".formatted(proxy(us, 1)));
       us.settings("converge.regions.eu.contact = [\"127.0.0.1:%d\"]".formatted(proxy(eu, 1)));
-      RegionCounters.found(eu, us);
+      TestRegion.found(eu, us);
       measure(eu, us); // warms up, which changes the size of batches
       long withOne = measure(eu, us);
 

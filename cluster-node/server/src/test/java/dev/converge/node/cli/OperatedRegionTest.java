@@ -21,7 +21,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -51,11 +50,7 @@ class OperatedRegionTest {
     eu = new TestRegion(directory, "eu", COUNT);
     us = new TestRegion(directory, "us", COUNT);
     TestRegion.connect(eu, us);
-    // Concurrently, because a first worker waits for the other region.
-    FutureTask<?> other = new FutureTask<>(() -> us.launch(1));
-    new Thread(other).start();
-    eu.launch(1);
-    other.get();
+    TestRegion.found(eu, us);
     eu.start(2);
     us.awaitBalanced();
   }

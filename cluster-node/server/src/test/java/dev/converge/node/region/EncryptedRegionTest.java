@@ -20,7 +20,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
@@ -53,10 +52,7 @@ class EncryptedRegionTest {
             .sslContext(Authorities.trusting(directory.resolve("ca.crt")))
             .build();
     TestRegion.connect(eu, us);
-    FutureTask<?> other = new FutureTask<>(() -> us.launch(1));
-    new Thread(other).start();
-    eu.launch(1);
-    other.get();
+    TestRegion.found(eu, us);
     eu.start(2);
     us.awaitBalanced();
   }
@@ -126,7 +122,9 @@ class EncryptedRegionTest {
     assertThatThrownBy(() -> startWith("converge.region.shared-dir = " + path("unmounted"), third))
         .isInstanceOf(StartupException.class)
         .hasMessageContaining("converge.region.shared-dir");
-    assertThatThrownBy(() -> startWith("converge.node.name = eu-1", third))
+    // The factor shortens only this worker's wait for the name to become free.
+    assertThatThrownBy(
+            () -> startWith("converge.node.name = eu-1, converge-test.time-factor = 8", third))
         .isInstanceOf(StartupException.class)
         .hasMessageContaining("has the same name");
     assertThat(eu.node(1).isReady()).isTrue();

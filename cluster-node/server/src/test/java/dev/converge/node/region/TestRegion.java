@@ -27,11 +27,15 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A region of up to four workers in this JVM, numbered from 1. */
+/**
+ * A region of up to four workers in this JVM, numbered from 1. They gossip and poll more often than
+ * by default. Leases and failure detection keep their times, which a stalled JVM must not exceed.
+ */
 public final class TestRegion implements AutoCloseable {
   private static final int MOST = 4;
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -57,6 +61,11 @@ public final class TestRegion implements AutoCloseable {
     return this;
   }
 
+  /** Keeps the default intervals too. */
+  public TestRegion inRealTime() {
+    return settings("converge-test.interval-factor = 1");
+  }
+
   /** Customizes the workers that start later, for example with entity types or a clock. */
   public TestRegion building(UnaryOperator<NodeBuilder> how) {
     building = how;
@@ -76,6 +85,19 @@ public final class TestRegion implements AutoCloseable {
             "converge.regions.%s.contact = [\"127.0.0.1:%d\", \"127.0.0.1:%d\"]"
                 .formatted(other.name, other.remotePort(1), other.remotePort(2)));
       }
+    }
+  }
+
+  /** Starts worker 1 of all regions at once, because each would wait for the other regions. */
+  public static void found(TestRegion... regions) throws Exception {
+    List<FutureTask<TestRegion>> starts = new ArrayList<>();
+    for (TestRegion region : regions) {
+      FutureTask<TestRegion> start = new FutureTask<>(() -> region.start(1));
+      starts.add(start);
+      new Thread(start).start();
+    }
+    for (FutureTask<TestRegion> start : starts) {
+      start.get();
     }
   }
 
@@ -116,6 +138,7 @@ public final class TestRegion implements AutoCloseable {
           partitions.count = %d
           region { name = %s, databases = [%s], shared-dir = %s }
         }
+        converge-test.interval-factor = 4
         """
             .formatted(
                 name,
@@ -171,6 +194,7 @@ public final class TestRegion implements AutoCloseable {
   public void awaitBalanced() {
     await()
         .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(20))
         .untilAsserted(
             () -> {
               IntSummaryStatistics shares =

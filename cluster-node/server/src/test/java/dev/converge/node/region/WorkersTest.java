@@ -41,7 +41,7 @@ class WorkersTest {
 
   @BeforeAll
   static void start() throws Exception {
-    region = new TestRegion(directory, "eu", 4);
+    region = new TestRegion(directory, "eu", 4).inRealTime();
     launch(1);
     launch(2);
     region.awaitBalanced();

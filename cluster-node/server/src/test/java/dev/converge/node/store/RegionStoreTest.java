@@ -65,10 +65,8 @@ class RegionStoreTest {
     us = new TestRegion(directory, "us", PARTITIONS).settings(expiry);
     StoreRunTest.commitSynchronously(eu.databases().get(0));
     TestRegion.connect(eu, us);
-    eu.launch(1);
-    eu.launch(2);
-    us.start(1);
-    eu.awaitBalanced();
+    TestRegion.found(eu, us);
+    eu.start(2);
   }
 
   @AfterAll
