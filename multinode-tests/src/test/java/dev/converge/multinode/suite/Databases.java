@@ -1,12 +1,15 @@
 package dev.converge.multinode.suite;
 
+import dev.converge.node.cli.local.FreePorts;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,16 +66,20 @@ public final class Databases implements AutoCloseable {
   }
 
   private void launch(String node) throws IOException {
-    EmbeddedPostgres.Builder builder =
+    Path data = folder.resolve(node + "-postgresql");
+    if (!Files.exists(data)) {
+      PostgresTemplate.copyTo(data);
+    }
+    EmbeddedPostgres server =
         EmbeddedPostgres.builder()
-            .setDataDirectory(folder.resolve(node + "-postgresql"))
+            // Not an ephemeral port, which another process may take while the server is stopped.
+            .setPort(ports.computeIfAbsent(node, first -> FreePorts.row(1, new Random())))
+            .setDataDirectory(data)
             .setCleanDataDirectory(false)
             .setServerConfig("synchronous_commit", "on")
             .setServerConfig("max_connections", "60")
-            .setServerConfig("shared_buffers", "16MB");
-    Integer port = ports.get(node);
-    EmbeddedPostgres server = (port == null ? builder : builder.setPort(port)).start();
-    ports.put(node, server.getPort());
+            .setServerConfig("shared_buffers", "16MB")
+            .start();
     running.put(node, server);
   }
 
