@@ -133,7 +133,7 @@ class ActorPluginTest {
     installPlugins();
     List<Peer> peers = List.of(peer(1), peer(2), peer(3));
     for (Peer peer : peers) {
-      start(peer, peers, "");
+      start(peer, peers, FirstStart.of(peer, peers).root().render());
     }
     for (Peer peer : peers) {
       await()

@@ -63,7 +63,7 @@ class ConsoleTest {
     }
     url = url(1);
     for (Peer peer : PEERS) {
-      NODES.add(ConvergeNode.start(config(peer), INDEXES));
+      NODES.add(ConvergeNode.start(config(peer), INDEXES.withFallback(FirstStart.of(peer, PEERS))));
     }
     awaitActive();
   }

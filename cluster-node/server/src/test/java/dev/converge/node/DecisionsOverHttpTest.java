@@ -51,7 +51,7 @@ class DecisionsOverHttpTest {
     int port = FreePorts.row(4, new Random());
     one = peer("node-1", port);
     two = peer("node-2", port + 2);
-    first = ConvergeNode.start(config(one, two), ConfigFactory.empty());
+    first = ConvergeNode.start(config(one, two), FirstStart.BEFORE_A_PEER);
     second = ConvergeNode.start(config(two, one), ConfigFactory.empty());
     post(one, "/v1/entities/counter/met", "{'command':'increment'}");
     await(() -> get(two, "/v1/entities/counter/met").at("/state/value").asInt() == 1);

@@ -87,7 +87,8 @@ class EncryptedNodesTest {
       NODES.add(
           ConvergeNode.start(
               plain.toBuilder().tls(files(folder, self.name())).build(),
-              ConfigFactory.parseMap(Map.of("converge.link.port", LINK_PORTS.get(i)))));
+              ConfigFactory.parseMap(Map.of("converge.link.port", LINK_PORTS.get(i)))
+                  .withFallback(FirstStart.of(self, peers))));
     }
   }
 

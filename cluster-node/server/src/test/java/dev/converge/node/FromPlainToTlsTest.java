@@ -96,7 +96,7 @@ class FromPlainToTlsTest {
     CertificateAuthority authority = CertificateAuthority.in(folder);
     List<NodeConfig> plain = configs(folder);
     for (NodeConfig config : plain) {
-      nodes.add(ConvergeNode.start(config, ConfigFactory.empty()));
+      nodes.add(ConvergeNode.start(config, FirstStart.of(config, plain)));
     }
     writeAtBoth();
     awaitSums();

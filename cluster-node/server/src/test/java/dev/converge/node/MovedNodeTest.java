@@ -3,6 +3,8 @@ package dev.converge.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
@@ -48,7 +50,7 @@ class MovedNodeTest {
         new Endpoint("127.0.0.1", port + offset + 1));
   }
 
-  private void start(Peer self) throws StartupException {
+  private void start(Peer self, Config settings) throws StartupException {
     NodeConfig config =
         NodeConfig.builder(self.name())
             .dataDir(folder.resolve(self.name() + self.remote().port()))
@@ -57,7 +59,7 @@ class MovedNodeTest {
             .peers(peers)
             .faultsEnabled(true)
             .build();
-    nodes.add(ConvergeNode.builder(config).start());
+    nodes.add(ConvergeNode.builder(config).settings(settings).start());
   }
 
   private static HttpResponse<String> ask(Peer node, String path, String body) throws Exception {
@@ -85,7 +87,7 @@ class MovedNodeTest {
   @Test
   void theReplacementJoinsReplicatesAndIsRelayedToAtItsNewPorts() throws Exception {
     for (Peer peer : peers) {
-      start(peer);
+      start(peer, FirstStart.of(peer, peers));
     }
     Peer a = peers.get(0);
     increment(peers.get(2));
@@ -94,7 +96,7 @@ class MovedNodeTest {
     nodes.get(2).stop();
 
     Peer moved = at("c", 6);
-    start(moved);
+    start(moved, ConfigFactory.empty());
     increment(moved);
     increment(a);
     for (Peer node : List.of(a, peers.get(1), moved)) {

@@ -101,7 +101,8 @@ class PartitionsOverHttpTest {
                 "contract",
                 new DocumentTypeConfig(
                     Resolver.MANUAL, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE))),
-        ConfigFactory.parseString("converge.partitions { count = 4, key-segments = 1 }"));
+        ConfigFactory.parseString("converge.partitions { count = 4, key-segments = 1 }")
+            .withFallback(FirstStart.of(self, List.of(one, two))));
   }
 
   /** Waits until both nodes accept and replicate writes in every partition. */

@@ -88,7 +88,7 @@ class RollingRestartTest {
   void noRequestFails() throws Exception {
     configure();
     for (NodeConfig config : configs) {
-      nodes.add(RestartingNode.start(config, ConfigFactory.empty()));
+      nodes.add(RestartingNode.start(config, FirstStart.of(config, configs)));
     }
     run(this::checkHealth);
     await("all are healthy", () -> healthy.size() == 3);

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
@@ -37,6 +39,10 @@ public class ShardingPluginTest {
   /** The build copies the jars here. */
   private static final Path SHARDING_JARS = Path.of("target/sharding");
 
+  private static final Config FAST_GOSSIP =
+      ConfigFactory.parseString(
+          "pekko.cluster { gossip-interval = 200ms, leader-actions-interval = 200ms }");
+
   private static final String SOURCE = "src/test/resources/dev/converge/node/sharding/Tills.java";
   private static final Map<String, Set<String>> SENDERS_BY_HOST = new ConcurrentHashMap<>();
 
@@ -67,7 +73,8 @@ public class ShardingPluginTest {
               .peers(peers)
               .entities(EntitiesConfig.DEFAULT.withPlugins(plugins))
               .build();
-      nodes.add(ConvergeNode.builder(config).withActorPlugins().start());
+      Config settings = FirstStart.of(self, peers).withFallback(FAST_GOSSIP);
+      nodes.add(ConvergeNode.builder(config).settings(settings).withActorPlugins().start());
     }
     await()
         .atMost(Duration.ofSeconds(90))

@@ -2,7 +2,6 @@ package dev.converge.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
@@ -68,7 +67,7 @@ class SyncOverThreeNodesTest {
                   1 << 20,
                   true,
                   Map.of()),
-              ConfigFactory.empty()));
+              FirstStart.of(self, PEERS)));
     }
     Phone phone = new Phone("first", Filter.of("cart", "first"));
     phone.write(at(0), phone.item("cart", "first", add("tea"), ""));

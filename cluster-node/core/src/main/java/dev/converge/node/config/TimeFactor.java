@@ -11,8 +11,9 @@ import java.time.Duration;
  *
  * <p>For Converge's own modules; not part of the API.
  *
- * @param timeouts divides leases, failure detection and downing
- * @param intervals divides the intervals of polling and gossip
+ * @param timeouts divides a region's leases, failure detection and downing, and the wait of an
+ *     empty node for its peers
+ * @param intervals divides a region's intervals of polling and gossip
  */
 public record TimeFactor(int timeouts, int intervals) {
   /** Real time. */

@@ -5,6 +5,7 @@ import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RetirementSettings;
+import dev.converge.node.config.TimeFactor;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreExpiry;
 import dev.converge.pekko.Entities;
@@ -230,6 +231,7 @@ public final class NodeStorage {
     return new Replication.Settings(
         LinkSettings.DEFAULT,
         ReplicasSettings.DEFAULT
+            .withGrace(TimeFactor.from(raw).timeout(ReplicasSettings.DEFAULT.grace()))
             .withOfflineHorizon(horizon)
             .retiringAfter(RetirementSettings.retireAfter(raw))
             .promisingEvery(config.entities().promiseInterval())

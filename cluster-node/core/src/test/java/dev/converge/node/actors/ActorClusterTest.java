@@ -29,7 +29,11 @@ import org.junit.jupiter.api.Test;
 class ActorClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Config SETTINGS =
-      ConfigFactory.parseString("pekko.remote.artery.canonical.hostname = \"127.0.0.1\"");
+      ConfigFactory.parseString(
+          """
+          pekko.remote.artery.canonical.hostname = "127.0.0.1"
+          pekko.cluster { gossip-interval = 200ms, leader-actions-interval = 200ms }
+          """);
 
   private final Map<String, PeerQuestions.Answerer> answerers = new ConcurrentHashMap<>();
   private final List<ActorCluster> clusters = new ArrayList<>();

@@ -12,6 +12,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.FirstStart;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.DatabaseConfig;
@@ -231,8 +232,8 @@ class HealthTest {
   @Test
   void aRebootedNodeNeedsAMajorityAndARetiredOneARestart() throws Exception {
     assumeTrue(BootId.read() != null, "this system has no boot id");
-    ConvergeNode first = start(oneOfThree(1));
-    ConvergeNode second = start(oneOfThree(2));
+    ConvergeNode first = open(ConvergeNode.start(oneOfThree(1), FirstStart.BEFORE_A_PEER));
+    ConvergeNode second = open(ConvergeNode.start(oneOfThree(2), FirstStart.BEFORE_A_PEER));
     ConvergeNode third = start(oneOfThree(3));
     List<WatchedNode> nodes =
         IntStream.of(1, 2, 3).mapToObj(this::oneOfThree).map(WatchedNode::new).toList();

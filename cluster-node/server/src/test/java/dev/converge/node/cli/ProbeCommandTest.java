@@ -2,10 +2,10 @@ package dev.converge.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.shell.HttpTransport;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.FirstStart;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
@@ -59,7 +59,7 @@ class ProbeCommandTest {
                   .peers(List.of(self.equals(one) ? two : one))
                   .faultsEnabled(true)
                   .build(),
-              ConfigFactory.empty()));
+              FirstStart.of(self, List.of(one, two))));
     }
   }
 

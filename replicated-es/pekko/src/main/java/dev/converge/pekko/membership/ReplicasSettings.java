@@ -99,6 +99,23 @@ public record ReplicasSettings(
         retireAfter);
   }
 
+  /** Returns a copy with another {@link #grace}. */
+  public ReplicasSettings withGrace(Duration wait) {
+    return new ReplicasSettings(
+        wait,
+        promiseInterval,
+        retryInterval,
+        patience,
+        floorInterval,
+        floorLag,
+        pageBytes,
+        bootId,
+        flushed,
+        address,
+        holdsLevel,
+        retireAfter);
+  }
+
   /** Returns a copy with another offline horizon. */
   public ReplicasSettings withOfflineHorizon(Duration horizon) {
     return new ReplicasSettings(
