@@ -255,7 +255,12 @@ final class OpenSession {
 
   /** Ends the session, and tells the device why if it is listening. */
   void end(Frame.Problem why) {
-    announce(() -> end = why);
+    // In one step: a poll that saw only the disconnection would return without the reason.
+    announce(
+        () -> {
+          end = why;
+          activity.disconnected();
+        });
   }
 
   synchronized Frame.@Nullable Problem end() {

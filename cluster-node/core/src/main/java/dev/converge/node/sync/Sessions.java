@@ -212,7 +212,6 @@ final class Sessions {
       }
       count.accept(open.size());
     }
-    session.activity().disconnected();
     remember(session.activity());
     session.end(why);
     rooms.leaveAll(session);
