@@ -50,6 +50,13 @@ function typeChecks(folder) {
   ].join('\n');
 }
 
+/** Lists the types that a file exports by name. @param {string} file */
+function exportedTypes(file) {
+  return [...readFileSync(file, 'utf8').matchAll(/^export type \{([^}]*)\}/gm)].flatMap(
+    ([, names]) => names?.match(/\w+/g) ?? [],
+  );
+}
+
 const releases = readdirSync(RELEASES).filter((name) => existsSync(join(RELEASES, name, 'client.tgz')));
 assert.notEqual(releases.length, 0, `no release in ${RELEASES} has a client.tgz`);
 
@@ -68,6 +75,19 @@ for (const release of releases) {
       [],
     );
   });
+
+  const declarations = join(folder, 'package/target/client/exports.d.ts');
+  // Release 2 exports its types only from `./types`.
+  if (existsSync(declarations))
+    test(`the client's main entry point exports every type of ${release}`, () => {
+      const released = exportedTypes(declarations);
+      const current = exportedTypes(join(CURRENT, 'client/exports.ts'));
+      assert.ok(released.includes('FileRef'));
+      assert.deepEqual(
+        released.filter((name) => !current.includes(name)),
+        [],
+      );
+    });
 
   test(`the client's types have every property of ${release}, and accept its options`, () => {
     writeFileSync(join(folder, 'check.mts'), typeChecks(folder));

@@ -1,11 +1,12 @@
 // The browser's part of the release tests, which `BrowserRelease` in multinode-tests runs:
 //   node release.js write|open|tour NODE_URL CLIENT_FOLDER PROFILE SNAPSHOT
 /** @import { EdgeClient } from '../client/index.js' */
-/** @import { Options } from '../client/types.js' */
+/** @import { Json, Options } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { launch } from './chromium.js';
+import { eventually } from './node.js';
 
 // IndexedDB belongs to an origin, so the page has a fixed one. Its requests are answered from files.
 const ORIGIN = 'http://app.localhost';
@@ -101,22 +102,73 @@ async function tour(options, id) {
   return client;
 }
 
+/** A second database, with what release 3 added: attachments and a lazy type. @type {Options} */
+const CAMERA = { name: 'camera', files: true, lazy: ['profile'], indexes: { profile: [['fields.shot']] } };
+
+/** Writes a profile with a file. Runs in the page. @param {EdgeClient} it @param {number} shot */
+async function shoot(it, shot) {
+  const profile = it.document('profile', `shots/${shot}`);
+  await profile.patch({ shot });
+  return profile.attach('photos', new Blob([`photo ${shot}`]));
+}
+
+/** Waits until the node has a file of `shoot`. @param {{ $file: string }} ref @param {number} shot */
+function uploaded(ref, shot) {
+  const url = `${node}/v1/entities/profile/shots%2F${shot}/files/${ref.$file}`;
+  return eventually(async () => (await fetch(url)).text(), `photo ${shot}`);
+}
+
+/** Leaves a file that was uploaded and one that is unsent, and returns their references. */
+async function writeCamera() {
+  const client = await open({ ...CAMERA, device: 'browser-camera', durability: 'strict' });
+  const sent = await client.evaluate(shoot, 1);
+  await uploaded(sent, 1);
+  assert.deepEqual(await client.evaluate(drain), []);
+  await client.evaluate((it) => it.pause());
+  const unsent = await client.evaluate(shoot, 2);
+  await client.evaluate((it) => it.close());
+  return [sent, unsent];
+}
+
+/** Asserts that both files are there offline, and that the unsent one is sent. @param {Json[]} refs */
+async function openCamera(refs) {
+  const client = await open({ ...CAMERA, paused: true });
+  const shots = await client.evaluate(async (it) => {
+    const rows = await it.find({ type: 'profile', orderBy: 'fields.shot' });
+    const read = async (/** @type {Json} */ { id, value }) => {
+      const [ref] = value.fields.photos;
+      return [ref, await (await it.document('profile', id).file(ref)).text()];
+    };
+    return Promise.all(rows.map(read));
+  });
+  assert.deepEqual(shots, [
+    [refs[0], 'photo 1'],
+    [refs[1], 'photo 2'],
+  ]);
+  assert.deepEqual(await client.evaluate(drain), []);
+  await uploaded(refs[1], 2);
+  assert.deepEqual((await atNode('profile', 'shots/2')).fields, { shot: 2, photos: [refs[1]] });
+}
+
 /** @type {Record<string, () => Promise<void>>} */
 const steps = {
   async write() {
     const client = await tour({ device: 'kiosk', durability: 'strict' }, 'kiosk');
     await client.evaluate((it) => it.pause());
     await client.evaluate(writeAll, 'kiosk');
-    writeFileSync(snapshotFile, `${JSON.stringify(await client.evaluate(snapshot), null, 1)}\n`);
+    const kiosk = await client.evaluate(snapshot);
     await client.evaluate((it) => it.close());
+    writeFileSync(snapshotFile, `${JSON.stringify({ ...kiosk, camera: await writeCamera() }, null, 1)}\n`);
   },
   async open() {
     const client = await open({ paused: true });
     const found = JSON.stringify(await client.evaluate(snapshot));
-    assert.deepEqual(JSON.parse(found), JSON.parse(readFileSync(snapshotFile, 'utf8')));
+    const { camera, ...kiosk } = JSON.parse(readFileSync(snapshotFile, 'utf8'));
+    assert.deepEqual(JSON.parse(found), kiosk);
     assert.deepEqual(await client.evaluate(drain), []);
     await assertCounted('kiosk', 2);
     await assertArrives(client, 'kiosk/second');
+    if (camera) await openCamera(camera); // release 2 has none
   },
   async tour() {
     await tour({ name: 'socket', transport: 'websocket' }, 'socket');

@@ -33,10 +33,10 @@ final class BrowserRelease {
   }
 
   /** Has the released client write a database, and stores it with a snapshot of its contents. */
-  void writeFixture(Path output) throws Exception {
+  void writeFixture() throws Exception {
     Path profile = folder.resolve("profile");
-    step("write", releasedClient(), profile, output.resolve("browser.json"));
-    Zip.pack(profile.resolve("Default/IndexedDB"), output.resolve("browser.zip"));
+    step("write", releasedClient(), profile, release.file("browser.json"));
+    Zip.pack(profile.resolve("Default/IndexedDB"), release.file("browser.zip"));
   }
 
   /** Opens the released database with the current client, and sends its pending writes. */
@@ -57,7 +57,7 @@ final class BrowserRelease {
   }
 
   private Path releasedClient() throws Exception {
-    run("tar", "-xzf", release.file("client.tgz").toString(), "-C", folder.toString());
+    run("tar", "-xzf", release.client().toString(), "-C", folder.toString());
     return folder.resolve("package/client");
   }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A program that uses the HTTP client and then the device client. It runs on the jars of {@link
- * Release#LAST}, so it may use only what that release has.
+ * Release#SECOND}, so it may use only what that release has.
  */
 public final class ClientTour {
   private ClientTour() {}

@@ -92,7 +92,7 @@ final class FirewalledUpgrade {
 
   private ReleasedNode startOld(int node) {
     try {
-      return ReleasedNode.start(Release.LAST, members.config(node));
+      return ReleasedNode.start(Release.SECOND, members.config(node));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

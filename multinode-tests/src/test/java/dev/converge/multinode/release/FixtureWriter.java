@@ -3,23 +3,20 @@ package dev.converge.multinode.release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.multinode.suite.Databases;
-import dev.converge.node.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Has three nodes of a release write one of everything, cut off from each other for a while, and
  * keeps their databases, two of SQLite and one of PostgreSQL, beside what they answer. Adds a
- * backup and the data of a Java device and a browser. Needs {@code pg_dump} and Chromium.
+ * backup and the data of Java devices. Does the same again with four partitions and a browser.
+ * Needs {@code pg_dump} and Chromium.
  */
 final class FixtureWriter {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   private static final List<String> ENTITIES =
       List.of(
           "cart/old",
@@ -68,25 +65,30 @@ final class FixtureWriter {
           "{'type':'text','op':'insert','index':0,'text':'N 😀 '}",
           "{'type':'text','op':'delete','index':1}");
 
+  /** The partition key of the entities of {@link Features} and {@link Camera}. */
+  static final String KEY = "north/";
+
   private final Release release;
-  private final Path output;
   private final Path folder;
+  private final boolean isPartitioned;
   private final Members members;
 
-  private FixtureWriter(Release release, Path output, Path folder, Databases databases) {
+  private FixtureWriter(Release release, Path folder, boolean isPartitioned) {
     this.release = release;
-    this.output = output;
     this.folder = folder;
+    this.isPartitioned = isPartitioned;
     this.members = new Members(folder);
-    members.use(3, Members.postgresql(databases.config("node-3")));
   }
 
-  /** Writes to the release's folder among the sources, which has its jars in {@code lib}. */
-  static void write(String name, Path folder) throws Exception {
-    Path output = Path.of("src/test/resources/release", name);
-    try (Databases databases = Databases.start(List.of("node-3"), folder)) {
-      new FixtureWriter(new Release(name), output, folder, databases).write();
-    }
+  /** Writes all fixtures to a release's folder, which has its jars and its program's sources. */
+  static void write(Path kept, Path folder) throws Exception {
+    Release release = Release.at(kept);
+    Path classes = folder.resolve("classes");
+    Programs.compile(release.file("program"), release.classPath(List.of()), classes);
+    Programs.pack(release.file("program"), classes, release.program());
+    new FixtureWriter(release, folder.resolve("plain"), false).write();
+    new FixtureWriter(release.part("partitioned"), folder.resolve("partitioned"), true).write();
+    release.run(folder, RegionFixtureWriter.class, kept.toString(), folder + "/region");
   }
 
   private interface Work {
@@ -94,25 +96,35 @@ final class FixtureWriter {
   }
 
   private void write() throws Exception {
-    Path classes = folder.resolve("classes");
-    Programs.compile(output.resolve("program"), release.classPath(List.of()), classes);
-    Programs.pack(output.resolve("program"), classes, output.resolve("program.jar"));
-    members.install(output.resolve("program.jar"));
-    whileRunning(this::old);
-    compact("node-1", folder.resolve("node-1").toString());
-    compact("node-3", members.config(3).database().url());
-    whileRunning(
-        () -> {
-          devices();
-          everything();
-          record();
-          Files.write(
-              output.resolve("node-1.backup"), members.bytes(1, "/v1/backup?complete=true"));
-        });
-    Zip.pack(folder.resolve("node-1"), output.resolve("node-1.zip"));
-    Zip.pack(folder.resolve("node-2"), output.resolve("node-2.zip"));
-    dump(members.config(3));
-    replay(output.resolve("cart.history"), output.resolve("cart.replay"));
+    Files.createDirectories(release.file(""));
+    members.install(release.program());
+    try (Databases databases = Databases.start(List.of("node-3"), folder)) {
+      members.use(3, Members.postgresql(databases.config("node-3")));
+      whileRunning(this::old);
+      if (!isPartitioned) {
+        compact("node-1", folder.resolve("node-1").toString());
+        compact("node-3", databases.url("node-3"));
+      }
+      Features features = new Features(folder, KEY);
+      whileRunning(
+          () -> {
+            devices();
+            everything();
+            features.write(members.http(1));
+            record(features);
+            features.setTimer(members.http(1), Duration.ofSeconds(90));
+            Files.write(
+                release.file("node-1.backup"), members.bytes(1, "/v1/backup?complete=true"));
+          });
+      features.requireTimerPending();
+      Dumps.write(databases.url("node-3"), folder.resolve("node-3.sql"));
+    }
+    Zip.pack(folder.resolve("node-1"), release.file("node-1.zip"));
+    Zip.pack(folder.resolve("node-2"), release.file("node-2.zip"));
+    Zip.pack(folder.resolve("node-3.sql"), release.file("node-3.zip"));
+    if (!isPartitioned) {
+      replay(release.file("cart.history"), release.file("cart.replay"));
+    }
   }
 
   private void compact(String name, String database) throws Exception {
@@ -123,18 +135,18 @@ final class FixtureWriter {
   private void devices() throws Exception {
     Path devices = folder.resolve("devices");
     release.run(folder, DeviceTour.class, members.url(1), devices.toString());
-    Zip.pack(devices, output.resolve("devices.zip"));
-    new BrowserRelease(release, members.url(1), folder).writeFixture(output);
+    release.run(folder, Camera.class, members.url(1), devices.toString(), KEY);
+    Zip.pack(devices, release.file("devices.zip"));
+    if (isPartitioned) {
+      new BrowserRelease(release, members.url(1), folder).writeFixture();
+    }
   }
 
   private void replay(Path history, Path said) throws Exception {
+    Files.deleteIfExists(said);
     List<String> arguments = List.of("dev.converge.node.cli.Main", "replay", history.toString());
-    check(release.java(said, List.of(), arguments), said);
-  }
-
-  private static void check(Process process, Path log) throws Exception {
-    if (process.waitFor() != 0) {
-      throw new IllegalStateException(Files.readString(log));
+    if (release.java(said, List.of(), arguments).waitFor() != 0) {
+      throw new IllegalStateException(Files.readString(said));
     }
   }
 
@@ -143,8 +155,11 @@ final class FixtureWriter {
         """
         converge.entities { idle-time = 1s, plugins = "%s" }
         converge.http.origins = ["%s"]
+        converge.partitions.count = %d
+        %s
         """
-            .formatted(members.plugins(), BrowserRelease.ORIGIN);
+            .formatted(
+                members.plugins(), BrowserRelease.ORIGIN, isPartitioned ? 4 : 1, Features.SETTINGS);
     try (ReleasedNode one = ReleasedNode.start(release, members.config(1), settings);
         ReleasedNode two = ReleasedNode.start(release, members.config(2), settings);
         ReleasedNode three = ReleasedNode.start(release, members.config(3), settings)) {
@@ -257,7 +272,7 @@ final class FixtureWriter {
     members.http(node).postText("/v1/" + path, text).expectSuccess();
   }
 
-  private void record() throws Exception {
+  private void record(Features features) throws Exception {
     awaitFinal(ENTITIES);
     List<String> paths =
         new ArrayList<>(List.of("entities/cart", "conflicts", "data", "feed?limit=20"));
@@ -266,8 +281,11 @@ final class FixtureWriter {
       paths.add("entities/" + entity + "/history?limit=20");
     }
     paths.add("entities/cart/erased");
-    paths.add(
-        "feed?from=" + members.http(2).get("/v1/feed?limit=390").body().path("next").asText());
+    paths.addAll(features.paths(members.http(2)));
+    // The page stops short of the end, where the pending timer adds events.
+    String cursor = members.http(2).get("/v1/feed?limit=390").body().path("next").asText();
+    int rest = members.http(2).get("/v1/feed?from=" + cursor).body().path("events").size();
+    paths.add("feed?limit=" + (rest - 1) + "&from=" + cursor);
     for (JsonNode key : get(1, "data").at("/body/keys")) {
       paths.add("data/" + key.path("key").asText());
     }
@@ -279,36 +297,16 @@ final class FixtureWriter {
           () ->
               get(1, path).equals(get(3, path))
                   && (compacted || get(1, path).equals(get(2, path))));
-      answers.add(answer(path, compacted ? List.of(1, 3) : List.of(1, 2, 3)));
+      answers.add(
+          RecordedAnswers.record(
+              members.http(1), path, compacted ? List.of(1, 3) : List.of(1, 2, 3)));
       if (compacted) {
-        answers.add(answer(path, List.of(2)));
+        answers.add(RecordedAnswers.record(members.http(2), path, List.of(2)));
       }
     }
-    Files.writeString(
-        output.resolve("answers.json"), "[\n" + String.join(",\n", answers) + "\n]\n");
-    Files.write(output.resolve("cart.history"), members.bytes(1, "/v1/entities/cart/both/export"));
-  }
-
-  private String answer(String path, List<Integer> nodes) {
-    ObjectNode answer = JSON.createObjectNode().put("path", path).putPOJO("nodes", nodes);
-    return answer.set("answer", get(nodes.get(0), path)).toString();
-  }
-
-  private void dump(NodeConfig node) throws Exception {
-    Path sql = folder.resolve(node.name() + ".sql");
-    Process dump =
-        new ProcessBuilder(
-                List.of(
-                    "pg_dump",
-                    "--username=postgres",
-                    "--no-owner",
-                    "--rows-per-insert=1000",
-                    "--file=" + sql,
-                    node.database().url().replace("jdbc:", "")))
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("dump.log").toFile())
-            .start();
-    check(dump, folder.resolve("dump.log"));
-    Zip.pack(sql, output.resolve(node.name() + ".zip"));
+    RecordedAnswers.write(release, answers);
+    if (!isPartitioned) {
+      Files.write(release.file("cart.history"), members.bytes(1, "/v1/entities/cart/both/export"));
+    }
   }
 }

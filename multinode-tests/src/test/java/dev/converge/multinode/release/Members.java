@@ -31,10 +31,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +40,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 
 /** Three nodes that know each other, whichever version runs each, and what one asks them. */
 final class Members {
@@ -72,6 +70,8 @@ final class Members {
 
   private final Path folder;
   private final List<NodeConfig> configs = new ArrayList<>();
+  private String more = "";
+  private long clockOffset;
 
   /** Configures the nodes on free ports, with a folder for each under {@code folder}. */
   Members(Path folder) {
@@ -131,6 +131,26 @@ final class Members {
     configs.set(node - 1, config(node).toBuilder().database(database).build());
   }
 
+  /** Adds settings in HOCON, for the nodes that {@link #start} starts. */
+  void configure(String settings) {
+    more += "\n" + settings;
+  }
+
+  /**
+   * Sets the clocks of the nodes that {@link #start} starts back to an hour after the last event of
+   * a release's fixtures. Otherwise the nodes would forget its idempotency keys after 30 days.
+   */
+  void returnTo(Release release) throws IOException {
+    long last =
+        Pattern.compile("\"time\":\"(\\d+)\\.")
+            .matcher(Files.readString(release.file("answers.json")))
+            .results()
+            .mapToLong(time -> Long.parseLong(time.group(1)))
+            .max()
+            .orElseThrow();
+    clockOffset = Math.min(0, last + Duration.ofHours(1).toMillis() - System.currentTimeMillis());
+  }
+
   /** Removes a node's peers, so that it is a cluster of one. */
   void leaveAlone(int node) {
     configs.set(node - 1, config(node).toBuilder().peers(List.of()).build());
@@ -162,13 +182,8 @@ final class Members {
     }
     DatabaseConfig database = postgresql(databases.config("node-3"));
     use(3, database);
-    // As psql does, without its own commands: each statement as it stands.
-    String url = database.url() + "?preferQueryMode=simple";
-    try (Connection connection =
-            DriverManager.getConnection(url, database.user(), database.password());
-        Statement statement = connection.createStatement()) {
-      String dump = Files.readString(folder.resolve("node-3.sql"));
-      statement.execute(dump.replaceAll("(?m)^\\\\.*$", ""));
+    try {
+      Dumps.restore(folder.resolve("node-3.sql"), database.url());
     } catch (IOException | SQLException e) {
       databases.close();
       throw e;
@@ -181,7 +196,11 @@ final class Members {
     // The test kit on the class path is of another version of Pekko. The fixtures' devices have
     // been offline for longer each day.
     String settings = "pekko.fail-mixed-versions = off, converge.entities.offline-horizon = 36500d";
-    return ConvergeNode.start(config(node), ConfigFactory.parseString(settings));
+    return ConvergeNode.start(
+        config(node),
+        ConfigFactory.parseString(settings + more),
+        List.of(),
+        () -> System.currentTimeMillis() + clockOffset);
   }
 
   /** Asks a node, from 1. */

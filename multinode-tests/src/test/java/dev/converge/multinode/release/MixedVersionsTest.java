@@ -145,7 +145,7 @@ class MixedVersionsTest {
   @Test
   void aMixedClusterAgreesOnTheFirstFormatUntilTheHoldEnds() throws Exception {
     NodeConfig other = config(2).toBuilder().database(DatabaseConfig.DEFAULT).build();
-    ReleasedNode old = ReleasedNode.start(Release.LAST, other, "converge.upgrade.hold = on");
+    ReleasedNode old = ReleasedNode.start(Release.SECOND, other, "converge.upgrade.hold = on");
     try {
       ConvergeNode today =
           ConvergeNode.start(config(1).toBuilder().database(DatabaseConfig.DEFAULT).build(), RAW);
@@ -190,7 +190,7 @@ class MixedVersionsTest {
   @Test
   void aFormerCommitAndTodayAgreeThereAndBack() throws Exception {
     String lib = System.getProperty("converge.former");
-    Release former = lib == null ? Release.LAST : Release.in(Path.of(lib));
+    Release former = lib == null ? Release.SECOND : Release.in(Path.of(lib));
     NodeConfig config = config(1).toBuilder().database(DatabaseConfig.DEFAULT).build();
     // With a secret, the versions have only the link in common.
     String secret = "converge.link.secret = the-secret-of-both-versions";

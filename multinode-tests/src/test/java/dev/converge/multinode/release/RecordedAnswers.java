@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.multinode.suite.JsonHttp;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -21,6 +24,17 @@ final class RecordedAnswers {
   RecordedAnswers(Release release) throws IOException {
     this.release = release;
     this.answers = new ObjectMapper().readTree(release.file("answers.json").toFile());
+  }
+
+  /** Returns the present answer of {@code http}, as one that these nodes must give. */
+  static String record(JsonHttp http, String path, List<Integer> nodes) {
+    ObjectNode answer = new ObjectMapper().createObjectNode().put("path", path);
+    return answer.putPOJO("nodes", nodes).set("answer", Answers.of(http, "/v1/" + path)).toString();
+  }
+
+  /** Keeps the results of {@link #record} with a release. */
+  static void write(Release release, List<String> answers) throws IOException {
+    Files.writeString(release.file("answers.json"), "[\n" + String.join(",\n", answers) + "\n]\n");
   }
 
   /** Waits until all members answer as recorded. Finality returns once they have met. */

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A former release's preserved jars and data. */
 final class Release {
@@ -20,38 +19,64 @@ final class Release {
   /** The first one with devices. */
   static final Release WITH_DEVICES = new Release("a01615c7");
 
-  /** The last one. */
-  static final Release LAST = new Release("5a07fdc5");
+  static final Release SECOND = new Release("5a07fdc5");
 
-  private final String name;
-  private final @Nullable Path lib;
+  /** {@code .ci/api} and {@code keep-release} take the last of these for the latest release. */
+  static final Release THIRD = new Release("bf356546");
+
+  private final Path folder;
+  private final Path lib;
 
   Release(String name) {
-    this(name, null);
+    this(resources().resolve(name), resources().resolve(name).resolve("lib"));
   }
 
-  private Release(String name, @Nullable Path lib) {
-    this.name = name;
+  private Release(Path folder, Path lib) {
+    this.folder = folder;
     this.lib = lib;
   }
 
-  /** Returns a version of which nothing is kept, but whose jars are in a folder. */
-  static Release in(Path lib) {
-    return new Release(lib.toString(), lib);
-  }
-
-  /** Returns one of the release's files. */
-  Path file(String path) {
+  private static Path resources() {
     try {
-      return Path.of(Release.class.getResource("/release/" + name + "/" + path).toURI());
+      return Path.of(Release.class.getResource("/release").toURI());
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }
   }
 
+  /** Returns the release that is kept in a folder. */
+  static Release at(Path folder) {
+    return new Release(folder, folder.resolve("lib"));
+  }
+
+  /** Returns a version of which nothing is kept, but whose jars are in a folder. */
+  static Release in(Path lib) {
+    return new Release(lib, lib);
+  }
+
+  /** Returns this release with the files of a subfolder, such as {@code region}. */
+  Release part(String subfolder) {
+    return new Release(folder.resolve(subfolder), lib);
+  }
+
+  /** Returns one of the release's files. */
+  Path file(String path) {
+    return folder.resolve(path);
+  }
+
+  /** Returns the plugin and program that was compiled for the release. */
+  Path program() {
+    return lib.resolveSibling("program.jar");
+  }
+
+  /** Returns the JavaScript client's npm package. */
+  Path client() {
+    return lib.resolveSibling("client.tgz");
+  }
+
   /** Returns the release's own jars. */
   List<Path> jars() {
-    try (Stream<Path> files = Files.list(lib == null ? file("lib") : lib)) {
+    try (Stream<Path> files = Files.list(lib)) {
       return files.sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -61,9 +86,7 @@ final class Release {
   /** Runs a test class on the release's jars, and returns its output. Fails if the program does. */
   String run(Path folder, Class<?> main, String... arguments) throws Exception {
     Path output = Files.createTempFile(folder, main.getSimpleName(), ".log");
-    Path tests = Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI());
-    List<String> command = Stream.concat(Stream.of(main.getName()), Stream.of(arguments)).toList();
-    Process process = java(output, List.of(tests), command);
+    Process process = start(output, main, arguments);
     try {
       if (process.waitFor() != 0) {
         throw new AssertionError(main.getSimpleName() + " failed:\n" + Files.readString(output));
@@ -72,6 +95,13 @@ final class Release {
     } finally {
       process.destroyForcibly();
     }
+  }
+
+  /** Starts a test class on the release's jars. */
+  Process start(Path output, Class<?> main, String... arguments) throws Exception {
+    Path tests = Path.of(main.getProtectionDomain().getCodeSource().getLocation().toURI());
+    List<String> command = Stream.concat(Stream.of(main.getName()), Stream.of(arguments)).toList();
+    return java(output, List.of(tests), command);
   }
 
   /**

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The last release beside a node with four partitions, which it knows nothing of. */
+/** Release 2 beside a node with four partitions, which it knows nothing of. */
 @Tag("integration")
 class ReleasedClientsOverPartitionsTest {
   private static final Config FOUR =
@@ -38,7 +38,7 @@ class ReleasedClientsOverPartitionsTest {
 
   @Test
   void theReleasedJavaClientsWork() throws Exception {
-    assertThat(Release.LAST.run(folder, ClientTour.class, members.url(1), folder.toString()))
+    assertThat(Release.SECOND.run(folder, ClientTour.class, members.url(1), folder.toString()))
         .contains("/5a07fdc5/lib/converge-client", "/5a07fdc5/lib/converge-edge-client");
     UpgradedDevices.assertVanGoesOn(members.url(1), folder);
   }
@@ -46,13 +46,13 @@ class ReleasedClientsOverPartitionsTest {
   @Test
   void theReleasedJavaScriptClientWorks() throws Exception {
     assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
-    new BrowserRelease(Release.LAST, members.url(1), folder).tour();
+    new BrowserRelease(Release.SECOND, members.url(1), folder).tour();
   }
 
   @Test
   void theReleasedNodeRefusesPartitionedData() {
     node.stop();
-    assertThatThrownBy(() -> ReleasedNode.start(Release.LAST, members.config(1)).close())
+    assertThatThrownBy(() -> ReleasedNode.start(Release.SECOND, members.config(1)).close())
         .hasStackTraceContaining("partitioned");
   }
 }

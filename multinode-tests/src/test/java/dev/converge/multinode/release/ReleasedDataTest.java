@@ -39,6 +39,7 @@ class ReleasedDataTest {
   @Test
   void databasesOfH2AndOfPostgresqlAnswerAsTheyDidThen(@TempDir Path folder) throws Exception {
     Members members = new Members(folder);
+    members.returnTo(Release.FIRST);
     Databases databases = members.unpack(Release.FIRST);
     try (databases) {
       members.use(1, DatabaseConfig.H2_FILE); // node 2 carries its files over by default
@@ -56,7 +57,7 @@ class ReleasedDataTest {
   }
 
   static List<Release> releases() {
-    return List.of(Release.FIRST, Release.LAST);
+    return List.of(Release.FIRST, Release.SECOND, Release.THIRD);
   }
 
   @ParameterizedTest
@@ -88,6 +89,7 @@ class ReleasedDataTest {
   @Test
   @EnabledIfSystemProperty(named = "converge.release", matches = ".+")
   void aReleaseIsKept(@TempDir Path folder) throws Exception {
-    FixtureWriter.write(System.getProperty("converge.release"), folder);
+    Path kept = Path.of("src/test/resources/release", System.getProperty("converge.release"));
+    FixtureWriter.write(kept.toAbsolutePath(), folder);
   }
 }

@@ -60,14 +60,14 @@ class ReleasedDevicesTest {
   }
 
   @Test
-  void bothCurrentClientsWorkWithANodeOfTheLastRelease() throws Exception {
+  void bothCurrentClientsWorkWithANodeOfTheSecondRelease() throws Exception {
     String origins = "converge.http.origins = [\"" + BrowserRelease.ORIGIN + "\"]";
-    ReleasedNode released = ReleasedNode.start(Release.LAST, node(), origins);
+    ReleasedNode released = ReleasedNode.start(Release.SECOND, node(), origins);
     try (released) {
       DeviceTour.run(url, folder);
       UpgradedDevices.assertVanGoesOn(url, folder);
       assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
-      new BrowserRelease(Release.LAST, url, folder).tourOfCurrentClient();
+      new BrowserRelease(Release.SECOND, url, folder).tourOfCurrentClient();
     }
   }
 

@@ -21,15 +21,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedProgramTest {
   static Stream<Arguments> programs() {
     return Stream.of(
-        Arguments.of(Release.FIRST, "shop.Shop"), Arguments.of(Release.LAST, "depot.Depot"));
+        Arguments.of(Release.FIRST, "shop.Shop"),
+        Arguments.of(Release.SECOND, "depot.Depot"),
+        Arguments.of(Release.THIRD, "depot.Depot"));
   }
 
   @TempDir Path folder;
 
-  @ParameterizedTest(name = "{1}")
+  @ParameterizedTest(name = "{index}: {1}")
   @MethodSource("programs")
   void runsAsItWasCompiled(Release release, String main) throws Exception {
-    Path jar = release.file("program.jar");
+    Path jar = release.program();
     Files.copy(jar, Files.createDirectory(folder.resolve("plugins")).resolve("program.jar"));
     try (URLClassLoader classes = new URLClassLoader(new URL[] {jar.toUri().toURL()})) {
       classes
@@ -39,7 +41,7 @@ class ReleasedProgramTest {
     }
   }
 
-  @ParameterizedTest(name = "{1}")
+  @ParameterizedTest(name = "{index}: {1}")
   @MethodSource("programs")
   void compilesAsItWasWritten(Release release, String main) throws IOException {
     Programs.compile(release.file("program"), System.getProperty("java.class.path"), folder);

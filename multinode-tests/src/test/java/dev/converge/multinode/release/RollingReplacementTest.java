@@ -96,7 +96,7 @@ class RollingReplacementTest {
 
   private static ReleasedNode start(Members members, int node) {
     try {
-      return ReleasedNode.start(Release.LAST, members.config(node));
+      return ReleasedNode.start(Release.SECOND, members.config(node));
     } catch (java.io.IOException e) {
       throw new UncheckedIOException(e);
     }

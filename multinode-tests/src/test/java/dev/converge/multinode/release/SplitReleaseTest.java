@@ -2,7 +2,6 @@ package dev.converge.multinode.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.storage.OfflineRestore;
@@ -15,19 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 class SplitReleaseTest {
-  /** Those of {@link Members#start}, with four partitions. */
-  private static final String SETTINGS =
-      """
-      pekko.fail-mixed-versions = off
-      converge { entities.offline-horizon = 36500d, partitions.count = 4 }
-      """;
-
   @Test
   void aReleasedBackupSplitsIntoEqualStates(@TempDir Path folder) throws Exception {
     Members restored = new Members(folder);
-    restored.install(Release.LAST.file("program.jar"));
+    restored.install(Release.SECOND.program());
     restored.leaveAlone(1);
-    Path backup = Release.LAST.file("node-1.backup");
+    restored.returnTo(Release.SECOND);
+    restored.configure("converge.partitions.count = 4");
+    Path backup = Release.SECOND.file("node-1.backup");
 
     OfflineRestore.run(
         restored.config(1),
@@ -37,10 +31,10 @@ class SplitReleaseTest {
         BackupContents.check(backup),
         null);
 
-    ConvergeNode node = ConvergeNode.start(restored.config(1), ConfigFactory.parseString(SETTINGS));
+    ConvergeNode node = restored.start(1);
     try (node) {
       // Feed cursors do not survive a split.
-      new RecordedAnswers(Release.LAST)
+      new RecordedAnswers(Release.SECOND)
           .await(1, restored.http(1), path -> !path.startsWith("feed"));
       assertThat(restored.addOnce(1).at("/state/value").asInt()).isEqualTo(5);
     }

@@ -17,10 +17,11 @@ final class Zip {
   static void pack(Path from, Path zip) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(from)) {
-      // A node unpacks the library of SQLite into its folder again.
+      // Nodes and devices unpack the library of SQLite into their folders again, and the
+      // LOG of IndexedDB only names the paths of the machine that wrote it.
       files =
           all.filter(Files::isRegularFile)
-              .filter(file -> !from.relativize(file).startsWith("native"))
+              .filter(file -> !file.toString().contains("sqlitejdbc") && !file.endsWith("LOG"))
               .sorted()
               .toList();
     }

@@ -9,8 +9,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Asks one node over HTTP, JSON both ways. Blocking, bounded in time, thread-safe. */
 public final class JsonHttp {
@@ -23,10 +26,23 @@ public final class JsonHttp {
           .build();
 
   private final String base;
+  private final Map<String, String> headers;
 
   /** Creates a client of the node at this address, such as {@code http://127.0.0.1:8551}. */
   public JsonHttp(String base) {
+    this(base, Map.of());
+  }
+
+  private JsonHttp(String base, Map<String, String> headers) {
     this.base = base;
+    this.headers = headers;
+  }
+
+  /** Returns a client that also sends this header with each request. */
+  public JsonHttp with(String header, String value) {
+    Map<String, String> more = new HashMap<>(headers);
+    more.put(header, value);
+    return new JsonHttp(base, more);
   }
 
   /** Returns the base URL. */
@@ -113,8 +129,18 @@ public final class JsonHttp {
     return send(request(path).DELETE());
   }
 
+  /** Sends any request, and returns the response with its headers and its unparsed body. */
+  public HttpResponse<String> exchange(String method, String path, String body)
+      throws IOException, InterruptedException {
+    return CLIENT.send(
+        request(path).method(method, BodyPublishers.ofString(body)).build(),
+        BodyHandlers.ofString());
+  }
+
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create(base + path)).timeout(LIMIT);
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path)).timeout(LIMIT);
+    headers.forEach(request::header);
+    return request;
   }
 
   private static Answer send(HttpRequest.Builder request) {

@@ -1,7 +1,6 @@
 package dev.converge.multinode.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.suite.Databases;
@@ -20,54 +19,80 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Current nodes and clients open the data of the last release, and its clients work with current
- * nodes. The tests share one cluster, which starts on the fixtures of {@link FixtureWriter}.
+ * Current nodes and devices open the data that {@link FixtureWriter} wrote with a release. The
+ * tests of a subclass share one cluster.
  */
-@Tag("integration")
+@TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 @Timeout(value = 8, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class LastReleaseTest {
-  private static final Release RELEASE = Release.LAST;
-  private static final List<ConvergeNode> RUNNING = new ArrayList<>();
+abstract class ReleasedCluster {
+  final Release release;
+  private final String settings;
+  private final List<ConvergeNode> running = new ArrayList<>();
+  private @Nullable Databases databases;
 
-  @TempDir private static Path shared;
-  private static @Nullable Databases databases;
-  private static Members members;
+  Path shared;
+  Members members;
 
-  @TempDir private Path folder;
+  @TempDir Path folder;
+
+  /** Takes the settings, in HOCON, that the release's nodes had. */
+  ReleasedCluster(Release release, String settings) {
+    this.release = release;
+    this.settings = settings;
+  }
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path shared) throws Exception {
+    this.shared = shared;
     members = new Members(shared);
-    members.install(RELEASE.file("program.jar"));
-    databases = members.unpack(RELEASE);
+    members.configure(settings);
+    members.install(release.program());
+    members.returnTo(release);
+    databases = members.unpack(release);
     for (int node = 1; node <= 3; node++) {
-      RUNNING.add(members.start(node));
+      running.add(members.start(node));
     }
   }
 
   @AfterAll
-  static void stop() {
-    RUNNING.forEach(ConvergeNode::stop);
+  void stop() {
+    running.forEach(ConvergeNode::stop);
     if (databases != null) {
       databases.close();
     }
   }
 
+  /** Configures node 1 of another cluster, without data or peers. */
+  Members alone() {
+    Members alone = new Members(folder);
+    alone.configure(settings);
+    alone.leaveAlone(1);
+    return alone;
+  }
+
   @Test
   @Order(1) // the other tests add entities and keys to the lists that this one compares
   void sqliteAndPostgresqlDatabasesGiveTheRecordedAnswers() throws Exception {
-    new RecordedAnswers(RELEASE).awaitAll(members);
+    new RecordedAnswers(release).awaitAll(members);
     assertThat(members.addOnce(3).at("/state/value").asInt())
         .as("after a request that the release has counted")
         .isEqualTo(5);
+    assertPendingWorkResumes(members, shared);
+  }
+
+  private void assertPendingWorkResumes(Members nodes, Path home) throws Exception {
+    if (release != Release.SECOND) { // it has no timers or reactions
+      new Features(home, FixtureWriter.KEY).assertResumed(nodes.http(1));
+    }
   }
 
   @Test
@@ -93,60 +118,37 @@ class LastReleaseTest {
     return Files.readAllLines(hooks).stream().filter("old"::equals).count();
   }
 
-  private static boolean isFinalWith(int events, int node) {
+  private boolean isFinalWith(int events, int node) {
     JsonNode ledger = ledger(node);
     return ledger.path("final").asBoolean() && ledger.at("/state/events").asInt() == events;
   }
 
-  private static JsonNode ledger(int node) {
+  private JsonNode ledger(int node) {
     return members.http(node).get("/v1/entities/ledger/old").body();
   }
 
   @Test
   void aJavaDeviceOpensItsFolderAndSendsItsPendingWrites() throws Exception {
-    Zip.unpack(RELEASE.file("devices.zip"), folder);
+    Zip.unpack(release.file("devices.zip"), folder);
     UpgradedDevices.assertVanGoesOn(members.url(1), folder.resolve("devices"));
-  }
-
-  @Test
-  void aBrowserOpensItsDatabaseAndSendsItsPendingWrites() throws Exception {
-    browser().openFixture();
-  }
-
-  @Test
-  void theReleasedJavaScriptClientWorksWithCurrentNodes() throws Exception {
-    browser().tour();
-  }
-
-  private BrowserRelease browser() {
-    assumeTrue(BrowserRelease.isAvailable(), "needs Chromium, Node.js and 'npm ci'");
-    return new BrowserRelease(RELEASE, members.url(1), folder);
-  }
-
-  @Test
-  void theReleasedJavaClientsWorkWithACurrentNode() throws Exception {
-    // The tour needs entities and device names that the fixtures have used.
-    Members empty = new Members(folder);
-    empty.leaveAlone(1);
-    ConvergeNode node = empty.start(1);
-    try (node) {
-      String output = RELEASE.run(folder, ClientTour.class, empty.url(1), folder.toString());
-      assertThat(output)
-          .contains("/5a07fdc5/lib/converge-client", "/5a07fdc5/lib/converge-edge-client");
+    if (release != Release.SECOND) { // it has no attachments
+      new Camera(members.url(1), folder.resolve("devices"), FixtureWriter.KEY, null)
+          .assertResumes(members.http(1));
     }
   }
 
   @Test
   void aBackupIsRestoredWhole() throws Exception {
-    Members restored = new Members(folder);
-    restored.install(RELEASE.file("program.jar"));
-    restored.leaveAlone(1);
-    Path backup = RELEASE.file("node-1.backup");
+    Members restored = alone();
+    restored.install(release.program());
+    restored.returnTo(release);
+    Path backup = release.file("node-1.backup");
     OfflineRestore.run(restored.config(1), backup, BackupContents.check(backup), null);
     ConvergeNode node = restored.start(1);
     try (node) {
-      new RecordedAnswers(RELEASE).await(1, restored.http(1), path -> true);
+      new RecordedAnswers(release).await(1, restored.http(1), path -> true);
       assertThat(restored.addOnce(1).at("/state/value").asInt()).isEqualTo(5);
+      assertPendingWorkResumes(restored, folder);
     }
   }
 }
