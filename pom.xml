@@ -54,8 +54,8 @@
     <tests.full>false</tests.full>
     <!-- Tests with the tag any-partitions run a second time, on nodes with four partitions. -->
     <tests.skip-partitioned>true</tests.skip-partitioned>
-    <!-- Seconds for all tests of one JVM. -->
-    <longest.run>1800</longest.run>
+    <!-- Seconds for all tests of one JVM, which in CI shares the machine with other stages. -->
+    <longest.run>3600</longest.run>
     <!-- For test JVMs that start nodes and wait for them: the second compiler costs them more than it gives. -->
     <waiting.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC</waiting.jvm>
     <argLine>${waiting.jvm}</argLine>

@@ -10,9 +10,6 @@
   <artifactId>converge-multinode-tests</artifactId>
   <name>Converge: multinode-tests</name>
   <description>Multi-JVM convergence tests with fault injection, using Pekko's Multi-Node TestKit from JUnit 5.</description>
-  <properties>
-    <longest.run>2700</longest.run>
-  </properties>
   <dependencies>
     <!-- The harness; it knows nothing of Converge. -->
     <dependency>
