@@ -3,6 +3,7 @@ package dev.converge.multinode.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.ConfigFactory;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.local.FreePorts;
@@ -55,7 +56,10 @@ class ReleasedClientsWithTokensTest {
         """
             .formatted(home, PORT, BrowserRelease.ORIGIN, PORT + 1);
     Path file = Files.writeString(home.resolve("node.conf"), settings);
-    node = ConvergeNode.builder(ConfigLoader.load(file)).start();
+    node =
+        ConvergeNode.builder(ConfigLoader.load(file))
+            .settings(ConfigFactory.parseString("pekko.fail-mixed-versions = off"))
+            .start();
     try (EdgeClient desk =
         EdgeClient.open(DeviceTour.config(URL, home, "desk").credential("token-of-wide"))) {
       desk.document("profile", "c/1").patch(Map.of("n", 1)).verdict().join();
