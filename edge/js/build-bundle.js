@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { minifySync } from 'vite';
+import { SHORT_NAMES } from './internal-names.js';
 
 const SOURCE = fileURLToPath(new URL('client', import.meta.url));
 const TARGET = fileURLToPath(new URL('bundle', import.meta.url));
@@ -33,6 +35,8 @@ async function compile(input, external) {
     charset: 'utf8',
     // The names of public methods and properties stay. The npm package has the sources, for debugging.
     minify: true,
+    mangleProps: new RegExp(`^(${Object.keys(SHORT_NAMES).join('|')})$`),
+    mangleCache: SHORT_NAMES,
     metafile: true,
     write: false,
     plugins: [{ name: 'external', setup: (plugin) => plugin.onResolve({ filter: /^\.\// }, resolve) }],
@@ -55,19 +59,33 @@ const markPart = (request) =>
   ifDynamic(request) ?? (parts.includes(basename(request.path)) ? `part:${basename(request.path)}` : request.path);
 
 const modules = {};
-const shared = new Set();
+/** The short name under which index.js exports each function or class of its parts. */
+const shared = new Map();
+function aliasOf(name, part) {
+  const key = `${name} ${part}`;
+  if (!shared.has(key)) shared.set(key, `_${shared.size.toString(36)}`);
+  return shared.get(key);
+}
+
 const optional = readdirSync(SOURCE).filter((name) => name.endsWith('.js') && !parts.includes(name));
 for (const name of optional.sort()) {
   const { text } = await compile({ entryPoints: [`./${name}`] }, markPart);
   if (/\*(?:as \S+ )?from"part:/.test(text)) throw new Error(`${name} must import the parts of ${ENTRY} by name`);
   modules[name] = text.replace(PART, (_, names, part) => {
-    // The build fails if two parts export one of these names.
-    for (const it of names ? names.split(',') : []) shared.add(`export { ${it.split(' ')[0]} } from './${part}';`);
-    return `${names === undefined ? '' : `{${names}}from`}"./${ENTRY}"`;
+    const imports = (names ? names.split(',') : []).map((it) => {
+      const [exported, , local = exported] = it.split(' ');
+      return `${aliasOf(exported, part)} as ${local}`;
+    });
+    return `${names === undefined ? '' : `{${imports}}from`}"./${ENTRY}"`;
   });
 }
-const contents = [`export * from './${ENTRY}';`, ...[...shared].sort()].join('\n');
-modules[ENTRY] = (await compile({ stdin: { contents, resolveDir: SOURCE } }, ifDynamic)).text;
+const exports = [...shared].map(([key, alias]) => `export { ${key.replace(' ', ` as ${alias} } from './`)}';`);
+const contents = [`export * from './${ENTRY}';`, ...exports].join('\n');
+const { text } = await compile({ stdin: { contents, resolveDir: SOURCE } }, ifDynamic);
+// Vite's minifier chooses names that compress better than those of esbuild.
+const { code, errors } = minifySync(ENTRY, text, { module: true, compress: { target: 'es2022' } });
+if (errors.length) throw new Error(errors[0].message);
+modules[ENTRY] = code;
 modules[LIST] = `globalThis.convergeModules=${JSON.stringify([...Object.keys(modules), LIST].sort())};\n`;
 
 const sizeOf = (name) => gzipSync(modules[name]).length;

@@ -1,1 +1,1 @@
-import{withSplices as o}from"./index.js";import{splicesBetween as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};
+import{_17 as o}from"./index.js";import{_18 as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};

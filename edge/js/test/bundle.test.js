@@ -11,7 +11,7 @@ const read = (name) => readFileSync(new URL(name, BUNDLE), 'utf8');
 
 test('modules.js lists every module, and none imports another file', () => {
   assert.deepEqual([...runInNewContext(`${read('modules.js')} convergeModules`)], names);
-  const imported = names.flatMap((name) => [...read(name).matchAll(/(?:from|import\(?)"([^"]*\.js)"/g)]);
+  const imported = names.flatMap((name) => [...read(name).matchAll(/(?:from|import\(?)["`]([^"`]*\.js)["`]/g)]);
   assert.ok(imported.some(([, path]) => path === './recovery.js'));
   for (const [, path] of imported) assert.ok(names.includes(String(path).replace('./', '')), path);
 });
@@ -22,6 +22,19 @@ test('every module finds its imports, and has the exports of its source', async 
     const source = await import(new URL(`../client/${name}`, import.meta.url).href);
     for (const key of Object.keys(source)) assert.ok(key in built, `${name} lacks ${key}`);
   }
+});
+
+test('the bundle renames no property that is public, stored or sent', async () => {
+  const { SHORT_NAMES } = await import(new URL('../internal-names.js', BUNDLE).href);
+  /** @param {string} name */
+  const source = (name) => read(`../client/${name}`).replace(/\/\*.*?\*\//gs, '');
+  const internal = /^export \w+ (Session|Identity|Moment|Effect|Piece|Locks) .*?(\n\n|^})/gms;
+  const declared = ['types.ts', 'typed.ts', 'files-types.ts', 'frames.js'].map((it) =>
+    source(it).replace(internal, ''),
+  );
+  const fields = new Set(declared.join('').match(/\w+(?=\??:)/g));
+  assert.ok(fields.has('checkpoint') && fields.has('upTo') && !fields.has('isThrough'));
+  for (const [name, short] of Object.entries(SHORT_NAMES)) assert.ok(short && !fields.has(name), name);
 });
 
 test('the client loads its optional modules, which share its classes', async () => {
