@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Decision;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.json.Json;
@@ -34,11 +35,25 @@ class HiddenDataUnderRulesTest {
   private static final String REFERENCE =
       "'photo':{'$file':'%s','size':%d}".formatted(HASH, PHOTO.getBytes(UTF_8).length);
 
+  private static final String DELETE = "{'command':'delete'}";
+  private static final String BOARDS =
+      """
+      converge.documents.board { resolver = field-merge, on-create-create = first-wins }
+      converge.access.board {
+        readers = "['team:' + id]"
+        grants = "{doc.owner: ['team:' + id, 'owner:' + id]}"
+        create = "doc.owner == user.id"
+        delete = "'owner:' + id in user.groups"
+        history = "true"
+      }
+      converge.access.member.delete = "'owner:' + old.team in user.groups"
+      """;
+
   private RuledNode node;
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
-    node = new RuledNode(folder);
+    node = new RuledNode(folder, BOARDS);
   }
 
   @AfterAll
@@ -85,9 +100,92 @@ class HiddenDataUnderRulesTest {
   }
 
   @Test
-  void anUploadStopsWhenItsUserIsRemovedAndResumesAfterAnInvitation() throws Exception {
+  void theAuthorOfAReferenceDeliversItsFileAfterLosingAccess() throws Exception {
+    String gil = node.member("gil", "leaving", "write");
+    String hub = node.member("hub", "leaving", "write");
+    node.put(hub, "job/leaving", "'team':'leaving'");
+    node.put(gil, "job/leaving", REFERENCE);
+    remove("gil");
+    remove("hub");
+
+    assertProblem(upload(hub, "leaving", 0, PHOTO.length()), 404, "not-found");
+    assertThat(json(upload(gil, "leaving", 0, 5)).path("offset").asInt()).isEqualTo(5);
+    assertThat(json(upload(gil, "leaving", 5, PHOTO.length())).path("safe").asBoolean()).isTrue();
+    assertThat(download(OPERATOR, "leaving").body()).isEqualTo(PHOTO);
+    assertProblem(download(gil, "leaving"), 404, "not-found");
+  }
+
+  @Test
+  void onlyAUserWhoMayDeleteABoardRecreatesItOrReadsItsHistory() throws Exception {
+    String owner = node.member("ola", "nowhere", "write");
+    String viewer = node.member("vic", "plans", "write");
+    String board = "/v1/entities/board/plans";
+    node.put(owner, "board/plans", "'owner':'ola'");
+    node.get(viewer, board + "/history");
+    node.post(owner, board, DELETE);
+
+    String takeOver = "{'command':'replace','fields':{'owner':'vic'}}";
+    assertProblem(node.send(viewer, "POST", board, takeOver), 403, "forbidden");
+    assertProblem(node.patch(viewer, "board/plans", "'owner':'vic'"), 403, "forbidden");
+    assertProblem(node.send(viewer, "GET", board + "/history", ""), 403, "forbidden");
+    assertThat(node.get(owner, "/v1/session").path("groups").toString()).doesNotContain("plans");
+
+    node.put(owner, "board/plans", "'owner':'ola'");
+    node.post(owner, "/v1/entities/member/vic", DELETE);
+    assertProblem(node.send(viewer, "GET", board, ""), 404, "not-found");
+  }
+
+  @Test
+  void theTextOfADeletedJobIsHiddenUntilTheJobIsRecreated() throws Exception {
+    String user = node.member("historian", "noting", "write");
+    String text = "/v1/entities/text/noted";
+    node.put(user, "job/noted", "'team':'noting'," + REFERENCE);
+    upload(user, "noted", 0, PHOTO.length());
+    node.post(user, text, "{'command':'splice','index':0,'text':'secret','author':'a'}");
+    RuledDevice before = device("before", user);
+    before.awaitKeys("job|noted", "text|noted");
+
+    try (StreamMessages changes = node.events(user, text + "/changes")) {
+      changes.until("secret");
+      node.post(user, "/v1/entities/job/noted", DELETE);
+      for (String part : List.of("", "/history", "/conflicts", "/changes")) {
+        assertProblem(node.send(user, "GET", text + part, ""), 404, "not-found");
+      }
+      assertThat(changes.until(StreamMessages.END)).contains("not-found");
+    }
+    assertProblem(download(user, "noted"), 404, "file-missing");
+    assertThat(node.get(user, "/v1/entities/text?states=true").path("ids").size()).isZero();
+    assertThat(node.get(user, "/v1/entities/text?count=true").path("count").asInt(-1)).isZero();
+    before.awaitKeys("job|noted");
+
+    // An exempt caller's event must not put the text back into the index.
+    node.post(OPERATOR, text, "{'command':'splice','index':0,'text':'x','author':'b'}");
+    RuledDevice after = device("after", user);
+    assertThat(after.sync()).containsExactly("job|noted");
+    for (String type : List.of("job", "text")) {
+      assertThat(after.ask(new Frame.Presence(type, "noted", Json.object())))
+          .isEqualTo(new Frame.Peers(type, "noted", List.of(), true));
+    }
+    after.ask(new Frame.Read(1, "text", "noted", false, null));
+    assertThat(after.heard.toString()).doesNotContain("secret");
+
+    node.put(user, "job/noted", "'team':'noting'");
+    before.awaitKeys("job|noted", "text|noted");
+  }
+
+  private RuledDevice device(String name, String token) throws Exception {
+    RuledDevice.Route route =
+        (body, headers) -> node.send(token, "POST", "/v1/sync", body, headers);
+    RuledDevice device = new RuledDevice(name, route, "job", "text");
+    device.hello();
+    return device;
+  }
+
+  @Test
+  void anUploadForAnotherAuthorStopsWhenItsUserIsRemovedAndResumesAfterAnInvitation()
+      throws Exception {
     String cem = node.member("cem", "resuming", "write");
-    node.put(cem, "job/resuming", "'team':'resuming'," + REFERENCE);
+    node.put(OPERATOR, "job/resuming", "'team':'resuming'," + REFERENCE);
     assertThat(json(upload(cem, "resuming", 0, 5)).path("offset").asInt()).isEqualTo(5);
 
     remove("cem");

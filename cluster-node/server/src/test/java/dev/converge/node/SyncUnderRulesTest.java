@@ -341,7 +341,7 @@ class SyncUnderRulesTest {
   }
 
   @Test
-  void aRoomNamesItsUsersAndEvictsOneWhoLosesAccess() throws Exception {
+  void aRoomNamesItsUsersAndEvictsOneUntilAccessReturns() throws Exception {
     RuledDevice ola = memberWithJob("ola");
     invite("pat", "ola");
     RuledDevice pat = device("pat");
@@ -359,6 +359,12 @@ class SyncUnderRulesTest {
         .pollInSameThread()
         .until(() -> pat.sync().isEmpty() && pat.heard.contains(denied));
     assertThat(((Frame.Peers) ola.ask(here)).peers()).isEmpty();
+
+    invite("pat", "ola");
+    await()
+        .atMost(LIMIT)
+        .pollInSameThread()
+        .until(() -> !pat.sync().isEmpty() && !((Frame.Peers) ola.ask(here)).peers().isEmpty());
   }
 
   @Test

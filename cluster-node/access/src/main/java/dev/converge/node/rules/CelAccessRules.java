@@ -64,11 +64,12 @@ final class CelAccessRules implements AccessRules {
 
   @Override
   public Set<String> readers(String type, String id, Object state) {
-    TypeRules rules = book.rulesOf(type);
+    String deciding = decidingType(type);
     try {
-      return rules.readers(id, states.of(type, state));
+      return book.readers(type, id, states.of(deciding, state));
     } catch (UserCodeException e) {
-      rules.report(RuleKind.READERS, id, new RuleException("failed: " + e.getMessage()));
+      book.rulesOf(deciding)
+          .report(RuleKind.READERS, id, new RuleException("failed: " + e.getMessage()));
       return Set.of();
     }
   }
@@ -83,7 +84,7 @@ final class CelAccessRules implements AccessRules {
   @Override
   public CompletionStage<Set<String>> readersOf(String type, String id, EntitySource from) {
     String deciding = decidingType(type);
-    return states.read(deciding, id, from).thenApply(it -> book.rulesOf(deciding).readers(id, it));
+    return states.read(deciding, id, from).thenApply(it -> book.readers(type, id, it));
   }
 
   @Override
@@ -92,7 +93,7 @@ final class CelAccessRules implements AccessRules {
     String deciding = decidingType(type);
     return states
         .read(deciding, id, from)
-        .thenApply(content -> book.rulesOf(deciding).mayReadHistory(user, id, content));
+        .thenApply(content -> book.mayReadHistory(type, id, user, content));
   }
 
   @Override

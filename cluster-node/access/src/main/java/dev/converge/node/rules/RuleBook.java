@@ -140,8 +140,8 @@ final class RuleBook {
   }
 
   /**
-   * Checks a user before the command is looked at. Even a deleted document is reserved for its
-   * readers, because its history, its files and the entities that follow it are still there.
+   * Checks a user before the command is looked at. Even a deleted document is reserved, because its
+   * history, its files and the entities that follow it are still there.
    *
    * @param deciding the entity that decides for this type
    * @param exists whether the entity itself has events
@@ -151,7 +151,9 @@ final class RuleBook {
     boolean isAdmitted =
         followsAnother(type)
             ? rulesOf(decidingType(type)).mayWriteLike(user, id, deciding)
-            : !exists || rulesOf(type).mayRead(user, id, deciding);
+            : !exists
+                || rulesOf(type).mayRead(user, id, deciding)
+                || rulesOf(type).mayRecreate(user, id, deciding);
     if (!isAdmitted) {
       throw denied(type, id);
     }
@@ -177,6 +179,22 @@ final class RuleBook {
     if (next.status() == Status.LIVE) {
       rulesOf(type).requireGroups(id, old, next, changed);
     }
+  }
+
+  /** Returns the groups that may read an entity, given the entity that decides for its type. */
+  Set<String> readers(String type, String id, Content deciding) {
+    return isOrphan(type, deciding) ? Set.of() : rulesOf(decidingType(type)).readers(id, deciding);
+  }
+
+  /** Works like {@link #readers} for the history of an entity. */
+  boolean mayReadHistory(String type, String id, User user, Content deciding) {
+    return !isOrphan(type, deciding)
+        && rulesOf(decidingType(type)).mayReadHistory(user, id, deciding);
+  }
+
+  /** A deleted document keeps its readers, who must learn of the deletion; its followers do not. */
+  private boolean isOrphan(String type, Content deciding) {
+    return followsAnother(type) && deciding.status() == Status.DELETED;
   }
 
   /** Checks only the condition for a write to a type with rules of its own. */

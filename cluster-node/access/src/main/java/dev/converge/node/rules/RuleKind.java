@@ -11,6 +11,7 @@ enum RuleKind {
   CREATE("id doc changed user"),
   UPDATE("id old doc changed user"),
   DELETE("id old user"),
+  RECREATE("id old user"),
   HISTORY("id doc user");
 
   private final String variables;
@@ -32,7 +33,7 @@ enum RuleKind {
     return switch (this) {
       case READERS -> CelKind.LIST;
       case GRANTS -> CelKind.MAP;
-      case CREATE, UPDATE, DELETE, HISTORY -> CelKind.BOOL;
+      case CREATE, UPDATE, DELETE, RECREATE, HISTORY -> CelKind.BOOL;
     };
   }
 
@@ -42,7 +43,7 @@ enum RuleKind {
         switch (this) {
           case READERS -> "must give a list of groups";
           case GRANTS -> "must give a map from user ids to lists of groups";
-          case CREATE, UPDATE, DELETE, HISTORY -> "must give true or false";
+          case CREATE, UPDATE, DELETE, RECREATE, HISTORY -> "must give true or false";
         });
   }
 }

@@ -70,6 +70,12 @@ public final class RulesTestKit {
     return this;
   }
 
+  /** Stores a deleted document with its last fields, and returns this kit. */
+  public RulesTestKit givenDeleted(String type, String id, String json) {
+    entities.put(new Name(known(type), id), new Content(Status.DELETED, parse(json)));
+    return this;
+  }
+
   /** Returns a user whose token lists these groups. Stored entities grant further ones. */
   public Caller as(String user, String... groups) {
     return new Caller(User.of(user, List.of(groups)));
@@ -114,19 +120,17 @@ public final class RulesTestKit {
 
     /** Returns whether the user is a reader of an entity. */
     public boolean mayRead(String type, String id) {
-      String deciding = book.decidingType(type);
-      return book.rulesOf(deciding).mayRead(user(), id, stored(deciding, id));
+      return user().isInAny(book.readers(type, id, stored(book.decidingType(type), id)));
     }
 
     /** Returns whether the user may read an entity's history. */
     public boolean mayReadHistory(String type, String id) {
-      String deciding = book.decidingType(type);
-      return book.rulesOf(deciding).mayReadHistory(user(), id, stored(deciding, id));
+      return book.mayReadHistory(type, id, user(), stored(book.decidingType(type), id));
     }
 
     /**
      * Returns whether the rules and the schema allow a patch. It creates an entity that is not
-     * stored, and updates one that is.
+     * stored, recreates a deleted document, and updates any other entity.
      *
      * @param fields a JSON object of the fields to set; null values remove fields
      */
@@ -136,7 +140,10 @@ public final class RulesTestKit {
         throw new IllegalArgumentException("a patch must be a JSON object, but was " + fields);
       }
       ObjectNode next = Json.object();
-      stored(type, id).doc().properties().forEach(it -> next.set(it.getKey(), it.getValue()));
+      Content old = stored(type, id);
+      if (old.status() == Status.LIVE) {
+        old.doc().properties().forEach(it -> next.set(it.getKey(), it.getValue()));
+      }
       for (Map.Entry<String, JsonNode> field : patch.properties()) {
         if (field.getValue().isNull()) {
           next.remove(field.getKey());
@@ -158,8 +165,11 @@ public final class RulesTestKit {
       try {
         book.admit(
             type, id, user, stored(book.decidingType(type), id), old.status() != Status.ABSENT);
-        book.check(type, id, user, old, next);
-        return true;
+        boolean isDeleted = old.status() == Status.DELETED;
+        book.check(type, id, user, isDeleted ? Content.ABSENT : old, next);
+        return !isDeleted
+            || book.followsAnother(type)
+            || book.rulesOf(type).mayRecreate(user, id, old);
       } catch (CommandRefusedException e) {
         return false;
       }

@@ -66,9 +66,25 @@ final class TypeRules {
     return user.isInAny(readers(id, content));
   }
 
+  /** The history of a deleted document is only for those who could bring the document back. */
   boolean mayReadHistory(User user, String id, Content content) {
     return mayRead(user, id, content)
-        && holds(RuleKind.HISTORY, new Input(id, content.doc(), user));
+        && holds(RuleKind.HISTORY, new Input(id, content.doc(), user))
+        && (content.status() != Status.DELETED || mayRecreate(user, id, content));
+  }
+
+  /**
+   * Returns whether a user may use the id of a deleted document again, if {@code create} holds too.
+   * The groups that the document granted count here, or its owner could never restore it.
+   */
+  boolean mayRecreate(User user, String id, Content deleted) {
+    if (deleted.status() != Status.DELETED) {
+      return false;
+    }
+    User former =
+        user.with(grants(id, Content.live(deleted.doc())).getOrDefault(user.id(), Set.of()));
+    RuleKind kind = rules.containsKey(RuleKind.RECREATE) ? RuleKind.RECREATE : RuleKind.DELETE;
+    return mayRead(former, id, deleted) && holds(kind, new Input(id, deleted.doc(), former));
   }
 
   /** Returns whether a user may write to an entity of another type that is like this one. */
@@ -79,8 +95,8 @@ final class TypeRules {
   }
 
   /**
-   * Returns whether the condition for a write holds. The user must also be a reader of an entity
-   * that exists, which the caller checks earlier.
+   * Returns whether the condition for a write holds. The user must also be a reader of a live
+   * entity, which the caller checks earlier.
    *
    * @param old absent if the write creates the entity
    */
@@ -89,7 +105,8 @@ final class TypeRules {
     if (old.status() == Status.ABSENT) {
       return next.status() == Status.LIVE && holds(RuleKind.CREATE, input);
     }
-    return holds(next.status() == Status.LIVE ? RuleKind.UPDATE : RuleKind.DELETE, input);
+    return (old.status() == Status.LIVE || mayRead(user, id, old))
+        && holds(next.status() == Status.LIVE ? RuleKind.UPDATE : RuleKind.DELETE, input);
   }
 
   /**

@@ -45,20 +45,21 @@ record WriteGuard<S>(
     }
     return new Check<>() {
       private @Nullable S checked;
+      private boolean sawLive;
 
       // A patch under last-writer-wins writes all that its author saw. A user can name any old
       // context, and would then read its values in the result.
       @Override
       @SuppressWarnings("unchecked") // S is the document's state
       public S disclosed(S seen) {
+        sawLive = seen instanceof Document.State it && it.status() == Status.LIVE;
         if (caller != null
             && book.writesWhole(type)
             && seen instanceof Document.State earlier
             && state instanceof Document.State present
             && earlier.status() == Status.LIVE
             && !earlier.equals(present)
-            && !book.rulesOf(book.decidingType(type))
-                .mayReadHistory(caller, id, followed == null ? old : followed)) {
+            && !book.mayReadHistory(type, id, caller, followed == null ? old : followed)) {
           return (S) new Document.State(Status.LIVE, present.fields(), earlier.deletions());
         }
         return seen;
@@ -68,8 +69,7 @@ record WriteGuard<S>(
       public void persisting(Supplier<S> after) {
         if (followed == null || book.schemaOf(type).isPresent()) {
           S next = after.get();
-          Content before = isRecreated(state, next) ? Content.ABSENT : old;
-          book.check(type, id, caller, before, states.of(type, next));
+          book.check(type, id, caller, baseOf(next), states.of(type, next));
           checked = next;
         }
       }
@@ -82,10 +82,28 @@ record WriteGuard<S>(
             && followed == null
             && !merged.equals(checked)
             && !merged.equals(state)) {
-          Content before = isRecreated(state, merged) ? Content.ABSENT : old;
+          Content before = baseOf(merged);
           Content next = states.of(type, merged);
           book.requireRule(type, id, caller, before, next, next.changedSince(before));
         }
+      }
+
+      /** Returns the content that a write changes, and checks the right to start a new one. */
+      private Content baseOf(S after) {
+        if (!isRecreated(state, after)) {
+          return old;
+        }
+        if (caller != null
+            && followed == null
+            && !book.rulesOf(type).mayRecreate(caller, id, old)) {
+          if (!sawLive) {
+            throw RuleBook.denied(type, id);
+          }
+          // An update that raced with the deletion, and happens to set every field.
+          Content next = states.of(type, after);
+          book.requireRule(type, id, caller, old, next, next.changedSince(old));
+        }
+        return Content.ABSENT;
       }
 
       @Override

@@ -84,6 +84,43 @@ class RulesTestKitTest {
   }
 
   @Test
+  void recreatingNeedsTheRuleForDeletingUnlessItHasItsOwn() throws Exception {
+    String rules =
+        """
+        readers = "['all']", create = "doc.owner == user.id", delete = "old.owner == user.id"
+        history = "true"
+        """;
+    String anns = json("{'owner':'ann'}");
+    String eves = json("{'owner':'eve'}");
+    RulesTestKit strict = notes(rules).givenDeleted("note", "n", anns);
+    assertThat(strict.as("ann", "all").mayWrite("note", "n", anns)).isTrue();
+    assertThat(strict.as("ann", "all").mayReadHistory("note", "n")).isTrue();
+    assertThat(strict.as("ann", "all").mayWrite("note", "n", eves)).isFalse();
+    assertThat(strict.as("eve", "all").mayWrite("note", "n", eves)).isFalse();
+    assertThat(strict.as("eve", "all").mayReadHistory("note", "n")).isFalse();
+
+    RulesTestKit open = notes(rules + "recreate = \"true\"").givenDeleted("note", "n", anns);
+    assertThat(open.as("eve", "all").mayWrite("note", "n", eves)).isTrue();
+    assertThat(open.as("eve").mayWrite("note", "n", eves)).isFalse();
+  }
+
+  @Test
+  void aRemovedLeadCannotRestoreTheMembershipWithTheGroupsThatItGranted() {
+    String lead = json("{'team':'a','user':'cy','role':'lead'}");
+    kit.givenDeleted("member", "m9", lead);
+    assertThat(kit.as("cy").mayWrite("member", "m9", lead)).isFalse();
+    assertThat(ann.mayWrite("member", "m9", lead)).isTrue();
+  }
+
+  @Test
+  void theFollowersOfADeletedDocumentHaveNoReaders() {
+    kit.givenDeleted("job", "j1", json("{'team':'a','assignee':'bob'}"));
+    assertThat(ann.mayRead("job", "j1")).isTrue();
+    assertThat(ann.mayRead("text", "j1")).isFalse();
+    assertThat(ann.mayReadHistory("text", "j1")).isFalse();
+  }
+
+  @Test
   void aFailingRuleDeniesAndAWriteMayNotMakeReadersFail() {
     kit.given("job", "j2", json("{'team':'a'}"));
     assertThat(ann.mayRead("job", "j2")).isFalse();

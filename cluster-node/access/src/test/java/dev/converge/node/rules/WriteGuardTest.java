@@ -240,6 +240,20 @@ class WriteGuardTest {
   }
 
   @Test
+  void aWriteThatHasNotSeenADeletionCannotTakeTheDocumentOver() {
+    User both = User.of("bob", List.of("lead:b"));
+    RunOptions offline = RunOptions.DEFAULT.withSeen(assignToBob("taken").token());
+    job(ANN, "taken", DELETE);
+    String replace = "{'command':'replace','fields':{'team':'b','assignee':'bob'}}";
+
+    for (RunOptions seen :
+        List.of(offline, RunOptions.DEFAULT.withSeen(SessionToken.EMPTY), RunOptions.DEFAULT)) {
+      assertDenied(() -> run(both, "job", "taken", replace, seen));
+    }
+    assertThat(assignToBob("taken").written()).hasSize(1);
+  }
+
+  @Test
   void aDeletedMembershipGrantsNothing() {
     String invitation = patch("'team':'a','user':'bob','role':'worker'");
     Object member = run(ANN, "member", "m", invitation, RunOptions.DEFAULT).state();

@@ -45,7 +45,7 @@ public record AccessSettings(
   private static final String SCHEMA_VALUES =
       "must be a JSON Schema object or the path of its file";
   private static final List<String> EXPRESSIONS =
-      List.of("readers", "grants", "create", "update", "delete", "history");
+      List.of("readers", "grants", "create", "update", "delete", "recreate", "history");
 
   /** The text of a setting, with its full key and its file and line. */
   public record Source(String key, String where, String text) {
@@ -183,8 +183,10 @@ public record AccessSettings(
     }
     section.finish();
     DocumentTypeConfig document = documents.get(type);
-    if (document == null && rules.containsKey("delete")) {
-      section.problem("delete", "applies only to document types; use update for other types");
+    for (String key : List.of("delete", "recreate")) {
+      if (document == null && rules.containsKey(key)) {
+        section.problem(key, "applies only to document types; use update for other types");
+      }
     }
     if (rules.containsKey("grants") && (document == null || !keepsRemovals(document))) {
       section.problem(

@@ -2,11 +2,14 @@ package dev.converge.node.files;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.Folded;
 import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.Partitions;
 import java.util.ArrayList;
@@ -18,9 +21,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /** The catalog of a node, which reads its entities. Thread-safe. */
 final class EntityCatalog implements Catalog {
+  /** Bounds the work for a caller who may not read the entity. */
+  private static final int RECENT_EVENTS = 1_000;
+
+  private static final long PAGE_BYTES = 1 << 20;
+
   private final Map<String, HostedType<?, ?, ?>> types = new HashMap<>();
   private final Partitions partitions;
 
@@ -115,6 +124,34 @@ final class EntityCatalog implements Catalog {
               return inConflicts(type, id);
             })
         .thenApply(sizes -> Optional.ofNullable(sizes.get(key.hash())));
+  }
+
+  /** Returns whether one of an entity's latest events is by an author and references a file. */
+  <C, E, S> CompletionStage<Boolean> isAttachedBy(
+      HostedType<C, E, S> type, FileKey key, String author, Executor executor) {
+    String id = key.entity().id();
+    EntityRef<C, E, S> ref = entitiesOf(id).get(type.type(), id);
+    Predicate<ReplicatedEvent<E>> attaches =
+        event ->
+            author.equals(event.fields().author())
+                && References.inEvents(List.of(type.event(event.payload())))
+                    .containsKey(key.hash());
+    return ref.history(Integer.MAX_VALUE, 1)
+        .thenCompose(
+            end -> anyEvent(ref, Math.max(0, end.total() - RECENT_EVENTS), attaches, executor));
+  }
+
+  private static <E> CompletionStage<Boolean> anyEvent(
+      EntityRef<?, E, ?> ref, int from, Predicate<ReplicatedEvent<E>> test, Executor executor) {
+    return ref.history(from, RECENT_EVENTS, PAGE_BYTES)
+        .thenComposeAsync(
+            page -> {
+              boolean isFound = page.events().stream().map(Folded::event).anyMatch(test);
+              return isFound || !page.hasMore() || page.events().isEmpty()
+                  ? CompletableFuture.completedFuture(isFound)
+                  : anyEvent(ref, page.next(), test, executor);
+            },
+            executor);
   }
 
   private <C, E, S> CompletionStage<Map<String, Long>> inConflicts(

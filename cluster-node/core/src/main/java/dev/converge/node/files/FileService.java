@@ -171,6 +171,17 @@ public final class FileService implements AutoCloseable {
     return catalog.size(type, key, includesDeleted, disk);
   }
 
+  /** Returns whether a file is referenced, and a recent event of this author references it. */
+  public CompletionStage<Boolean> isAttachedBy(
+      HostedType<?, ?, ?> type, FileKey key, String author) {
+    return referencedSize(type, key, true)
+        .thenCompose(
+            size ->
+                size.isEmpty()
+                    ? completedFuture(false)
+                    : catalog.isAttachedBy(type, key, author, disk));
+  }
+
   /**
    * Appends to a caller's upload of a referenced file; without bytes, only reports its progress.
    *

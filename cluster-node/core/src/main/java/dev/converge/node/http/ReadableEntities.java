@@ -92,7 +92,7 @@ public final class ReadableEntities implements Candidates {
   }
 
   private boolean isReader(String id, Object state) {
-    return user.isInAny(rules.readers(deciding.name(), id, state));
+    return user.isInAny(rules.readers(type.name(), id, state));
   }
 
   /** Returns whether a proposal holds. For an entity that cannot be read, the index decides. */

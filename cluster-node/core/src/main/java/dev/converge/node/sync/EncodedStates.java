@@ -67,6 +67,7 @@ final class EncodedStates {
    * @param size the {@link DecodedSize} of the state as JSON
    * @param isComplete false if there is no state, or this node cannot fold all of its events yet
    * @param readers the groups that its type's own rule lets read this state
+   * @param isDeleted whether it is a deleted document with rules of its own
    */
   record Encoded(
       EntityState state,
@@ -74,23 +75,25 @@ final class EncodedStates {
       @Nullable Supplier<JsonNode> shown,
       int size,
       boolean isComplete,
-      Set<String> readers) {
+      Set<String> readers,
+      boolean isDeleted) {
     Encoded(
         EntityState state,
         SessionToken seen,
         @Nullable Supplier<JsonNode> shown,
         int size,
         boolean isComplete) {
-      this(state, seen, shown, size, isComplete, Set.of());
+      this(state, seen, shown, size, isComplete, Set.of(), false);
     }
 
-    Encoded withReaders(Set<String> groups) {
-      return new Encoded(state, seen, shown, size, isComplete, groups);
+    Encoded withReaders(Set<String> groups, boolean isDeleted) {
+      return new Encoded(state, seen, shown, size, isComplete, groups, isDeleted);
     }
 
     /** Returns a copy for these readers, whose {@link #seen} covers the deciding entity too. */
     Encoded decidedBy(Encoded decider, Set<String> groups) {
-      return new Encoded(state, seen.merge(decider.seen()), shown, size, isComplete, groups);
+      return new Encoded(
+          state, seen.merge(decider.seen()), shown, size, isComplete, groups, isDeleted);
     }
 
     /** Returns the notice of an entity that cannot be sent. */
@@ -274,7 +277,9 @@ final class EncodedStates {
     return rules.types().contains(type)
             && rules.decidingType(type).equals(type)
             && !answer.version().isEmpty()
-        ? encoded.withReaders(rules.readers(type, encoded.state().id(), answer.state()))
+        ? encoded.withReaders(
+            rules.readers(type, encoded.state().id(), answer.state()),
+            AccessRules.isDeleted(answer.state()))
         : encoded;
   }
 

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 final class GroupFile implements AutoCloseable {
   static final String NAME = "groups";
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */
   static final String BUILT = "*";
@@ -52,6 +52,7 @@ final class GroupFile implements AutoCloseable {
           "CREATE TABLE IF NOT EXISTS granted (user_id TEXT NOT NULL, grp TEXT NOT NULL,"
               + " source TEXT NOT NULL, PRIMARY KEY (user_id, grp, source)) WITHOUT ROWID",
           "CREATE INDEX IF NOT EXISTS granted_by_source ON granted (source)",
+          "CREATE TABLE IF NOT EXISTS deleted (entity TEXT PRIMARY KEY) WITHOUT ROWID",
           "CREATE TABLE IF NOT EXISTS unreadable (entity TEXT PRIMARY KEY) WITHOUT ROWID");
 
   /** The changes of one transaction. */

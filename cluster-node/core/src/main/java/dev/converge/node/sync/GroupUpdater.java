@@ -47,6 +47,7 @@ final class GroupUpdater {
       String key,
       @Nullable Set<String> readers,
       Map<String, Set<String>> grants,
+      boolean isDeleted,
       boolean isComplete) {}
 
   private final GroupFile file;
@@ -183,7 +184,7 @@ final class GroupUpdater {
       }
       if (partition.database().isErased(key)) {
         erased.add(key);
-        deciding.add(new Judged(key, Set.of(), Map.of(), true));
+        deciding.add(new Judged(key, Set.of(), Map.of(), false, true));
       } else if (rules.decidingType(type.name()).equals(type.name())) {
         deciding.add(judge(type, key, known.get(key)));
       } else {
@@ -204,7 +205,7 @@ final class GroupUpdater {
               }
               for (String key : following) {
                 String decider = Keys.key(rules.decidingType(Keys.typeOf(key)), Keys.idOf(key));
-                writes.place(key, writes.readers(decider));
+                writes.place(key, writes.readersOfFollowers(decider));
               }
             }));
     if (!erased.isEmpty()) {
@@ -225,11 +226,12 @@ final class GroupUpdater {
       }
       Object state = reading.state();
       return state == null
-          ? new Judged(key, Set.of(), Map.of(), reading.isComplete())
+          ? new Judged(key, Set.of(), Map.of(), false, reading.isComplete())
           : new Judged(
               key,
               rules.readers(type.name(), id, state),
               rules.grants(type.name(), id, state),
+              AccessRules.isDeleted(state),
               reading.isComplete());
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
@@ -244,7 +246,7 @@ final class GroupUpdater {
           type.name(),
           id,
           e.toString());
-      return new Judged(key, null, Map.of(), false);
+      return new Judged(key, null, Map.of(), false, false);
     }
   }
 
@@ -258,14 +260,13 @@ final class GroupUpdater {
     // The former readers of an unreadable entity are told of its problem.
     Set<String> judged = entity.readers();
     Set<String> readers = judged == null ? writes.readers(entity.key()) : judged;
-    if (!writes.place(entity.key(), readers)) {
-      return;
-    }
+    boolean hasChanged = writes.place(entity.key(), readers);
     for (EntityType<?, ?, ?> other : types.values()) {
-      if (!other.name().equals(type)
-          && rules.decidingType(other.name()).equals(type)
-          && partition.entities().ids(other, id, "", 1).contains(id)) {
-        writes.place(other.key(id), readers);
+      if (!other.name().equals(type) && rules.decidingType(other.name()).equals(type)) {
+        hasChanged |= judged != null && writes.setDeleted(entity.key(), entity.isDeleted());
+        if (hasChanged && partition.entities().ids(other, id, "", 1).contains(id)) {
+          writes.place(other.key(id), writes.readersOfFollowers(entity.key()));
+        }
       }
     }
   }

@@ -28,6 +28,25 @@ final class GroupWrites {
     return new GroupReads(sql).readers(key);
   }
 
+  /** Returns the groups of the entities that follow one; none if it is a deleted document. */
+  Set<String> readersOfFollowers(String key) throws SQLException {
+    return isDeleted(key) ? Set.of() : readers(key);
+  }
+
+  private boolean isDeleted(String key) throws SQLException {
+    return !sql.texts("SELECT entity FROM deleted WHERE entity = ?", key).isEmpty();
+  }
+
+  /** Notes whether a document is deleted; returns whether that has changed. */
+  boolean setDeleted(String key, boolean isDeleted) throws SQLException {
+    if (isDeleted == isDeleted(key)) {
+      return false;
+    }
+    sql.update(
+        isDeleted ? "INSERT INTO deleted VALUES (?)" : "DELETE FROM deleted WHERE entity = ?", key);
+    return true;
+  }
+
   /** Marks an entity as changed, in exactly these groups; returns whether they are other ones. */
   boolean place(String key, Set<String> readers) throws SQLException {
     Set<String> left = readers(key);

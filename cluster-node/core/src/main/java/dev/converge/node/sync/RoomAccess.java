@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 
-/** Keeps users in the rooms of only those entities that they may read. Thread-safe. */
+/** Keeps users in the rooms of only those live entities that they may read. Thread-safe. */
 final class RoomAccess {
   private static final Frame.Problem UNCHECKED =
       Frame.Problem.passing(
@@ -35,10 +35,12 @@ final class RoomAccess {
   /** Leaves a room, or joins or updates it if the user may read its entity. */
   CompletionStage<Frame> take(OpenSession open, User user, Frame.Presence presence) {
     String room = Keys.key(presence.type(), presence.id());
-    denied.remove(open, room);
     JsonNode state = presence.state();
-    if (state == null) {
-      return CompletableFuture.completedFuture(rooms.take(open, presence));
+    synchronized (denied) {
+      denied.remove(open, room);
+      if (state == null) {
+        return CompletableFuture.completedFuture(rooms.take(open, presence));
+      }
     }
     return mayRead(user, room)
         .<Frame>thenApply(
@@ -47,12 +49,27 @@ final class RoomAccess {
                 return rooms.take(open, presence);
               }
               rooms.evict(open, room);
-              CallerQuota.Holding memory = rooms.reserve(open, room, state);
-              if (memory != null) {
-                denied.add(new DeniedJoins.Join(open, room, presence, memory));
-              }
+              retryLater(open, room, state);
               return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
             });
+  }
+
+  private void retryLater(OpenSession open, String room, JsonNode state) {
+    CallerQuota.Holding memory = rooms.reserve(open, room, state);
+    if (memory != null) {
+      Frame.Presence presence = new Frame.Presence(Keys.typeOf(room), Keys.idOf(room), state);
+      denied.add(new DeniedJoins.Join(open, room, presence, memory));
+    }
+  }
+
+  /** Evicts a member until access returns. The lock keeps a device that leaves from returning. */
+  private void suspend(OpenSession open, String room) {
+    synchronized (denied) {
+      JsonNode state = rooms.evict(open, room);
+      if (state != null) {
+        retryLater(open, room, state);
+      }
+    }
   }
 
   /** Admits the users whose requests were denied, and who may read the entity by now. */
@@ -79,7 +96,7 @@ final class RoomAccess {
         .of(user)
         .thenCompose(
             all -> checks.present(decider).thenCompose(one -> checks.shownTo(all, decider, one)))
-        .thenApply(shown -> !shown.state().gone());
+        .thenApply(shown -> !shown.state().gone() && !shown.isDeleted());
   }
 
   /** Checks the memberships again that {@code which} selects by user id and entity id. */
@@ -103,7 +120,7 @@ final class RoomAccess {
             (may, error) -> {
               if (error == null) {
                 if (!may) {
-                  rooms.evict(open, room);
+                  suspend(open, room);
                 }
               } else if (!(Failures.cause(error) instanceof ReadDeferredException)) {
                 sessions.end(open, UNCHECKED);

@@ -150,12 +150,21 @@ final class Rooms {
     relay.accept(room);
   }
 
-  /** Takes a session out of a room if it is a member, and tells its device that it is denied. */
-  void evict(OpenSession session, String room) {
+  /**
+   * Takes a session out of a room if it is a member, and tells its device that it is denied.
+   *
+   * @return the member's last state, or null
+   */
+  @Nullable JsonNode evict(OpenSession session, String room) {
+    Member member;
+    synchronized (this) {
+      member = local.getOrDefault(room, Map.of()).get(session);
+    }
     if (roomsOf(session).contains(room)) {
       leave(session, room);
       session.evicted(room);
     }
+    return member == null ? null : member.peer().state();
   }
 
   /** Returns the rooms of each session that is in any. */

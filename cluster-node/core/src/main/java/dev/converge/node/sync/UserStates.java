@@ -41,7 +41,8 @@ final class UserStates {
           }
           Set<String> shared = new HashSet<>(by.readers());
           shared.retainAll(user.groups());
-          return completedFuture(shared.isEmpty() ? gone(key, read) : read.decidedBy(by, shared));
+          boolean isHidden = shared.isEmpty() || (by.isDeleted() && !deciding.equals(type));
+          return completedFuture(isHidden ? gone(key, read) : read.decidedBy(by, shared));
         });
   }
 

@@ -9,7 +9,10 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -142,5 +145,17 @@ class GroupFileTest {
     assertThatThrownBy(() -> open(folder, "other")).hasMessageContaining("other access rules");
     held = 1;
     assertThatThrownBy(() -> open(folder, "rules")).hasMessageContaining("journal has lost");
+  }
+
+  @Test
+  void anIndexThatDoesNotKnowDeletedDocumentsIsRejected(@TempDir Path folder) throws Exception {
+    open(folder, "rules").close();
+    try (Connection file =
+            DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("groups.db"));
+        Statement sql = file.createStatement()) {
+      sql.execute("DROP TABLE deleted");
+      sql.execute("UPDATE progress SET format = 1");
+    }
+    assertThatThrownBy(() -> open(folder, "rules")).hasMessageContaining("format version 1");
   }
 }

@@ -136,13 +136,12 @@ final class TeamSimulation implements AutoCloseable {
     }
   }
 
-  /** A deleted job hides the readers of its text from the oracle, so those with texts remain. */
   private void operate(int node) {
     int pair = 2 * random.nextInt(JOBS / 2);
     switch (random.nextInt(8)) {
       case 0, 1 -> patch(node, newMember(), anyMembership(pick(TEAMS)));
       case 2 -> anyMember(node).ifPresent(id -> delete(node, "member/" + id));
-      case 3 -> delete(node, "job/j" + (pair + 1));
+      case 3 -> delete(node, "job/j" + random.nextInt(JOBS));
       case 4 ->
           send(
               node,

@@ -5,6 +5,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FileException;
 import dev.converge.node.files.FileKey;
 import dev.converge.node.files.FileService;
+import dev.converge.node.history.Author;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
@@ -14,6 +15,7 @@ import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RouteContext;
 import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.threads.Failures;
@@ -25,8 +27,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Uploads and downloads of attachments. Both need the right to read the entity. An upload needs no
- * rule of its own: its content is fixed by the hash in a write that the rules have admitted.
+ * Uploads and downloads of attachments. Both need the right to read the entity, except that the
+ * author of a reference may always deliver its content. An upload needs no rule of its own: its
+ * content is fixed by the hash in a write that the rules have admitted.
  */
 public final class FileApi implements RouteGroup {
   private static final String PATH = "/v1/entities/{type}/{id}/files/{sha256}";
@@ -37,7 +40,8 @@ public final class FileApi implements RouteGroup {
   private record Request(Call call, FileService files, HostedType<?, ?, ?> type, FileKey key) {}
 
   private interface Action {
-    CompletionStage<HttpResponse> run(Request request);
+    CompletionStage<HttpResponse> run(
+        Call call, RuleCheck rules, HostedType<?, ?, ?> type, String id);
   }
 
   /** Creates the routes; without a service, they explain how to enable it. */
@@ -50,20 +54,52 @@ public final class FileApi implements RouteGroup {
     // The host has the entity's references, and alone changes its files.
     HostedAt host = HostedAt.entity(context.forwarding().layout());
     router
-        .add("GET", PATH, Access.READ, host, call -> handle(call, context, FileApi::download))
-        .add("PATCH", PATH, Access.WRITE, host, call -> handle(call, context, FileApi::upload))
+        .add("GET", PATH, Access.READ, host, call -> handle(call, context, this::read))
+        .add("PATCH", PATH, Access.WRITE, host, call -> handle(call, context, this::write))
         // HttpURLConnection cannot send PATCH.
-        .add("PUT", PATH, Access.WRITE, host, call -> handle(call, context, FileApi::upload));
+        .add("PUT", PATH, Access.WRITE, host, call -> handle(call, context, this::write));
   }
 
   private CompletionStage<HttpResponse> handle(Call call, RouteContext context, Action action) {
     call.onlyQuery();
     HostedType<?, ?, ?> type = context.types().of(call);
     String id = call.key("id");
-    return context
-        .rules()
-        .reading(call, type.type(), id, () -> action.run(request(call, type, id)))
+    return action
+        .run(call, context.rules(), type, id)
         .exceptionallyCompose(error -> CompletableFuture.failedFuture(problemOf(error)));
+  }
+
+  private CompletionStage<HttpResponse> read(
+      Call call, RuleCheck rules, HostedType<?, ?, ?> type, String id) {
+    return rules.reading(call, type.type(), id, () -> download(request(call, type, id)));
+  }
+
+  private CompletionStage<HttpResponse> write(
+      Call call, RuleCheck rules, HostedType<?, ?, ?> type, String id) {
+    return rules
+        .requireReader(call, type.type(), id)
+        .exceptionallyCompose(denial -> requireAuthor(call, type, id, denial))
+        .thenCompose(allowed -> upload(request(call, type, id)));
+  }
+
+  /** Fails with the denial in every other case, so that a stranger learns nothing. */
+  private CompletionStage<Void> requireAuthor(
+      Call call, HostedType<?, ?, ?> type, String id, Throwable denial) {
+    String author = Author.of(call.who());
+    if (author == null
+        || !(Failures.cause(denial) instanceof Problem problem
+            && problem.is(ProblemType.NOT_FOUND))) {
+      return CompletableFuture.failedFuture(denial);
+    }
+    return CompletableFuture.allOf()
+        .thenApply(now -> request(call, type, id))
+        .thenCompose(request -> request.files().isAttachedBy(type, request.key(), author))
+        .exceptionally(error -> false)
+        .thenCompose(
+            isAuthor ->
+                isAuthor
+                    ? CompletableFuture.allOf()
+                    : CompletableFuture.<Void>failedFuture(denial));
   }
 
   private Request request(Call call, HostedType<?, ?, ?> type, String id) {

@@ -3,6 +3,7 @@ package dev.converge.node.security.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityRef;
 import java.util.Map;
@@ -46,13 +47,17 @@ public interface AccessRules {
 
   /**
    * Returns the groups that may read an entity. A deleted document keeps the readers of its last
-   * fields, and one that never existed has none. Pure; never throws.
+   * fields. The entities that follow it have none, like one that never existed. Pure; never throws.
    *
-   * @param type a {@linkplain #decidingType deciding type}
-   * @param state a state of that type
+   * @param state the state of the entity that {@linkplain #decidingType decides} for this one
    */
   default Set<String> readers(String type, String id, Object state) {
     return Set.of();
+  }
+
+  /** Returns whether a state is that of a deleted document. */
+  static boolean isDeleted(@Nullable Object state) {
+    return state instanceof Document.State document && document.status() == Document.Status.DELETED;
   }
 
   /** Works like {@link #readers} for the groups that an entity grants, by user id. */
