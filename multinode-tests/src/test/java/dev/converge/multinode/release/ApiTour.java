@@ -174,6 +174,8 @@ final class ApiTour {
 
   /** Makes the calls that write. */
   void write() throws Exception {
+    // Only a waiting reader makes a worker follow the progress of another's feed.
+    CompletionStage<Void> moved = entities.feed().partition(Workers.KEYS.indexOf(key)).moved();
     var lot = lots.ref(key + "tour");
     RunOptions once = RunOptions.DEFAULT.withRequest(new OriginId("once"), new byte[] {1});
     assertThat(lots.json(get(lot.run(bid(1), once)).state()).path("price").asInt()).isEqualTo(1);
@@ -188,6 +190,7 @@ final class ApiTour {
                 RunOptions.DEFAULT.by("ada")));
     assertThat(get(lot.awaitFinal(raised.written().get(0), LIMIT)).orElseThrow().effect())
         .contains(bid(2));
+    get(moved);
     assertThat(get(entities.repair(lots.type(), lot.id())).isWhole()).isTrue();
 
     var contract = contracts.ref(key + "open");

@@ -151,6 +151,8 @@ final class HttpTour {
 
   /** Makes the requests that involve the region {@code us}, which has joined. */
   void acrossRegions() throws Exception {
+    // A region that joins quickly never announces itself.
+    ok(http.post("/v1/replicas/introduce", Map.of("name", "us", "remote", workers.link("us-1"))));
     writeEverywhere();
     backUpAForeignFile();
     meetInARoom();

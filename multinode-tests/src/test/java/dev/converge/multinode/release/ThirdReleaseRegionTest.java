@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -40,7 +39,6 @@ class ThirdReleaseRegionTest {
           "file-peers/1",
           "file-relay/1",
           "gateway-ask-region/1",
-          "introduce/1",
           "rooms-of-region/1");
 
   /** These are called only in races, which the tours cannot bring about. */
@@ -97,18 +95,17 @@ class ThirdReleaseRegionTest {
     Set<String> recorded = new TreeSet<>();
     WorkerCall.read(RELEASE).forEach(call -> recorded.add(call.service()));
     recorded.removeAll(IN_RACES);
-    Set<String> any = new TreeSet<>(calledBy("eu-1"));
-    any.addAll(calledBy("eu-2"));
-    assertThat(any).as("called by either worker").containsAll(recorded);
+    assertThat(notCalledBy("eu-2", notCalledBy("eu-1", recorded))).as("called by none").isEmpty();
     recorded.removeAll(ONE_WAY);
-    assertThat(calledBy("eu-1")).as("called by the current worker").containsAll(recorded);
-    assertThat(calledBy("eu-2")).as("called by the released worker").containsAll(recorded);
+    assertThat(notCalledBy("eu-1", recorded)).as("not called by the current worker").isEmpty();
+    assertThat(notCalledBy("eu-2", recorded)).as("not called by the released worker").isEmpty();
   }
 
-  private static Set<String> calledBy(String worker) {
-    return CallTap.crossings().stream()
+  private static Set<String> notCalledBy(String worker, Set<String> services) {
+    Set<String> rest = new TreeSet<>(services);
+    CallTap.crossings().stream()
         .filter(crossing -> crossing.caller().equals(worker))
-        .map(crossing -> crossing.call().service())
-        .collect(Collectors.toSet());
+        .forEach(crossing -> rest.remove(crossing.call().service()));
+    return rest;
   }
 }

@@ -98,10 +98,10 @@ final class Workers implements AutoCloseable {
   /** Returns the settings with which the regions find each other. */
   String contacts() {
     return """
-        converge.regions.eu.contact = ["127.0.0.1:%d", "127.0.0.1:%d"]
-        converge.regions.us.contact = ["127.0.0.1:%d"]
+        converge.regions.eu.contact = ["%s", "%s"]
+        converge.regions.us.contact = ["%s"]
         """
-        .formatted(httpPort("eu-1") + 1, httpPort("eu-2") + 1, httpPort("us-1") + 1);
+        .formatted(link("eu-1"), link("eu-2"), link("us-1"));
   }
 
   /** Writes a worker's configuration, with further settings in HOCON. */
@@ -162,6 +162,11 @@ final class Workers implements AutoCloseable {
 
   String url(String worker) {
     return "http://127.0.0.1:" + httpPort(worker);
+  }
+
+  /** Returns the address at which other regions connect to a worker. */
+  String link(String worker) {
+    return "127.0.0.1:" + (httpPort(worker) + 1);
   }
 
   String operatorToken() {

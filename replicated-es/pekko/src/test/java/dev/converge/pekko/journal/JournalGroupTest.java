@@ -212,14 +212,14 @@ class JournalGroupTest {
   @Test
   void a_shared_commit_with_an_unknown_outcome_is_not_repeated_and_reuses_no_number()
       throws Exception {
-    // The driver gives up after one second, and the server commits later.
+    // The driver gives up after two seconds, and the server commits later.
     DatabaseAddress server =
-        TestDatabase.create(POSTGRESQL, folder).address().withPatience(Duration.ofMillis(650));
+        TestDatabase.create(POSTGRESQL, folder).address().withPatience(Duration.ofMillis(1_300));
     try (GroupedJournals journals = GroupedJournals.at(server, 4)) {
       journals.run(
           2,
           "CREATE FUNCTION slowly() RETURNS trigger LANGUAGE plpgsql AS"
-              + " 'BEGIN PERFORM pg_sleep(3); RETURN NULL; END'");
+              + " 'BEGIN PERFORM pg_sleep(4); RETURN NULL; END'");
       journals.run(
           2,
           "CREATE CONSTRAINT TRIGGER slow AFTER INSERT ON event_log DEFERRABLE INITIALLY DEFERRED"

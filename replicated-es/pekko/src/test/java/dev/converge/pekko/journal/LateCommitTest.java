@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(TestDatabase.Kind.class)
 class LateCommitTest {
   private static final Duration LATE =
-      Duration.parse("PT" + System.getProperty("converge.late", "1.5s"));
+      Duration.parse("PT" + System.getProperty("converge.late", "5s"));
 
   private final TestDatabase.Kind kind;
 
@@ -46,7 +46,7 @@ class LateCommitTest {
   @Test
   void a_late_commit_is_not_skipped_by_readers_nor_overtaken_by_a_promise() throws Exception {
     TestDatabase place = TestDatabase.create(kind, folder);
-    DatabaseAddress address = place.address().withPatience(Duration.ofMillis(400));
+    DatabaseAddress address = place.address().withPatience(Duration.ofMillis(1_300));
     try (JournalDatabase database =
             JournalDatabase.open(address, "the test's database", "node-1", () -> 1L);
         Connection late = place.connect();

@@ -114,7 +114,7 @@ public class OutageTest {
   void writes_fail_while_the_log_is_locked_and_go_on_afterwards(TestDatabase.Kind kind)
       throws Exception {
     TestDatabase place = TestDatabase.create(kind, folder);
-    DatabaseAddress address = place.address().withPatience(Duration.ofMillis(300));
+    DatabaseAddress address = place.address().withPatience(Duration.ofMillis(1_300));
     try (JournalDatabase database =
             JournalDatabase.open(address, "the test's database", "node-1", () -> 1L);
         Connection other = place.connect();

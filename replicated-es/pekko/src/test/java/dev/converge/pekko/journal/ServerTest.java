@@ -48,11 +48,12 @@ class ServerTest {
     TestDatabase place = TestDatabase.create(TestDatabase.Kind.POSTGRESQL, folder);
     place.run(
         "CREATE FUNCTION slowly() RETURNS event_trigger LANGUAGE plpgsql AS"
-            + " 'BEGIN PERFORM pg_sleep(1.5); END'");
+            + " 'BEGIN PERFORM pg_sleep(4.5); END'");
     place.run(
         "CREATE EVENT TRIGGER slow ON ddl_command_start WHEN TAG IN ('CREATE INDEX') EXECUTE"
             + " FUNCTION slowly()");
-    DatabaseAddress impatient = place.address().withPatience(Duration.ofMillis(10));
+    // The driver would give up after 4 s. The server ends a transaction that is idle for 2 s.
+    DatabaseAddress impatient = place.address().withPatience(Duration.ofMillis(2_600));
     try (JournalDatabase database =
         JournalDatabase.open(impatient, "the test's database", "node-1", () -> 1L)) {
       assertThat(database.held().entries()).isEmpty();
