@@ -19,8 +19,9 @@ import picocli.CommandLine.Spec;
       "Import entities from a CSV or JSON Lines file.",
       "The whole file is checked before the first write. Repeat an interrupted command to resume"
           + " it; each row is applied once. Importing the same rows again within 30 days has no"
-          + " effect, unless --label differs.",
-      "Rejected rows are written to a file with line and reason, and the exit code is 1."
+          + " effect unless --label differs, except that exported states and deleted documents are"
+          + " restored.",
+      "The summary counts created, changed, unchanged, skipped and rejected rows. Rejected rows are written to a file with line and reason, and the exit code is 1."
     },
     mixinStandardHelpOptions = true)
 final class ImportCommand implements Callable<Integer> {

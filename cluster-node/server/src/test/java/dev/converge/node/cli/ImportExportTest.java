@@ -204,7 +204,9 @@ class ImportExportTest {
     assertThat(state("counter", "again").path("value").asInt()).isZero();
     assertThat(run("import", "counter", file, "--command", "increment")).startsWith("0 ");
     String resaved = write("copy.csv", "By;ID\r\n2;again\r\n\r\n2;again\r\n");
-    assertThat(run("import", "counter", resaved, "--command", "increment")).startsWith("0 ");
+    assertThat(run("import", "counter", resaved, "--command", "increment"))
+        .startsWith("0 ")
+        .contains("Imported rows: 0,", "skipped: 2.", "--label");
     assertThat(state("counter", "again").path("value").asInt()).isEqualTo(4);
     assertThat(
             run("import", "counter", file, "--command", "increment", "--label", "2", "--majority"))
@@ -290,6 +292,92 @@ class ImportExportTest {
             "{'type':'dwflag','value':true}",
             "{'type':'lwwmap','value':{}}",
             "{'type':'lwwmap','value':{'a':1,'b':[2]}}"));
+  }
+
+  private static void delete(String id) {
+    assertThat(run("run", "note", id, "delete")).startsWith("0 ");
+  }
+
+  @Test
+  void the_summary_counts_what_each_row_did() throws IOException {
+    run("import", "note", write("old.csv", "id,n\nsum1,1\nsum2,2\nsum3,3\n"));
+    delete("sum3");
+    String file = write("new.csv", "id,n\nsum1,1\nsum2,9\nsum3,3\nsum4,4\nsum4,5\n,6\n");
+    assertThat(run("import", "note", file))
+        .contains(
+            "Imported rows: 5, rejected: 1.",
+            "Created: 2, changed: 2, unchanged: 1, skipped: 0.",
+            "Line 6 overwrites line 5: both have the id 'sum4'.")
+        .doesNotContain("unknown");
+    assertThat(run("import", "note", file)).contains("Imported rows: 0,", "skipped: 5.");
+  }
+
+  @Test
+  void an_export_brings_deleted_documents_back_each_time() throws IOException {
+    run("import", "note", write("first.csv", "id,name\nback1,Ada\nback2,Bob\n"));
+    for (String format : List.of("jsonl", "csv")) {
+      String file = export("note", "back", format).toString();
+      for (int round = 0; round < 2; round++) {
+        delete("back1");
+        assertThat(run("import", "note", file)).startsWith("0 ").contains("Created: 1, changed: 0");
+        assertThat(state("note", "back1").at("/fields/name").asText()).isEqualTo("Ada");
+      }
+    }
+  }
+
+  private String importState(String type, String id, String state) throws IOException {
+    return run(
+        "import",
+        type,
+        write(id + ".jsonl", json("{'id':'" + id + "','state':" + state + "}") + "\n"));
+  }
+
+  @Test
+  void a_state_replaces_the_present_one_of_every_built_in_type() throws IOException {
+    String table =
+        """
+        note {'fields':{'a':1},'deleted':false} {'fields':{'b':2},'deleted':false}
+        counter {'value':100} {'value':0}
+        cart {'items':{'a':1,'b':2},'checkedOut':false} {'items':{'b':3},'checkedOut':false}
+        text {'text':'a😀b'} {'text':''}
+        list {'elements':[1,2]} {'elements':[2]}
+        value {'type':'pncounter','value':5} {'type':'pncounter','value':-1}
+        value {'type':'orset','value':[1,2]} {'type':'orset','value':[2,3]}
+        value {'type':'rwset','value':['a']} {'type':'rwset','value':[]}
+        value {'type':'lwwmap','value':{'a':1,'b':1}} {'type':'lwwmap','value':{'b':2}}
+        value {'type':'mvregister','value':[1]} {'type':'mvregister','value':[2]}
+        value {'type':'dwflag','value':true} {'type':'dwflag','value':false}
+        """;
+    int number = 0;
+    for (String line : table.lines().toList()) {
+      String[] cells = line.split(" ");
+      String id = "replaced" + number++;
+      assertThat(importState(cells[0], id, cells[1])).as(line).contains("Created: 1,");
+      assertThat(importState(cells[0], id, cells[1])).as(line).contains("unchanged: 1,");
+      for (String state : List.of(cells[2], cells[1], cells[2])) {
+        assertThat(importState(cells[0], id, state)).as(line).contains(" changed: 1,");
+        assertThat((Object) state(cells[0], id)).as(line).isEqualTo(json(state));
+      }
+    }
+  }
+
+  @Test
+  void a_state_that_an_entity_cannot_reach_is_rejected_and_changes_nothing() throws IOException {
+    String table =
+        """
+        cart {'items':{'a':1},'checkedOut':true} {'items':{'a':1},'checkedOut':false}
+        value {'type':'gset','value':['a']} {'type':'gset','value':['b']}
+        value {'type':'ewflag','value':true} {'type':'dwflag','value':true}
+        """;
+    int number = 0;
+    for (String line : table.lines().toList()) {
+      String[] cells = line.split(" ");
+      String id = "fixed" + number++;
+      assertThat(importState(cells[0], id, cells[1])).startsWith("0 ");
+      assertThat(importState(cells[0], id, cells[2])).as(line).contains("rows: 0, rejected: 1");
+      assertThat(folder.resolve(id + ".jsonl.rejected.jsonl")).content().contains("another id");
+      assertThat((Object) state(cells[0], id)).as(line).isEqualTo(json(cells[1]));
+    }
   }
 
   @Test

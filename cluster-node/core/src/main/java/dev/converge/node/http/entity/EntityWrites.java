@@ -252,6 +252,7 @@ final class EntityWrites {
       PageBudget budget,
       String where,
       JsonNode node) {
+    CommandOutcome<S> outcome = CommandOutcome.isWanted(call) ? new CommandOutcome<>() : null;
     CompletionStage<EntityAnswer<S>> written;
     try {
       Fields fields = Fields.of(where, node);
@@ -267,19 +268,18 @@ final class EntityWrites {
       RunOptions options =
           EntityLevels.named(type.type(), how.options(), key, body, hasOwnKeys(call));
       written =
-          guarded.run(
-              call, type, id, ref -> how.run(ref, given -> ref.run(command, given), options));
+          guarded.run(call, type, id, ref -> how.run(ref, running(ref, command, outcome), options));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
     return written.handle(
         (answer, error) -> {
           if (error == null) {
-            return new Done(shown(call, type, answer, budget), answer.token(), false);
+            return new Done(shown(call, type, answer, budget, outcome), answer.token(), false);
           }
           EntityAnswer<S> late = late(error);
           if (late != null && LateWrite.isAccepted(call)) {
-            Supplier<ObjectNode> shown = shown(call, type, late, budget);
+            Supplier<ObjectNode> shown = shown(call, type, late, budget, outcome);
             return new Done(() -> LateWrite.marked(shown.get()), late.token(), true);
           }
           ObjectNode problem = Problem.ofCommand(error).json();
@@ -287,12 +287,25 @@ final class EntityWrites {
         });
   }
 
+  private static <C, S> Function<RunOptions, CompletionStage<EntityAnswer<S>>> running(
+      EntityRef<C, ?, S> ref, C command, @Nullable CommandOutcome<S> outcome) {
+    return given -> outcome == null ? ref.run(command, given) : ref.runIf(outcome, command, given);
+  }
+
   /**
    * Returns how an answer is rendered, with its own context token, since the header covers the
    * whole batch. A state that does not fit the response is released at once.
    */
   private <S> Supplier<ObjectNode> shown(
-      Call call, HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
+      Call call,
+      HostedType<?, ?, S> type,
+      EntityAnswer<S> answer,
+      PageBudget budget,
+      @Nullable CommandOutcome<S> outcome) {
+    if (outcome != null) {
+      ObjectNode brief = outcome.json(answer, GuardedWrites.isHidden(call, answer));
+      return () -> brief;
+    }
     if (GuardedWrites.isHidden(call, answer) || !fits(type, answer, budget)) {
       ObjectNode omitted = json.withoutState(type, answer).put("context", answer.token().text());
       return () -> omitted;
@@ -324,10 +337,11 @@ final class EntityWrites {
         seen = seen.merge(done.token());
       }
     }
-    if (!isWhole || !call.wantsMinimal()) {
+    boolean needsBody = !isWhole || CommandOutcome.isWanted(call);
+    if (needsBody || !call.wantsMinimal()) {
       results.forEach(done -> shown.add(done.shown().get()));
     }
-    HttpResponse answer = isWhole ? Answers.afterWrite(call, body) : Answers.json(body);
+    HttpResponse answer = needsBody ? Answers.json(body) : Answers.afterWrite(call, body);
     return seen.equals(SessionToken.EMPTY) ? answer : Answers.seen(call, answer, seen);
   }
 }

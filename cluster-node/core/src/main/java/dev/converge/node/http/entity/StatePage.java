@@ -89,7 +89,7 @@ final class StatePage {
     return true;
   }
 
-  private static boolean isDeleted(Object state) {
+  static boolean isDeleted(Object state) {
     return state instanceof Document.State document && document.status() == Document.Status.DELETED;
   }
 

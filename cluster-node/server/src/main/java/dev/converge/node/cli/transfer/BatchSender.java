@@ -5,31 +5,28 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.converge.node.cli.transfer.Endpoint.Response;
+import dev.converge.node.cli.transfer.Outcome.Result;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Sends batches until each command is either committed or rejected. */
 final class BatchSender {
-  /** Without it, the response would contain an entity's whole state for each of its rows. */
-  private static final Map<String, String> MINIMAL = Map.of("Prefer", "return=minimal");
-
-  /** A step and the reason why it failed. */
-  record Failure(Step step, String reason) {}
+  /** Release 3 knows only the first preference; with neither, each result has a whole state. */
+  private static final Map<String, String> BRIEF = Map.of("Prefer", "return=minimal, outcomes");
 
   private final Endpoint endpoint;
-  private final Survey survey;
   private final String query;
   private String context;
 
   /** Creates a sender that continues after the commands that {@code context} covers. */
-  BatchSender(Endpoint endpoint, Survey survey, boolean majority, String context) {
+  BatchSender(Endpoint endpoint, boolean majority, String context) {
     this.endpoint = endpoint;
-    this.survey = survey;
     this.query = majority ? "?write=majority" : "";
     this.context = context;
   }
@@ -52,104 +49,124 @@ final class BatchSender {
     }
   }
 
-  /** Returns the invalid and the rejected steps, in the order of the file. */
-  List<Failure> send(List<Step> batch) throws IOException {
-    List<Failure> rejected = new ArrayList<>();
+  /** Returns the result of each step, in any order. A repeated key gives a skipped step. */
+  List<Result> send(List<Step> batch, Function<Step, String> keys) throws IOException {
+    Attempts attempts = new Attempts(keys);
     List<Step> pending = new ArrayList<>();
     for (Step step : batch) {
       String problem = step.problem();
       if (problem == null) {
         pending.add(step);
       } else {
-        rejected.add(new Failure(step, problem));
+        attempts.results.add(new Result(step, Outcome.REJECTED, problem));
       }
     }
     Retries retries = endpoint.retries();
     while (!pending.isEmpty()) {
-      List<Failure> temporary = new ArrayList<>();
-      attempt(pending, rejected, temporary);
+      List<Result> temporary = new ArrayList<>();
+      attempts.send(pending, temporary);
+      attempts.isRetry = true;
       if (temporary.size() < pending.size()) {
         retries = endpoint.retries();
       }
-      pending = temporary.stream().map(Failure::step).toList();
+      pending = temporary.stream().map(Result::step).toList();
       if (!temporary.isEmpty()) {
-        Failure first = temporary.get(0);
+        Result first = temporary.get(0);
         retries.pause("Line " + first.step().origin().line() + " failed: " + first.reason());
       }
     }
-    rejected.sort(Comparator.comparingLong(failure -> failure.step().number()));
-    return rejected;
+    return attempts.results;
   }
 
-  private void attempt(List<Step> steps, List<Failure> rejected, List<Failure> temporary)
-      throws IOException {
-    try (Response response = endpoint.send(query, MINIMAL, request(steps))) {
-      int status = response.status();
-      if (response.isSuccess()) {
-        context = response.context().isEmpty() ? context : response.context();
-        if (status != 204) {
-          classify(steps, problems(response, steps.size()), rejected, temporary);
+  /** The requests for one batch. */
+  private final class Attempts {
+    private final Function<Step, String> keys;
+    private final List<Result> results = new ArrayList<>();
+    private boolean isRetry;
+
+    Attempts(Function<Step, String> keys) {
+      this.keys = keys;
+    }
+
+    void send(List<Step> steps, List<Result> temporary) throws IOException {
+      try (Response response = endpoint.send(query, BRIEF, request(steps))) {
+        int status = response.status();
+        isRetry |= response.isRetry();
+        if (response.isSuccess()) {
+          context = response.context().isEmpty() ? context : response.context();
+          List<JsonNode> replies =
+              status == 204
+                  ? Collections.nCopies(steps.size(), Json.object())
+                  : replies(response, steps.size());
+          for (int i = 0; i < steps.size(); i++) {
+            JsonNode reply = replies.get(i);
+            boolean isTemporary = Endpoint.isTemporary(reply.path("status").asInt(), reply);
+            (isTemporary ? temporary : results).add(result(steps.get(i), reply));
+          }
+        } else if ((status != 400 && status != 413) || response.problem().has("parameter")) {
+          throw endpoint.failure(response);
+        } else if (steps.size() == 1) {
+          results.add(new Result(steps.get(0), Outcome.REJECTED, response.detail()));
+        } else {
+          // The node accepts only smaller bodies, or one command is beyond its JSON limits.
+          int half = steps.size() / 2;
+          send(steps.subList(0, half), temporary);
+          send(steps.subList(half, steps.size()), temporary);
         }
-      } else if ((status != 400 && status != 413) || response.problem().has("parameter")) {
-        throw endpoint.failure(response);
-      } else if (steps.size() == 1) {
-        rejected.add(new Failure(steps.get(0), response.detail()));
-      } else {
-        // The node accepts only smaller bodies, or one command is beyond its JSON limits.
-        int half = steps.size() / 2;
-        attempt(steps.subList(0, half), rejected, temporary);
-        attempt(steps.subList(half, steps.size()), rejected, temporary);
       }
     }
-  }
 
-  private JsonNode request(List<Step> steps) {
-    ObjectNode request = Json.object();
-    ArrayNode commands = request.putArray("commands");
-    for (Step step : steps) {
-      commands
-          .addObject()
-          .put("id", step.id())
-          .put("key", survey.key(step))
-          .putRawValue("body", new RawValue(step.body()));
+    private JsonNode request(List<Step> steps) {
+      ObjectNode request = Json.object();
+      ArrayNode commands = request.putArray("commands");
+      for (Step step : steps) {
+        commands
+            .addObject()
+            .put("id", step.id())
+            .put("key", keys.apply(step))
+            .putRawValue("body", new RawValue(step.body()));
+      }
+      return request;
     }
-    return request;
+
+    private Result result(Step step, JsonNode reply) {
+      if (reply.has("status")) {
+        // The position in the request means nothing to the user.
+        String reason =
+            reply.path("detail").asText().replaceAll("'body' of command \\d+", "the row");
+        boolean isStored = reply.path("stands").asBoolean();
+        return new Result(step, isStored ? Outcome.UNKNOWN : Outcome.REJECTED, reason);
+      }
+      Outcome duplicate = isRetry ? Outcome.UNKNOWN : Outcome.SKIPPED;
+      return new Result(
+          step,
+          switch (reply.path("outcome").asText()) {
+            case "created" -> Outcome.CREATED;
+            case "changed" -> Outcome.CHANGED;
+            case "unchanged" -> Outcome.UNCHANGED;
+            case "duplicate" -> reply.has("deleted") ? Outcome.SKIPPED_AND_DELETED : duplicate;
+            default -> Outcome.UNKNOWN;
+          });
+    }
   }
 
-  /** Returns each command's problem, or an empty object for its success. */
-  private List<JsonNode> problems(Response response, int expected) throws IOException {
-    List<JsonNode> problems = new ArrayList<>();
+  /** Returns each command's outcome or problem. */
+  private List<JsonNode> replies(Response response, int expected) throws IOException {
+    List<JsonNode> replies = new ArrayList<>();
     ExactJson.stream(
         response.body().input(),
         Set.of("results"),
         (field, result) -> {
           if (field.equals("results")) {
-            problems.add(result.has("status") ? result : Json.object());
+            // Release 3 sends states if any command has failed.
+            replies.add(result.has("status") || result.has("outcome") ? result : Json.object());
           }
         });
-    if (problems.size() != expected) {
+    if (replies.size() != expected) {
       throw new TransferException(
-          (endpoint.node() + " returned " + problems.size() + " results for " + expected)
+          (endpoint.node() + " returned " + replies.size() + " results for " + expected)
               + " commands. Check that the URL belongs to a node.");
     }
-    return problems;
-  }
-
-  private static void classify(
-      List<Step> steps, List<JsonNode> problems, List<Failure> rejected, List<Failure> temporary) {
-    for (int i = 0; i < steps.size(); i++) {
-      JsonNode problem = problems.get(i);
-      if (problem.isEmpty()) {
-        continue;
-      }
-      // The position in the request means nothing to the user.
-      String reason =
-          problem.path("detail").asText().replaceAll("'body' of command \\d+", "the row");
-      if (Endpoint.isTemporary(problem.path("status").asInt(), problem)) {
-        temporary.add(new Failure(steps.get(i), reason));
-      } else if (!problem.path("stands").asBoolean()) {
-        rejected.add(new Failure(steps.get(i), reason));
-      }
-    }
+    return replies;
   }
 }

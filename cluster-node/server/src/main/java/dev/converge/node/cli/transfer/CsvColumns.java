@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +22,17 @@ import org.jspecify.annotations.Nullable;
  * @param width the number of cells that a complete row has at least
  */
 record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int width) {
+  /** Names with dots, but not abbreviations such as "No." or "Rev. date", or "v1.2". */
+  private static final Pattern PATH =
+      Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_-]*(?:\\.[\\p{L}_][\\p{L}\\p{N}_-]*){1,31}");
+
   /**
    * A column that is imported.
    *
+   * @param path the names that lead to its field; more than one if the field is nested
    * @param isDeclared whether the header or an option gives its type
    */
-  record Column(Heading heading, String field, CellType type, boolean isDeclared) {
+  record Column(Heading heading, List<String> path, CellType type, boolean isDeclared) {
     /** Returns the cell in a row, without a spreadsheet's escape. */
     String value(List<String> cells) {
       String cell = cells.get(heading.position());
@@ -52,7 +59,8 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
       }
     }
     CellType idType = declared(id, options);
-    Column idColumn = new Column(id, "id", idType == null ? CellType.TEXT : idType, idType != null);
+    Column idColumn =
+        new Column(id, List.of("id"), idType == null ? CellType.TEXT : idType, idType != null);
     List<Column> fields = fields(used, options, type, notices);
     int last = fields.stream().mapToInt(column -> column.heading().position()).max().orElse(0);
     return new CsvColumns(idColumn, fields, unnamed, Math.max(last, id.position()) + 1);
@@ -91,7 +99,10 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
       JsonNode schema = shape.schemas().path(field);
       columns.add(
           new Column(
-              heading, field, declared == null ? CellType.of(schema) : declared, declared != null));
+              heading,
+              isNested(heading, used, options, type) ? List.of(field.split("\\.")) : List.of(field),
+              declared == null ? CellType.of(schema) : declared,
+              declared != null));
     }
     for (String required : shape.required()) {
       if (!names.contains(required)) {
@@ -104,7 +115,34 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
           ("Ignoring columns that match no field: " + String.join(", ", unknown) + ".")
               + " To use one, pass --rename COLUMN=FIELD.");
     }
+    announceNesting(columns, type, notices);
     return columns;
+  }
+
+  /** A quoted or renamed column is exact, and so is one whose parent is a column too. */
+  private static boolean isNested(
+      Heading heading, List<Heading> used, ImportOptions options, TargetType type) {
+    return type.takesAnyField()
+        && PATH.matcher(heading.name()).matches()
+        && !heading.isQuoted()
+        && renamed(heading, options) == null
+        && used.stream().noneMatch(other -> heading.name().startsWith(name(other, options) + "."));
+  }
+
+  private static void announceNesting(
+      List<Column> columns, TargetType type, Consumer<String> notices) {
+    Optional<Column> first = columns.stream().filter(one -> one.path().size() > 1).findFirst();
+    if (first.isEmpty()) {
+      return;
+    }
+    String name = first.get().heading().name();
+    String flat = "To keep the dot in the field's name, pass --rename " + name + "=" + name + ".";
+    if (!type.isReplacing()) {
+      throw new TransferException(
+          ("The column " + quoted(name) + " is a nested field, but patch would replace all of ")
+              + (quoted(first.get().path().get(0)) + ". Use --command replace. " + flat));
+    }
+    notices.accept("Columns such as " + quoted(name) + " become nested fields. " + flat);
   }
 
   private static void requireKnown(List<Heading> headings, ImportOptions options) {

@@ -75,12 +75,7 @@ final class CsvExport implements StateWriter, Closeable {
   }
 
   private List<String> cells(String line) throws IOException {
-    JsonNode row;
-    try {
-      row = ExactJson.parse(line);
-    } catch (InvalidRowException e) {
-      throw new IOException("a temporary file contains " + e.reason(), e);
-    }
+    JsonNode row = ExactJson.read(line);
     List<String> cells = new ArrayList<>(List.of(ids.cell(row.path(0))));
     for (Map.Entry<String, ExportColumn> column : columns.entrySet()) {
       JsonNode value = row.path(1).path(column.getKey());

@@ -139,7 +139,12 @@ final class CsvRows implements RowSource {
     ObjectNode fields = Json.object();
     for (Column column : columns.fields()) {
       if (!cells.get(column.heading().position()).isEmpty()) {
-        fields.set(column.field(), value(column, cells));
+        List<String> path = column.path();
+        ObjectNode parent = fields;
+        for (String name : path.subList(0, path.size() - 1)) {
+          parent = parent.withObjectProperty(name);
+        }
+        parent.set(path.get(path.size() - 1), value(column, cells));
       }
     }
     return new Row(Cells.id(value(columns.id(), cells)), fields, false);

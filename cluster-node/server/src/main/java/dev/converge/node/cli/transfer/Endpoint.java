@@ -46,8 +46,10 @@ public record Endpoint(
    *
    * @param context the context token, or an empty string
    * @param problem the problem document of an error
+   * @param isRetry whether an earlier attempt failed, which may have taken effect
    */
-  record Response(int status, String context, JsonNode problem, Scratch body) implements Closeable {
+  record Response(int status, String context, JsonNode problem, Scratch body, boolean isRetry)
+      implements Closeable {
     boolean isSuccess() {
       return status >= 200 && status < 300;
     }
@@ -91,17 +93,17 @@ public record Endpoint(
   /**
    * Sends a request that is safe to repeat, until its result is not a temporary failure.
    *
-   * @param query empty, or with its question mark
+   * @param query what follows the type in the URL
    * @param body null for a GET request
    */
   Response send(String query, Map<String, String> headers, @Nullable JsonNode body)
       throws IOException {
     Retries retries = retries();
-    while (true) {
+    for (boolean isRetry = false; ; isRetry = true) {
       Scratch scratch = new Scratch();
       String failure;
       try {
-        Response response = attempt(query, headers, body, scratch);
+        Response response = attempt(query, headers, body, scratch, isRetry);
         if (!isTemporary(response.status(), response.problem())) {
           return response;
         }
@@ -115,7 +117,11 @@ public record Endpoint(
   }
 
   private Response attempt(
-      String query, Map<String, String> headers, @Nullable JsonNode body, Scratch scratch)
+      String query,
+      Map<String, String> headers,
+      @Nullable JsonNode body,
+      Scratch scratch,
+      boolean isRetry)
       throws IOException {
     OutputStream file = scratch.output();
     CompletableFuture<HttpResponse<Void>> exchange =
@@ -134,7 +140,11 @@ public record Endpoint(
     int status = response.statusCode();
     String context = response.headers().firstValue(CONTEXT_HEADER).orElse("");
     return new Response(
-        status, context, status < 300 ? MissingNode.getInstance() : problem(scratch), scratch);
+        status,
+        context,
+        status < 300 ? MissingNode.getInstance() : problem(scratch),
+        scratch,
+        isRetry);
   }
 
   private static void write(OutputStream file, byte[] bytes) {

@@ -61,6 +61,11 @@ final class ExactJson {
     return value;
   }
 
+  /** Parses what {@link #show} has returned, which may have an escape for half a character. */
+  static JsonNode read(String shown) throws IOException {
+    return MAPPER.readTree(shown);
+  }
+
   /**
    * Reads an object field by field.
    *

@@ -2,6 +2,7 @@ package dev.converge.node.cli.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.converge.node.json.Json;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,9 @@ final class ExportColumn {
               + "|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)"
               + "(?:uary|ruary|ch|il|e|y|ust|t|tember|ober|ember)?[ ./-]*\\d.*");
 
-  private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_ .-]+");
+  /** Without dots, by which an import nests fields. */
+  private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_ -]+");
+
   private static final Pattern LIKE_THOUSANDS = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
 
   /** Spreadsheets round numbers with more digits. */
@@ -81,6 +84,7 @@ final class ExportColumn {
 
   private static boolean survivesImport(String text) {
     return Cells.text(Cells.strip(text)).equals(text)
+        && Json.isWellFormed(text)
         && text.chars().allMatch(c -> c >= ' ' || c == '\n');
   }
 

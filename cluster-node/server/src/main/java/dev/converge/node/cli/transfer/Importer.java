@@ -50,6 +50,7 @@ public final class Importer {
       throws IOException {
     Importer importer = new Importer(endpoint, path, options);
     importer.announceSideEffects();
+    importer.survey.repeated().examples().forEach(importer.terminal::notice);
     return options.dryRun ? importer.preview() : importer.write();
   }
 
@@ -70,6 +71,7 @@ public final class Importer {
     terminal.result(
         ("Dry run; nothing was written. Valid rows: " + number(survey.rows() - survey.invalid()))
             + (", invalid: " + number(survey.invalid()) + "."));
+    warnOfRepeatedIds();
     return survey.invalid() == 0;
   }
 
@@ -78,15 +80,20 @@ public final class Importer {
       throw new TransferException(
           "No row of " + file.path() + " is valid; the first is on " + survey.problems().get(0));
     }
-    Progress progress = start();
-    BatchSender sender = new BatchSender(endpoint, survey, options.majority, progress.context());
+    Progress earlier = progressFile.read();
+    if (earlier != null && earlier.isFinished() && survey.isAllStates()) {
+      earlier = null; // the entities may have changed since
+    }
+    Progress progress = start(earlier);
+    BatchSender sender = new BatchSender(endpoint, options.majority, progress.context());
     awaitEarlierRun(sender);
-    if (progress.isFinished()) {
+    boolean isDone = progress.isFinished();
+    if (isDone) {
       terminal.notice(
           (file.path() + " is already imported. To send it again, delete " + progressFile.path())
               + ".");
     } else {
-      progress = send(sender, progress);
+      progress = send(sender, progress, progress.equals(earlier));
     }
     // It remains as a guard against importing the corrected file, and so most rows, again.
     if (progress.rejected() > 0 && !progress.context().isEmpty()) {
@@ -94,20 +101,58 @@ public final class Importer {
     } else {
       progressFile.delete();
     }
-    long imported = Math.max(0, survey.rows() - progress.rejected());
+    long accepted = Math.max(0, survey.rows() - progress.rejected());
+    report(
+        accepted,
+        progress.rejected(),
+        isDone ? new RowCounts(0, 0, 0, accepted) : progress.counts());
+    return progress.rejected() == 0;
+  }
+
+  private void report(long accepted, long rejected, RowCounts counts) {
     terminal.result(
-        "Imported rows: " + number(imported) + ", rejected: " + number(progress.rejected()) + ".");
-    if (progress.rejected() > 0) {
+        "Imported rows: %s, rejected: %s."
+            .formatted(number(accepted - counts.skipped()), number(rejected)));
+    terminal.result(
+        "Created: %s, changed: %s, unchanged: %s, skipped: %s."
+            .formatted(
+                number(counts.created()),
+                number(counts.changed()),
+                number(counts.unchanged()),
+                number(counts.skipped())));
+    if (accepted > counts.total()) {
+      terminal.notice(
+          ("Rows with an unknown effect: " + number(accepted - counts.total()) + ". They were")
+              + " applied before a retry or an interruption, or by a node of an earlier release.");
+    }
+    if (counts.skipped() > 0) {
+      terminal.notice(
+          "An earlier import of the same rows has applied the skipped ones, so this one did not."
+              + " To apply all rows again, pass a new --label.");
+    }
+    warnOfRepeatedIds();
+    if (rejected > 0) {
       terminal.notice(
           ("The rejected rows are in " + rejects.path() + ", with line and reason.")
               + " Correct them there, and import that file.");
     }
-    return progress.rejected() == 0;
+  }
+
+  private void warnOfRepeatedIds() {
+    if (survey.repeated().rows() > 0) {
+      terminal.notice(
+          ("Warning: rows that overwrite an earlier row: " + number(survey.repeated().rows()) + ".")
+              + " To keep all rows, choose a column with unique values with --id.");
+    }
+  }
+
+  /** Returns whether importing the rows a second time leaves the same states. */
+  private boolean isRepeatable() {
+    return type.isRepeatable() || survey.isAllStates();
   }
 
   /** Returns the progress to continue from. */
-  private Progress start() throws IOException {
-    Progress earlier = progressFile.read();
+  private Progress start(@Nullable Progress earlier) throws IOException {
     if (earlier != null && earlier.fingerprint().equals(survey.fingerprint())) {
       if (!earlier.isFinished()) {
         requireLiveKeys();
@@ -116,14 +161,14 @@ public final class Importer {
       }
       return earlier;
     }
-    if (earlier != null && !type.isRepeatable()) {
+    if (earlier != null && !isRepeatable()) {
       throw changed(earlier);
     }
     if (earlier != null) {
       terminal.notice("The rows or options differ from the last import; importing all rows.");
     }
     rejects.reset(file.path());
-    Progress first = new Progress(survey.fingerprint(), 0, 0, 0, "", false);
+    Progress first = new Progress(survey.fingerprint(), 0, 0, 0, "", false, RowCounts.NONE);
     progressFile.write(first);
     return first;
   }
@@ -140,7 +185,7 @@ public final class Importer {
   }
 
   private void requireLiveKeys() throws IOException {
-    if (!type.isRepeatable() && progressFile.age().compareTo(KEY_LIFETIME) > 0) {
+    if (!isRepeatable() && progressFile.age().compareTo(KEY_LIFETIME) > 0) {
       throw new TransferException(
           ("The import stopped more than " + KEY_LIFETIME.toDays() + " days ago, so the keys of")
               + " its last batch have expired, and that batch may be applied twice. To resume"
@@ -160,10 +205,11 @@ public final class Importer {
     }
   }
 
-  private Progress send(BatchSender sender, Progress from) throws IOException {
+  private Progress send(BatchSender sender, Progress from, boolean isResumed) throws IOException {
     try {
-      return new ImportRun(file, survey, sender, progressFile, rejects, terminal, from)
-          .run(source, type, options.batchSize);
+      return new ImportRun(
+              endpoint, file, survey, type, sender, progressFile, rejects, from, isResumed)
+          .run(options.batchSize);
     } catch (TransferException e) {
       throw new TransferException(
           e.getMessage() + " The import is incomplete; repeat the command to resume it.", e);

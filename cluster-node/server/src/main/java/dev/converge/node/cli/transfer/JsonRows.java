@@ -7,15 +7,22 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The rows of a JSON Lines file. Values are imported exactly as they are. */
+/**
+ * The rows of a JSON Lines file. Values are imported exactly, except as {@link DatabaseDumps} says.
+ */
 final class JsonRows implements RowSource {
   private final InputFile file;
   private final ImportOptions options;
   private final TargetType type;
+  private final Consumer<String> notices;
 
-  JsonRows(InputFile file, ImportOptions options, TargetType type) {
+  /** The file is read twice, but each line is reported once. */
+  private long reportedLine;
+
+  JsonRows(InputFile file, ImportOptions options, TargetType type, Consumer<String> notices) {
     if (Stream.of(options.numbers, options.booleans, options.jsonValues, options.texts)
         .anyMatch(columns -> !columns.isEmpty())) {
       throw new TransferException(
@@ -25,12 +32,14 @@ final class JsonRows implements RowSource {
     this.file = file;
     this.options = options;
     this.type = type;
+    this.notices = notices;
   }
 
   @Override
   public void read(OriginConsumer consumer) throws IOException {
     try (RowLimit limit = new RowLimit(file.open());
         BufferedReader reader = new BufferedReader(limit)) {
+      boolean isInDump = false;
       for (long line = 1; ; line++) {
         limit.startRow(line);
         String raw = reader.readLine();
@@ -38,6 +47,21 @@ final class JsonRows implements RowSource {
           return;
         }
         String text = Cells.strip(raw);
+        if (DatabaseDumps.COUCHDB_START.matcher(text).matches()
+            || (isInDump && text.startsWith("]"))) {
+          isInDump = !text.startsWith("]");
+          continue;
+        }
+        if (isInDump && text.endsWith(",")) {
+          text = text.substring(0, text.length() - 1);
+        }
+        if (DatabaseDumps.isDesignDocument(text)) {
+          if (line > reportedLine) {
+            reportedLine = line;
+            notices.accept("Ignoring the CouchDB design document on line " + line + ".");
+          }
+          continue;
+        }
         if (text.equals("{")) {
           throw new TransferException(
               ("Line "
@@ -56,8 +80,10 @@ final class JsonRows implements RowSource {
 
   @Override
   public Row parse(Origin origin) throws InvalidRowException {
-    ObjectNode object = object(origin);
-    String idField = idField(object);
+    ObjectNode row = object(origin);
+    ObjectNode object = DatabaseDumps.plain(row);
+    // The id of a CouchDB row is its document's _id, even if that has a field named id.
+    String idField = object != row && options.id.equals("id") ? "_id" : idField(object);
     JsonNode id = object.path(idField);
     JsonNode state = object.path("state");
     if (object.size() == 2 && state instanceof ObjectNode fields && type.isExportedState(fields)) {
@@ -83,6 +109,9 @@ final class JsonRows implements RowSource {
   private String idField(ObjectNode object) throws InvalidRowException {
     if (object.has(options.id)) {
       return options.id;
+    }
+    if (options.id.equals("_id.$oid") && object.has("_id")) {
+      return "_id";
     }
     List<String> similar =
         object

@@ -6,7 +6,6 @@ import java.util.List;
 final class Origin {
   private final long line;
   private final List<String> cells;
-  private boolean isRejected;
 
   /** Creates a row with its CSV cells, or with a line of JSON as the only cell. */
   Origin(long line, List<String> cells) {
@@ -20,13 +19,6 @@ final class Origin {
 
   List<String> cells() {
     return cells;
-  }
-
-  /** Returns true only the first time, so that a row with several commands is reported once. */
-  boolean reject() {
-    boolean isFirst = !isRejected;
-    isRejected = true;
-    return isFirst;
   }
 
   /**

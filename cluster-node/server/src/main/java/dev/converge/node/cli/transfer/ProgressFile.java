@@ -1,6 +1,7 @@
 package dev.converge.node.cli.transfer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import java.io.IOException;
@@ -36,7 +37,8 @@ record ProgressFile(Path path) {
       long rejected,
       long rejectsBytes,
       String context,
-      boolean isFinished) {}
+      boolean isFinished,
+      RowCounts counts) {}
 
   /** Returns the recorded progress, or null if there is no file. */
   @Nullable Progress read() throws IOException {
@@ -60,7 +62,8 @@ record ProgressFile(Path path) {
         json.path("rejected").asLong(),
         json.path("rejectsBytes").asLong(),
         json.path("context").asText(),
-        json.path("finished").asBoolean());
+        json.path("finished").asBoolean(),
+        RowCounts.of(json.path("rows")));
   }
 
   /** Returns the time since the last batch. */
@@ -69,7 +72,7 @@ record ProgressFile(Path path) {
   }
 
   void write(Progress progress) {
-    JsonNode json =
+    ObjectNode json =
         Json.object()
             .put("version", VERSION)
             .put("fingerprint", progress.fingerprint())
@@ -78,6 +81,9 @@ record ProgressFile(Path path) {
             .put("rejectsBytes", progress.rejectsBytes())
             .put("context", progress.context())
             .put("finished", progress.isFinished());
+    if (progress.counts().total() > 0) {
+      json.set("rows", progress.counts().json());
+    }
     Path part = Path.of(path + ".part");
     try {
       Files.write(part, Json.write(json));

@@ -9,8 +9,8 @@ record RowCommand(ObjectNode body, Order order) {
   enum Order {
     /** None: its position matters. */
     STRICT,
-    /** Those of the same row that also have this order. */
-    FREE_WITHIN_ROW,
+    /** None; and the body is not a command yet, but the state that the entity should have. */
+    STATE,
     /** All that also have this order. */
     FREE
   }

@@ -71,6 +71,6 @@ interface RowSource {
               + " contains a JSON array, but JSON Lines has one object per line. Convert it with:"
               + " jq -c '.[]'");
     }
-    return new JsonRows(file, options, type);
+    return new JsonRows(file, options, type, notices);
   }
 }

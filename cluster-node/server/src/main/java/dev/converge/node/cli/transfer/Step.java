@@ -3,15 +3,15 @@ package dev.converge.node.cli.transfer;
 import dev.converge.node.cli.transfer.RowSource.Row;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command to send, or an invalid row to report. Both pass through the batches, so that one count
- * records the progress of both.
+ * A command to send, a state to restore, or an invalid row to report. All pass through the batches,
+ * so that one count records their progress.
  *
  * @param number the position among all steps; empty rows and titles do not change it
- * @param body the command as JSON with sorted fields
+ * @param body the command or state as JSON with sorted fields
  * @param group steps to one entity may share a batch only if they have the same, non-empty group
  * @param bytes the approximate size in a request
  * @param weight the approximate size on the heap
@@ -25,6 +25,7 @@ record Step(
     String group,
     int bytes,
     int weight,
+    boolean isState,
     @Nullable String problem) {
   /** The bytes of a request's field names and of the key, for each command. */
   private static final int ENVELOPE = 64;
@@ -34,54 +35,32 @@ record Step(
     void accept(Step step) throws IOException;
   }
 
-  /** Passes on the steps of all rows, and returns the number of rows. */
-  static long readAll(RowSource source, TargetType type, StepConsumer consumer) throws IOException {
-    Expansion expansion = new Expansion(source, type, consumer);
-    source.read(expansion);
-    return expansion.rows;
+  /** Passes on one step for each row. */
+  static void readAll(RowSource source, TargetType type, StepConsumer consumer) throws IOException {
+    AtomicLong rows = new AtomicLong();
+    source.read(origin -> consumer.accept(ofRow(rows.getAndIncrement(), origin, source, type)));
   }
 
-  private static final class Expansion implements RowSource.OriginConsumer {
-    private final RowSource source;
-    private final TargetType type;
-    private final StepConsumer consumer;
-    private long rows;
-    private long steps;
-
-    Expansion(RowSource source, TargetType type, StepConsumer consumer) {
-      this.source = source;
-      this.type = type;
-      this.consumer = consumer;
+  private static Step ofRow(long number, Origin origin, RowSource source, TargetType type) {
+    try {
+      Row row = source.parse(origin);
+      return of(number, origin, row.id(), type.command(row), origin.weight());
+    } catch (InvalidRowException e) {
+      return new Step(number, origin, "", "", "invalid", 0, origin.weight(), false, e.reason());
     }
+  }
 
-    @Override
-    public void accept(Origin origin) throws IOException {
-      rows++;
-      int retained = origin.weight();
-      String id;
-      Iterator<RowCommand> commands;
-      try {
-        Row row = source.parse(origin);
-        id = row.id();
-        commands = type.commands(row).iterator();
-      } catch (InvalidRowException e) {
-        consumer.accept(new Step(steps++, origin, "", "", "invalid", 0, retained, e.reason()));
-        return;
-      }
-      while (commands.hasNext()) {
-        RowCommand command = commands.next();
-        String group =
-            switch (command.order()) {
-              case STRICT -> "";
-              case FREE_WITHIN_ROW -> "row " + rows;
-              case FREE -> "free";
-            };
-        byte[] json = ExactJson.sorted(command.body());
-        String body = new String(json, StandardCharsets.UTF_8);
-        int bytes = ENVELOPE + 3 * id.length() + json.length;
-        consumer.accept(new Step(steps++, origin, id, body, group, bytes, bytes + retained, null));
-        retained = 0;
-      }
-    }
+  /** Returns the step of a command that keeps {@code retained} further bytes on the heap. */
+  static Step of(long number, Origin origin, String id, RowCommand command, int retained) {
+    String group =
+        switch (command.order()) {
+          case STRICT, STATE -> "";
+          case FREE -> "free";
+        };
+    byte[] json = ExactJson.sorted(command.body());
+    String body = new String(json, StandardCharsets.UTF_8);
+    int bytes = ENVELOPE + 3 * id.length() + json.length;
+    boolean isState = command.order() == RowCommand.Order.STATE;
+    return new Step(number, origin, id, body, group, bytes, bytes + retained, isState, null);
   }
 }

@@ -2,6 +2,7 @@ package dev.converge.node.cli.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,6 +17,7 @@ import java.util.List;
  * <p>The keys derive from the commands and not from the file's bytes, so they survive saving the
  * file with another encoding, delimiter or column order.
  *
+ * @param isAllStates whether no valid row is a command
  * @param keyPrefix identifies the commands. It is short, because an entity keeps each key for 30
  *     days, and needs to differ only from other imports into that entity
  * @param fingerprint identifies the commands and their batches
@@ -24,8 +26,9 @@ import java.util.List;
  */
 record Survey(
     long rows,
-    long steps,
     long invalid,
+    boolean isAllStates,
+    RepeatedIds.Found repeated,
     String keyPrefix,
     String fingerprint,
     List<String> commands,
@@ -35,20 +38,23 @@ record Survey(
 
   static Survey of(RowSource source, TargetType type, ImportOptions options, Terminal terminal)
       throws IOException {
-    Tally tally = new Tally(terminal);
-    update(tally.content, type.name());
-    update(tally.content, options.label);
-    update(tally.batching, Integer.toString(options.batchSize));
-    long rows = Step.readAll(source, type, tally);
-    byte[] content = tally.content.digest();
-    return new Survey(
-        rows,
-        tally.steps,
-        tally.invalid,
-        encoded(content, 9),
-        encoded(tally.batching.digest(content), 18),
-        tally.commands,
-        tally.problems);
+    try (RepeatedIds ids = new RepeatedIds()) {
+      Tally tally = new Tally(type, ids, terminal);
+      update(tally.content, type.name());
+      update(tally.content, options.label);
+      update(tally.batching, Integer.toString(options.batchSize));
+      Step.readAll(source, type, tally);
+      byte[] content = tally.content.digest();
+      return new Survey(
+          tally.rows,
+          tally.invalid,
+          tally.isAllStates,
+          ids.find(),
+          encoded(content, 9),
+          encoded(tally.batching.digest(content), 18),
+          tally.commands,
+          tally.problems);
+    }
   }
 
   /** Returns the idempotency key of a step. */
@@ -56,31 +62,51 @@ record Survey(
     return keyPrefix + Long.toString(step.number(), Character.MAX_RADIX);
   }
 
+  /**
+   * Returns how the keys start that restore a row in one version of its entity. They deduplicate a
+   * retry, but not a later import, which finds another version.
+   */
+  String key(Step row, JsonNode version) {
+    byte[] known = version.isEmpty() ? new byte[0] : ExactJson.sorted(version);
+    return key(row) + "." + encoded(sha256().digest(known), 6);
+  }
+
   private static final class Tally implements Step.StepConsumer {
     private final MessageDigest content = sha256();
     private final MessageDigest batching = sha256();
     private final List<String> commands = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
+    private final TargetType type;
+    private final RepeatedIds ids;
     private final Terminal terminal;
-    private long steps;
+    private long rows;
     private long invalid;
+    private boolean isAllStates = true;
 
-    Tally(Terminal terminal) {
+    Tally(TargetType type, RepeatedIds ids, Terminal terminal) {
+      this.type = type;
+      this.ids = ids;
       this.terminal = terminal;
     }
 
     @Override
-    public void accept(Step step) {
+    public void accept(Step step) throws IOException {
       update(content, step.id());
       update(content, step.body());
       update(batching, step.weight() + step.group());
-      steps++;
+      rows++;
       String problem = step.problem();
       if (problem != null) {
         invalid++;
         show(problems, step, problem);
-      } else if (commands.size() < SHOWN) {
-        show(commands, step, step.id() + " " + step.body());
+      } else {
+        isAllStates &= step.isState();
+        if (type.overwrites(step)) {
+          ids.add(step.id(), step.origin().line());
+        }
+        if (commands.size() < SHOWN) {
+          show(commands, step, step.id() + " " + step.body());
+        }
       }
       terminal.count("Checking line", step.origin().line());
     }

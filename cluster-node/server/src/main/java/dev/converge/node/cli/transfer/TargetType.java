@@ -7,6 +7,7 @@ import dev.converge.node.cli.transfer.RowSource.Row;
 import dev.converge.node.json.Json;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,15 +111,16 @@ final class TargetType {
         "Add it to import states, or " + commandRemedy());
   }
 
-  Stream<RowCommand> commands(Row row) throws InvalidRowException {
+  /** Returns the command of a row, or the state that it describes. */
+  RowCommand command(Row row) throws InvalidRowException {
     ObjectNode fields = row.fields();
     if (isDocument() && row.isState() && command == null) {
-      return BuiltInType.DOCUMENT.restore(fields);
+      return new RowCommand(fields, Order.STATE);
     }
     if (takesAnyField()) {
       ObjectNode body = RowCommand.named(command == null ? "replace" : command);
       body.set("fields", row.isState() ? fields.path("fields") : fields);
-      return Stream.of(new RowCommand(body, Order.STRICT));
+      return new RowCommand(body, Order.STRICT);
     }
     if (isDocument() && row.isState()) {
       fields.removeAll();
@@ -145,15 +147,31 @@ final class TargetType {
       throw new InvalidRowException(
           "the row has neither a command nor '" + builtIn.mainField() + "'; " + commandRemedy());
     }
-    return builtIn.restore(fields);
+    builtIn.restore(Json.object(), fields).close(); // validates the state
+    return new RowCommand(fields, Order.STATE);
   }
 
-  private Stream<RowCommand> single(String commandName, ObjectNode body) {
+  /** Returns the commands that change {@code present} into the state or the fields of a row. */
+  Stream<RowCommand> restore(Step row, JsonNode present) throws InvalidRowException {
+    return Objects.requireNonNull(builtIn).restore(present, ExactJson.parse(row.body()));
+  }
+
+  /** Returns whether a step can undo an earlier step to its entity. */
+  boolean overwrites(Step step) {
+    return step.isState() || takesAnyField();
+  }
+
+  /** Returns whether each row has all fields of a document. */
+  boolean isReplacing() {
+    return isDocument() && (command == null || command.equals("replace"));
+  }
+
+  private RowCommand single(String commandName, ObjectNode body) {
     boolean commutes = builtIn != null && builtIn.commutes(commandName);
-    return Stream.of(new RowCommand(body, commutes ? Order.FREE : Order.STRICT));
+    return new RowCommand(body, commutes ? Order.FREE : Order.STRICT);
   }
 
-  private boolean takesAnyField() {
+  boolean takesAnyField() {
     return isDocument() && (command == null || List.of("replace", "patch").contains(command));
   }
 

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class BatcherTest {
   private static Step step(int number, String id, String group, int bytes) {
-    return new Step(number, new Origin(number, List.of()), id, "{}", group, bytes, bytes, null);
+    return new Step(
+        number, new Origin(number, List.of()), id, "{}", group, bytes, bytes, false, null);
   }
 
   private static List<List<Step>> batches(List<Step> steps, int batchSize) {

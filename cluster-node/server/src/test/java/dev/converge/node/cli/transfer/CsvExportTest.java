@@ -38,6 +38,7 @@ class CsvExportTest {
           "_line",
           "_reason",
           "a:number",
+          "address.city",
           "a,b;c",
           "two\nlines",
           "```",
@@ -104,6 +105,16 @@ class CsvExportTest {
       assertThat(column.heading("name")).isEqualTo("name:text");
       assertThat(column.heading(text)).startsWith("\"");
     }
+  }
+
+  @Test
+  void half_a_character_is_escaped_and_does_not_stop_the_export() throws IOException {
+    Map<String, JsonNode> documents = new LinkedHashMap<>();
+    documents.put("a", Json.object().put("name", "x" + (char) 0xD83D + "y"));
+    documents.put("b", Json.object().put("name", "whole"));
+    String csv = export(documents);
+    assertThat(UTF_8.newEncoder().canEncode(csv)).isTrue();
+    assertThat(csv).containsIgnoringCase("x\\uD83Dy").contains("whole");
   }
 
   @Test

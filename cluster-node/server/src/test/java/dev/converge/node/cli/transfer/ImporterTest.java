@@ -131,6 +131,13 @@ class ImporterTest {
   }
 
   @Test
+  void a_node_that_reports_no_outcomes_gives_no_invented_counts() throws IOException {
+    assertThat(run(write(ROWS), 0)).isTrue();
+    assertThat(output.toString())
+        .contains("Created: 0, changed: 0, unchanged: 0, skipped: 0.", "unknown effect: 4");
+  }
+
+  @Test
   void a_request_that_is_too_large_is_split() throws IOException {
     maxCommands = 1;
     assertThat(run(write(ROWS), 0)).isTrue();
@@ -198,7 +205,7 @@ class ImporterTest {
         json("{'version':1,'fingerprint':'f','batches':3,'rejected':2,'rejectsBytes':90,")
             + json("'context':'c','finished':true}");
     ProgressFile file = new ProgressFile(Files.writeString(folder.resolve("progress"), fixture));
-    Progress progress = new Progress("f", 3, 2, 90, "c", true);
+    Progress progress = new Progress("f", 3, 2, 90, "c", true, RowCounts.NONE);
     assertThat(file.read()).isEqualTo(progress);
     file.write(progress);
     assertThat(file.path()).hasContent(fixture);

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -155,6 +156,98 @@ class SavedFilesTest {
     assertStops(file("other.csv", cyrillic), "Line 2", "--encoding");
     assertStops(file("book.xlsx", new byte[] {'P', 'K', 3, 4}), "as CSV");
     assertStops(file("array.json", "[{}]".getBytes(UTF_8)), "JSON array");
+  }
+
+  @Test
+  void a_row_that_contains_the_name_of_the_id_column_is_not_taken_for_the_header()
+      throws IOException {
+    for (String rows :
+        List.of(
+            "code,name\nDE,Germany\nID,Indonesia\nIT,Italy\n",
+            "code;name;note\r\nID;Indonesia;\r\nIT;Italy;x\r\n",
+            ",code,name\n0,ID,Indonesia\n1,IT,Italy\n",
+            "#,code\n1,ID\n2,IT\n",
+            "language\nde\nid\nit\n")) {
+      Path file = csv(rows);
+      assertThatThrownBy(() -> Fixtures.read(NOTE, file))
+          .as(rows)
+          .hasMessageContainingAll("Line 1", "--id", "--header-line");
+    }
+    assertThat(
+            Fixtures.read(NOTE, csv("Exported,today\nid,n\na,1\n"), "--header-line", "2").steps())
+        .hasSize(1);
+  }
+
+  @Test
+  void rows_that_overwrite_earlier_ones_are_found_with_both_lines() throws IOException {
+    Path file = csv("id,item\n1,Ada\n2,Bob\n1,Cy\n1,Di\n");
+    for (String command : List.of("replace", "patch")) {
+      assertThat(Fixtures.read(NOTE, file, "--command", command).survey().repeated().examples())
+          .containsExactly(
+              "Line 4 overwrites line 2: both have the id '1'.",
+              "Line 5 overwrites line 4: both have the id '1'.");
+    }
+    assertThat(Fixtures.read(new CartType(), file, "--command", "add").survey().repeated().rows())
+        .isZero();
+    assertThat(Fixtures.read(NOTE, csv("id,n\n" + "a,1\n".repeat(50))).survey().repeated().rows())
+        .isEqualTo(49);
+  }
+
+  @Test
+  void dots_in_a_header_nest_fields_unless_the_name_is_exact() throws IOException {
+    Path file = csv("id,address.city,address.zip,No.,a,a.b\nx,Bern,3000,1,2,3\n");
+    assertThat(Fixtures.read(NOTE, file).steps().get(0))
+        .contains(json("{'No.':'1','a':'2','a.b':'3','address':{'city':'Bern','zip':'3000'}}"));
+    assertThat(Fixtures.read(NOTE, file, "--rename", "address.zip=address.zip").steps().get(0))
+        .contains(json("'address':{'city':'Bern'},'address.zip':'3000'"));
+    assertThatThrownBy(() -> Fixtures.read(NOTE, file, "--command", "patch"))
+        .hasMessageContainingAll("'address.city'", "--command replace", "--rename");
+  }
+
+  private Path jsonLines(String... lines) throws IOException {
+    return file("rows.json", json(String.join("\r\n", lines)).getBytes(UTF_8));
+  }
+
+  @Test
+  void a_dump_of_couchdb_gives_its_documents() throws IOException {
+    String row = "{'id':'@','key':'@','value':{'rev':'1-a'},'doc':{'_id':'@','_rev':'1-a','id':7}}";
+    String start = "{'total_rows':3,'offset':0,'rows':[";
+    Path file =
+        jsonLines(
+            start,
+            row.replace("@", "_design/views") + ",",
+            row.replace("@", "a") + ",",
+            row.replace("@", "b"),
+            "]}");
+    Reading read = Fixtures.read(NOTE, file);
+    assertThat(read.steps())
+        .containsExactly(
+            json("a {'command':'replace','fields':{'id':7}}"),
+            json("b {'command':'replace','fields':{'id':7}}"));
+    assertThat(read.notices()).singleElement().asString().contains("design document on line 2");
+    assertThat(
+            Fixtures.read(NOTE, jsonLines(start, row.replaceFirst(",'doc.*", "}"), "]}")).steps())
+        .singleElement()
+        .asString()
+        .contains("include_docs=true");
+    assertThatThrownBy(() -> Fixtures.read(NOTE, jsonLines(start + row + "]}")))
+        .hasMessageContaining("jq -c '.rows[]'");
+  }
+
+  @Test
+  void an_export_of_mongodb_gives_plain_values() throws IOException {
+    Path file =
+        jsonLines(
+            "{'_id':{'$oid':'65a1'},'at':{'$date':'2027-01-01T10:00:00Z'},'by':[{'$oid':'77'}]}",
+            "{'_id':{'$numberInt':'2'},'at':{'$date':{'$numberLong':'-1000'}},"
+                + "'n':{'$numberDecimal':'0.1'},'x':{'$numberDouble':'NaN'}}");
+    for (String id : List.of("id", "_id", "_id.$oid")) {
+      assertThat(Fixtures.read(NOTE, file, "--id", id).steps())
+          .containsExactly(
+              json("65a1 {'command':'replace','fields':{'at':'2027-01-01T10:00:00Z','by':['77']}}"),
+              json("2 {'command':'replace','fields':{'at':'1969-12-31T23:59:59Z','n':0.1,")
+                  + json("'x':{'$numberDouble':'NaN'}}}"));
+    }
   }
 
   @Test
