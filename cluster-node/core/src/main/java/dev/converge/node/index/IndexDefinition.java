@@ -49,7 +49,8 @@ public final class IndexDefinition {
     this.json = json;
     this.keys = keys;
     String code = " revision " + type.revision() + " state " + StoredStates.stateFingerprint(type);
-    this.id = type.key(name) + code + " " + Json.tree(this.paths);
+    String version = paths.isEmpty() ? "" : " keys " + IndexKeys.VERSION;
+    this.id = type.key(name) + code + " " + Json.tree(this.paths) + version;
   }
 
   /**
@@ -58,6 +59,7 @@ public final class IndexDefinition {
    * @param settings the paths by type and index name
    * @param types all types of the node
    * @param served those that define their JSON; that of the others is derived from their states
+   * @throws IllegalArgumentException if a path cannot lead to a value of its type's state
    */
   public static List<IndexDefinition> declared(
       Map<String, Map<String, List<String>>> settings,
@@ -75,14 +77,16 @@ public final class IndexDefinition {
         continue;
       }
       Function<Object, JsonNode> json = Json::tree;
-      boolean isDocument = false;
+      HostedType<?, ?, ?> shown = null;
       for (HostedType<?, ?, ?> hosted : served) {
         if (hosted.type().name().equals(typeName)) {
           json = jsonOf(hosted);
-          isDocument = hosted instanceof DocumentType;
+          shown = hosted;
         }
       }
       for (Map.Entry<String, List<String>> index : ofType.getValue().entrySet()) {
+        IndexPaths.check(type.get(), shown, index.getKey(), index.getValue());
+        boolean isDocument = shown instanceof DocumentType;
         all.add(byPaths(type.get(), index.getKey(), index.getValue(), json, isDocument));
       }
     }

@@ -7,19 +7,23 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Encodes JSON values so that their bytes sort as the values do: null, false, true, numbers, and
@@ -28,6 +32,11 @@ import java.util.regex.Pattern;
  */
 final class IndexKeys {
   static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
+
+  /** Changes when a state gets other keys, so that stored indexes are rebuilt. */
+  static final int VERSION = 2;
+
+  private static final Comparator<byte[][]> ROW_ORDER = (a, b) -> Arrays.compare(a, b, ORDER);
 
   /** Keeps cursors short enough for a URL. */
   static final int MAX_BYTES = 1_024;
@@ -47,10 +56,12 @@ final class IndexKeys {
 
   private static final int SMALL_EXPONENT = 100;
 
+  /** The date, hours, minutes, seconds, fraction and offset, and optionally Java's zone id. */
   private static final Pattern TIMESTAMP =
       Pattern.compile(
-          "(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?(?:Z|[+-]\\d\\d:\\d\\d))"
-              + "(?:\\[[\\w/+:-]+])?");
+          "(?i)(\\d{4}-\\d\\d-\\d\\d)T(\\d\\d)(?::(\\d\\d)(?::(\\d\\d)(?:[.,](\\d{1,9}))?)?)?"
+              + "(Z|[+-]\\d\\d(?::?\\d\\d)?)(?:\\[[\\w/+:-]+])?");
+
   private static final DateTimeFormatter FIXED_WIDTH =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'", Locale.ROOT);
 
@@ -58,45 +69,70 @@ final class IndexKeys {
 
   /**
    * Returns the distinct keys of a state: one for each combination of the values at the paths.
+   * Paths through the same array take their values from the same element.
    *
    * @throws IllegalArgumentException if there are too many, or one is too long
    */
   static List<byte[]> of(JsonNode state, List<List<String>> paths) {
-    List<byte[]> keys = List.of(new byte[0]);
-    for (List<String> path : paths) {
-      Set<byte[]> values = new TreeSet<>(ORDER);
-      collect(state, path, 0, values);
-      keys = extended(keys, values);
+    List<Integer> columns = IntStream.range(0, paths.size()).boxed().toList();
+    List<byte[]> keys = new ArrayList<>();
+    for (byte[][] row : rows(state, paths, columns, 0)) {
+      byte[] key = Arrays.stream(row).reduce(new byte[0], IndexKeys::concat);
+      if (key.length > MAX_BYTES) {
+        throw new IllegalArgumentException("its key is longer than " + MAX_BYTES + " bytes");
+      }
+      keys.add(key);
     }
     return keys;
   }
 
-  private static void collect(JsonNode node, List<String> path, int depth, Set<byte[]> values) {
+  /** Returns the values of the columns whose paths lead through a node; the others are null. */
+  private static Set<byte[][]> rows(
+      JsonNode node, List<List<String>> paths, List<Integer> columns, int depth) {
+    Set<byte[][]> rows = new TreeSet<>(ROW_ORDER);
     if (node.isArray() && !node.isEmpty()) {
       for (JsonNode element : node) {
-        collect(element, path, depth, values);
+        rows.addAll(rows(element, paths, columns, depth));
+        requireFew(rows.size());
       }
-    } else if (depth < path.size()) {
-      collect(node.path(path.get(depth)), path, depth + 1, values);
-    } else if (values.size() <= MAX_KEYS) {
-      values.add(column(node));
+      return rows;
     }
+    byte[][] own = new byte[paths.size()][];
+    Map<String, List<Integer>> byField = new HashMap<>();
+    for (int column : columns) {
+      List<String> path = paths.get(column);
+      if (depth == path.size()) {
+        own[column] = column(node);
+      } else {
+        byField.computeIfAbsent(path.get(depth), name -> new ArrayList<>()).add(column);
+      }
+    }
+    rows.add(own);
+    for (Map.Entry<String, List<Integer>> field : byField.entrySet()) {
+      List<Integer> inner = field.getValue();
+      rows = combined(rows, inner, rows(node.path(field.getKey()), paths, inner, depth + 1));
+    }
+    return rows;
   }
 
-  private static List<byte[]> extended(List<byte[]> keys, Collection<byte[]> values) {
-    if ((long) keys.size() * values.size() > MAX_KEYS) {
-      throw new IllegalArgumentException("it has more than " + MAX_KEYS + " entries");
-    }
-    List<byte[]> longer = new ArrayList<>(keys.size() * values.size());
-    for (byte[] key : keys) {
-      for (byte[] value : values) {
-        if (key.length + value.length > MAX_BYTES) {
-          throw new IllegalArgumentException("its key is longer than " + MAX_BYTES + " bytes");
-        }
-        longer.add(concat(key, value));
+  private static Set<byte[][]> combined(
+      Set<byte[][]> rows, List<Integer> columns, Set<byte[][]> values) {
+    requireFew((long) rows.size() * values.size());
+    Set<byte[][]> all = new TreeSet<>(ROW_ORDER);
+    for (byte[][] row : rows) {
+      for (byte[][] value : values) {
+        byte[][] both = row.clone();
+        columns.forEach(column -> both[column] = value[column]);
+        all.add(both);
       }
     }
-    return longer;
+    return all;
+  }
+
+  private static void requireFew(long keys) {
+    if (keys > MAX_KEYS) {
+      throw new IllegalArgumentException("it has more than " + MAX_KEYS + " entries");
+    }
   }
 
   /** Encodes one value. What has no place in the order, such as an object or NaN, is null. */
@@ -118,7 +154,7 @@ final class IndexKeys {
 
   /** Gives timestamps one zone and one length, so that they sort by time. */
   private static String normalized(String text) {
-    if (text.length() < 17 || text.charAt(10) != 'T') {
+    if (text.length() < 14 || Character.toUpperCase(text.charAt(10)) != 'T') {
       return text;
     }
     Matcher timestamp = TIMESTAMP.matcher(text);
@@ -126,12 +162,24 @@ final class IndexKeys {
       return text;
     }
     try {
+      String nanos = (Objects.toString(timestamp.group(5), "") + "000000000").substring(0, 9);
       OffsetDateTime utc =
-          OffsetDateTime.parse(timestamp.group(1)).withOffsetSameInstant(ZoneOffset.UTC);
+          LocalDate.parse(timestamp.group(1))
+              .atTime(
+                  part(timestamp, 2),
+                  part(timestamp, 3),
+                  part(timestamp, 4),
+                  Integer.parseInt(nanos))
+              .atOffset(ZoneOffset.of(timestamp.group(6).toUpperCase(Locale.ROOT)))
+              .withOffsetSameInstant(ZoneOffset.UTC);
       return utc.getYear() < 0 || utc.getYear() > 9999 ? text : FIXED_WIDTH.format(utc);
     } catch (DateTimeException e) {
       return text;
     }
+  }
+
+  private static int part(Matcher timestamp, int group) {
+    return Integer.parseInt(Objects.toString(timestamp.group(group), "0"));
   }
 
   /** Writes UTF-8 and a final 0. A 0 within is followed by FF, which starts no column. */

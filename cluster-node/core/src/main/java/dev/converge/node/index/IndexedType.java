@@ -26,10 +26,14 @@ final class IndexedType {
   private static final int MAX_COPY_BYTES = 4 << 10;
 
   private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int MAX_WARNINGS = 100;
 
   private final List<IndexDefinition> indexes;
   private final @Nullable IndexDefinition anyDeclared;
-  private volatile long warnedAt = System.nanoTime() - WARNING_NANOS;
+
+  // Guarded by this.
+  private long warnedSince = System.nanoTime() - WARNING_NANOS;
+  private int warnings;
 
   /** Groups at least one index, all of the same type. */
   IndexedType(List<IndexDefinition> indexes) {
@@ -116,17 +120,23 @@ final class IndexedType {
     }
   }
 
-  private void warn(String id, String where, Throwable cause) {
+  private synchronized void warn(String id, String where, Throwable cause) {
     long now = System.nanoTime();
-    if (now - warnedAt >= WARNING_NANOS) {
-      warnedAt = now;
+    if (now - warnedSince >= WARNING_NANOS) {
+      warnedSince = now;
+      warnings = 0;
+    }
+    if (warnings < MAX_WARNINGS) {
+      warnings++;
       LOG.warn(
-          "{}/{} is omitted from {} until its next event, a repair or a restart: {}. This is logged"
-              + " at most once a minute for each type",
+          "{}/{} is omitted from {} until its next event, a repair or a restart: {}{}",
           name(),
           id,
           where,
-          cause.toString());
+          cause.toString(),
+          warnings == MAX_WARNINGS
+              ? ". Further entities of this type are not logged for a minute"
+              : "");
     }
   }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.entity.ListType;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.StateReader.Reading;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Counts that are cut short, and files that are ahead of their journal. */
 class IndexFileLimitsTest {
   private static final ReplicaId SELF = new ReplicaId("a", 1);
-  private static final EntityType<?, ?, ?> TYPE = ReadyMadeTypes.with(Map.of()).get(0).type();
+  private static final EntityType<?, ?, ?> TYPE = new ListType().type();
   private static final IndexDefinition INDEX = index();
 
   @TempDir Path folder = Path.of("");

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
-import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.entity.ListType;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The file and its queries against a plain scan. The states are JSON trees. */
 class IndexFileTest {
   private static final ReplicaId SELF = new ReplicaId("a", 1);
-  private static final EntityType<?, ?, ?> TYPE = ReadyMadeTypes.with(Map.of()).get(0).type();
+  private static final EntityType<?, ?, ?> TYPE = new ListType().type();
   private static final IndexDefinition PAIR = index("pair", "a", "b");
   private static final IndexDefinition SINGLE = index("single", "a");
 
@@ -325,7 +325,7 @@ class IndexFileTest {
       assertThat(value(file, "SELECT format || ' ' || replica FROM progress")).isEqualTo("1 a~1");
       assertThat(value(file, "SELECT id FROM definition"))
           .isEqualTo(
-              "%s|single revision %d state %s [\"a\"]"
+              "%s|single revision %d state %s [\"a\"] keys 2"
                   .formatted(TYPE.name(), TYPE.revision(), StoredStates.stateFingerprint(TYPE)));
       assertThat(value(file, "SELECT hex(sort_key) || id FROM entry")).isEqualTo("0000000103x");
       assertThat(value(file, "SELECT hex(key_list) || CAST(state AS TEXT) FROM entity"))

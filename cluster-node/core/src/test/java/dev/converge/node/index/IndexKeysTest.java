@@ -94,13 +94,41 @@ class IndexKeysTest {
   }
 
   @Test
+  void columnsFromOneArrayStayWithTheirElement() {
+    JsonNode state =
+        json(
+            "{'to':['x','y'],'lines':[{'sku':'a','qty':true,'parts':[{'n':'p'},{'n':'q'}]},"
+                + "{'sku':'b','qty':false}]}");
+    assertThat(keys(state, "lines.sku", "lines.qty")).containsExactly("07610003", "07620002");
+    assertThat(keys(state, "lines.parts.n", "lines.sku"))
+        .containsExactly("01076200", "077000076100", "077100076100");
+    assertThat(keys(state, "lines.sku", "to", "lines.qty"))
+        .containsExactly("07610007780003", "07610007790003", "07620007780002", "07620007790002");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2027-01-01T10:00:00+0100",
+        "2027-01-01T10:00:00.000+01",
+        "2027-01-01T04:30-0430",
+        "2027-01-01T09:00:00,0Z",
+        "2027-01-01t09:00:00z",
+        "2027-01-01T09Z"
+      })
+  void everyNotationOfAnOffsetGivesTheSameKey(String time) {
+    assertThat(hex(Json.text(time))).isEqualTo(hex(Json.text("2027-01-01T09:00:00Z")));
+  }
+
+  @Test
   void longKeysAndTooManyCombinationsAreRefused() {
     ObjectNode state = Json.object().put("long", "x".repeat(IndexKeys.MAX_BYTES));
     for (int i = 0; i < 101; i++) {
       state.withArray("many").add(i);
+      state.withArray("more").add(i);
     }
     assertThat(keys(state, "many")).hasSize(101);
-    assertThatIllegalArgumentException().isThrownBy(() -> keys(state, "many", "many"));
+    assertThatIllegalArgumentException().isThrownBy(() -> keys(state, "many", "more"));
     assertThatIllegalArgumentException().isThrownBy(() -> keys(state, "long"));
   }
 

@@ -105,7 +105,7 @@ abstract class ListingCommand extends DataCommand {
           "The result may be incomplete. Entities that are missing from the index, because they"
               + " cannot be read or exceed its limits: "
               + entities
-              + ". To identify the unreadable ones, run converge list with --states.");
+              + ". The node's log names them with the cause; search it for 'is omitted from'.");
     }
   }
 }
