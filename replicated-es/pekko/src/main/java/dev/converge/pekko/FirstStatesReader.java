@@ -162,7 +162,7 @@ final class FirstStatesReader {
           entries.add(unreadable(from, key, FeedPageBuilder.nowhereHosted(entity.type())));
         }
       } catch (RuntimeException e) {
-        if (FeedPageBuilder.isCausedByCode(e)) {
+        if (FeedPageBuilder.isCausedByCode(e) || e instanceof EntityDamagedException) {
           entries.add(unreadable(from, key, String.valueOf(e.getMessage())));
         } else if (at.equals(from)) {
           throw e;

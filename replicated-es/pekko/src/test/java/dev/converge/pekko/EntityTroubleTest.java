@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.pekko.Notes.Append;
+import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -82,6 +84,12 @@ class EntityTroubleTest {
     }
     assertThat(append(again, "b", "goes on")).containsExactly("other", "goes on");
     assertThat(again.entities.status().damaged()).containsKey("notes/a");
+    cluster.settle();
+    FirstStates states = join(again.entities.feed().firstStates("states", 10, "", any -> true));
+    assertThat(states.entries())
+        .satisfiesExactly(
+            damaged -> assertThat(damaged.unreadable()).contains("row 2"),
+            intact -> assertThat(intact.state()).isNotNull());
 
     n2.close();
     RepairReport alone = join(again.entities.repair(Notes.TYPE, "a"));
@@ -95,6 +103,31 @@ class EntityTroubleTest {
     assertThat(report.repaired()).singleElement().asString().contains("row 2").contains("n2");
     assertThat(append(again, "a", "three")).containsExactly("one", "two", "three");
     assertThat(again.entities.status().damaged()).isEmpty();
+
+    // An index that had not followed the repair before a crash still learns of it.
+    again.close();
+    List<String> repaired = new ArrayList<>();
+    cluster
+        .start("n1", Notes.TYPE)
+        .entities
+        .stateReader()
+        .observe(Set.of("notes"), repairsTo(repaired));
+    assertThat(repaired).containsExactly("notes|a");
+  }
+
+  private static StateReader.Observer repairsTo(List<String> keys) {
+    return new StateReader.Observer() {
+      @Override
+      public void stored(String key, StateReader.Reading<?> reading, long position, long bytes) {}
+
+      @Override
+      public void repaired(String key) {
+        keys.add(key);
+      }
+
+      @Override
+      public void replaced() {}
+    };
   }
 
   @Test

@@ -58,6 +58,7 @@ final class Repair {
     List<Copy> copies = new ArrayList<>();
     List<String> lost = new ArrayList<>();
     try {
+      hosting.stateReader().repairing(type.key(id));
       for (DamagedRowException damage : hosting.parts().rows().damaged(type.key(id))) {
         Copy copy = copy(damage);
         if (copy == null) {
@@ -77,7 +78,7 @@ final class Repair {
       }
       LOG.info("repair of {}: repaired {}, lost {}", type.key(id), repaired, lost);
       return new RepairReport(type.name(), id, count(type.key(id)), repaired, lost);
-    } catch (JournalException e) {
+    } catch (JournalException | CompletionException e) {
       throw new EntityUnavailableException("the journal cannot be repaired: " + e.getMessage(), e);
     }
   }

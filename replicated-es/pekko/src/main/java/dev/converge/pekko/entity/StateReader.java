@@ -27,6 +27,7 @@ public final class StateReader {
   private static final Duration LIVE_LIMIT = Duration.ofSeconds(1);
 
   private final EntityRuntime hosting;
+  private final RecentRepairs repairs;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
 
   /**
@@ -59,11 +60,21 @@ public final class StateReader {
 
   StateReader(EntityRuntime hosting) {
     this.hosting = hosting;
+    this.repairs = new RecentRepairs(hosting);
   }
 
-  /** Adds an observer, which is offered the states of these types. */
+  /**
+   * Adds an observer, which is offered the states of these types. It is told of the latest repairs
+   * at once, since its predecessor may have crashed before it handled them. Blocks.
+   */
   public void observe(Set<String> types, Observer observer) {
     observations.add(new Observation(Set.copyOf(types), observer));
+    repairs.keys().forEach(observer::repaired);
+  }
+
+  /** Records that an entity is about to be repaired. Blocks. */
+  void repairing(String key) {
+    repairs.add(key);
   }
 
   /**
