@@ -1,5 +1,5 @@
 // The types of the package's main entry point.
-export type { FileEvent, FileRef } from './files-types.js';
+export type { FileEvent, FileRef, FileUpload } from './files-types.js';
 export * from './index.js';
 export type * from './typed.js';
 export type {

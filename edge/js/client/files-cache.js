@@ -1,5 +1,5 @@
 /** @import { Files } from './files.js' */
-/** @import { FileRow } from './files-types.js' */
+/** @import { CopyRow, FileRow } from './files-types.js' */
 /** @import { FileWorker } from './files-worker.js' */
 /** @import { LazyStore } from './lazy-store.js' */
 /** @import { Tab } from './tab.js' */
@@ -61,10 +61,15 @@ export class FileCache {
     this.#worker = worker;
   }
 
-  /** Returns the time until a failed download is due again. @param {[string, FileRow][]} rows @param {Filter[]} filters */
-  async run(rows, filters) {
+  /**
+   * Returns the time until a failed download is due again.
+   * @param {[string, FileRow][]} rows @param {Filter[]} filters @param {[string, CopyRow][]} copies
+   */
+  async run(rows, filters, copies) {
     const files = this.#files;
-    const evicted = new Set(filesToEvict(rows, files.limit, (row) => files.isReferenced(row) !== false));
+    /** @param {FileRow} row */
+    const isNeeded = (row) => files.isReferenced(row) !== false || copies.some(([, { hash }]) => hash === row.hash);
+    const evicted = new Set(filesToEvict(rows, files.limit, isNeeded));
     if (evicted.size) await this.#worker.change(new Map([...evicted].map((key) => [key, null])));
     const kept = rows.filter(([key]) => !evicted.has(key));
     // A download in advance evicts nothing; otherwise a subscription larger than the cache would never end.

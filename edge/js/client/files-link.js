@@ -1,8 +1,8 @@
 // Transfers of files. They use HTTP requests of their own, so that the sync connection stays free for writes.
-/** @import { FileRow } from './files-types.js' */
+/** @import { FileRow, FileUpload } from './files-types.js' */
 /** @import { Code, CodedError, Json, Named, Options } from './types.js' */
 /** @typedef {CodedError & { problem?: string, offset?: number, after?: number }} FileError */
-/** @typedef {{ offset: number, complete: boolean, safe: boolean }} FileProgress */
+/** @typedef {{ offset: number, size: number, complete: boolean, safe: boolean }} FileProgress */
 import { demand, failure } from './errors.js';
 
 /** The time for which a piece should occupy the network, and so delay a write that follows it. */
@@ -63,19 +63,13 @@ export class FileLink {
    */
   async upload(row, proceed) {
     const token = await this.#token();
-    /** @param {Blob} [piece] @returns {Promise<FileProgress>} */
-    const send = async (piece, offset = 0) => {
-      const headers = { ...token, 'Content-Type': 'application/octet-stream', 'Upload-Offset': `${offset}` };
-      const { body } = await this.#request(row, row.hash, { method: 'PATCH', headers, body: piece });
-      return JSON.parse(await body.text());
-    };
-    let progress = await this.#atAnyGateway(() => send());
+    let progress = await this.#atAnyGateway(() => this.#append(row, token));
     for (let repeats = 0; !progress.complete && proceed(progress.offset); ) {
       const { offset } = progress;
       const piece = row.blob.slice(offset, offset + this.#piece);
       demand(piece.size, `file ${row.hash} is shorter than its reference says`, 'wrong-hash', Error);
       try {
-        progress = await this.#paced(piece.size, () => send(piece, offset));
+        progress = await this.#paced(piece.size, () => this.#append(row, token, piece, offset));
         repeats = 0;
       } catch (thrown) {
         const error = /** @type {FileError} */ (thrown);
@@ -86,6 +80,19 @@ export class FileLink {
       }
     }
     return progress;
+  }
+
+  /** Asks how much of a file a gateway has. @param {FileUpload} file */
+  async progress(file) {
+    const token = await this.#token();
+    return this.#atAnyGateway(() => this.#append(file, token));
+  }
+
+  /** @param {FileUpload} file @param {Record<string, string>} token @param {Blob} [piece] @returns {Promise<FileProgress>} */
+  async #append(file, token, piece, offset = 0) {
+    const headers = { ...token, 'Content-Type': 'application/octet-stream', 'Upload-Offset': `${offset}` };
+    const { body } = await this.#request(file, file.hash, { method: 'PATCH', headers, body: piece });
+    return JSON.parse(await body.text());
   }
 
   /**

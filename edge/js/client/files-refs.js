@@ -13,6 +13,9 @@ const PASSIVE = /^(image\/(?!svg)[\w.-]+|(audio|video)\/[\w.-]+|text\/(plain|csv
 /** @param {Named} entity @param {string} hash */
 export const rowKeyOf = (entity, hash) => `${keyOf(entity)}\0${hash}`;
 
+/** Returns the key of a `CopyRow`, which `Tab.commit` stores. @param {Named} entity @param {string} hash */
+export const copyKeyOf = (entity, hash) => rowKeyOf(entity, `?${hash}`);
+
 /** Returns the name of the field that tells nodes of a reference in a sealed value. @param {FileRef} ref */
 export const markerOf = ({ $file, size }) => `$file:${$file}:${size}`;
 
@@ -64,12 +67,15 @@ export async function hashOfBlob(blob) {
 /**
  * Prepares a file for attaching, and returns its reference and the rows to store with the write.
  * @param {Named} entity @param {Blob & { name?: string }} file @param {boolean} isSealed
+ * @param {number} [limit] the most bytes that nodes take
  */
-export async function prepareFile({ type, id }, file, isSealed) {
+export async function prepareFile({ type, id }, file, isSealed, limit = Infinity) {
   demand(typeof file?.arrayBuffer === 'function', 'a file must be a Blob or a File');
   // A copy, because a File becomes unreadable when the original is changed or deleted.
   const bytes = await file.arrayBuffer();
   const { blob, key } = isSealed ? await encrypt(bytes) : { blob: new Blob([bytes]), key: undefined };
+  const why = `a file must have at most ${limit} bytes, not ${blob.size}; attach a smaller one, or raise converge.files.max-size`;
+  demand(blob.size <= limit, why, 'too-large', RangeError);
   const hash = await hashOfBlob(blob);
   /** @type {FileRef} */
   const ref = {

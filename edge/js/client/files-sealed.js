@@ -12,6 +12,9 @@ export async function writeWithFiles(stored, command, files) {
   return write;
 }
 
+/** @param {object} stored a document */
+const largestFileOf = (stored) => /** @type {{ tab: Tab }} */ (stored).tab.mirror.progress.largestFile;
+
 /**
  * Returns the methods for files of a document with sealed fields. Files of such fields are encrypted on the device.
  * @param {SharedDocument} stored @param {(field: string) => boolean} isSealed
@@ -29,7 +32,7 @@ export function sealedFiles(stored, isSealed, writeFrom) {
     /** @param {string} field @param {Blob} file @returns {Promise<FileRef>} */
     async attach(field, file) {
       if (!isSealed(field)) return stored.attach(field, file);
-      const { ref, rows } = await prepareFile(stored.name, file, true);
+      const { ref, rows } = await prepareFile(stored.name, file, true, largestFileOf(stored));
       await edit(
         [
           { op: 'push', path: [field], value: ref },

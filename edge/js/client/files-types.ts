@@ -14,20 +14,31 @@ export type FileRef = {
   key?: string;
 };
 
-/** The progress of an upload. */
-export interface FileEvent extends Named {
+/** A file that this device has to deliver, and that a majority of the nodes does not have yet. */
+export interface FileUpload extends Named {
   /** The `$file` of the reference. */
   hash: string;
+}
+
+/** The progress of an upload. */
+export interface FileEvent extends FileUpload {
   size: number;
   /** The number of bytes that the gateway has. */
   sent: number;
   /**
    * `sent`: one node has the file. `safe`: a majority has it. `failed`: the device keeps the file and will retry.
-   * `dropped`: the reference was removed, its refused write was dropped, or the entity was erased.
+   * `dropped`: the reference was removed, the upload or its refused write was dropped, or the entity was erased.
    */
   status: 'sending' | 'sent' | 'safe' | 'failed' | 'dropped';
   code?: Code;
   error?: string;
+}
+
+/** The row of a reference that was written without its content. It becomes a `FileRow` once the device has that. */
+export interface CopyRow extends FileUpload {
+  blob?: undefined;
+  isUnsent: true;
+  used: number;
 }
 
 /** A file in the local database. */

@@ -1,5 +1,5 @@
 /** @import { Files } from './files.js' */
-/** @import { FileRow } from './files-types.js' */
+/** @import { CopyRow, FileRow } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
 /** @import { Filter, Json } from './types.js' */
 import { FileCache } from './files-cache.js';
@@ -56,8 +56,8 @@ export class FileWorker {
     const cache = new FileCache(tab, files, this);
     this.#tab = tab;
     this.#leader = tab.leader;
-    this.#wakeUploads = this.#repeat((rows) => uploads.run(rows));
-    this.#wakeCache = this.#repeat((rows, filters) => cache.run(rows, filters));
+    this.#wakeUploads = this.#repeat((rows, _, copies) => uploads.run(rows, copies));
+    this.#wakeCache = this.#repeat((rows, filters, copies) => cache.run(rows, filters, copies));
     let wasOnline = this.isOnline();
     const wake = () => {
       if (this.isOnline() && !wasOnline) uploads.hurry();
@@ -65,14 +65,18 @@ export class FileWorker {
       this.#wakeUploads(UPLOAD_DELAY);
       this.#wakeCache(CACHE_DELAY);
     };
-    const stops = [tab.on('change', wake), tab.on('status', wake)];
+    const stops = [
+      tab.on('change', wake),
+      tab.on('status', wake),
+      tab.on('file', (event) => event.status === 'dropped' && uploads.forget(event)),
+    ];
     signal.addEventListener('abort', () => {
       for (const stop of stops) stop();
     });
     tab.closed.signal.addEventListener('abort', () => this.#ended.abort(), { signal });
   }
 
-  /** @param {(rows: [string, FileRow][], filters: Filter[]) => Promise<number>} task */
+  /** @param {(rows: [string, FileRow][], filters: Filter[], copies: [string, CopyRow][]) => Promise<number>} task */
   #repeat(task) {
     const run = async () => {
       const all = this.isCurrent() ? [...(await this.#load())] : [];
@@ -81,6 +85,7 @@ export class FileWorker {
       return task(
         all.filter(([, { blob }]) => blob),
         filters,
+        all.filter(([, { blob, isUnsent }]) => isUnsent && !blob),
       );
     };
     return repeated(run, this.#tab.settings.every, this.#ended.signal);

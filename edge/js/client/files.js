@@ -1,10 +1,10 @@
 // Attachments. The client loads this module when files are first used.
-/** @import { FileRef, FileRow } from './files-types.js' */
+/** @import { FileRef, FileRow, FileUpload } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
 /** @import { Filter, Named } from './types.js' */
 import { demand, storageFailure } from './errors.js';
 import { FileLink } from './files-link.js';
-import { checkRef, contentOfFile, hashOfBlob, prepareFile, referencesOf, rowKeyOf } from './files-refs.js';
+import { checkRef, contentOfFile, copyKeyOf, hashOfBlob, prepareFile, referencesOf, rowKeyOf } from './files-refs.js';
 import { FileWorker } from './files-worker.js';
 import { stringify } from './json.js';
 import { keyOf } from './queue.js';
@@ -59,7 +59,7 @@ export class Files {
   /** @param {Named} entity @param {string} field @param {Blob} file */
   async attach(entity, field, file) {
     this.#demandStorage();
-    const { ref, rows } = await prepareFile(entity, file, false);
+    const { ref, rows } = await prepareFile(entity, file, false, this.#tab.mirror.progress.largestFile);
     await this.#tab.writer.write(entity, { command: 'edit', edits: [{ op: 'push', path: [field], value: ref }] }, rows);
     this.#tab.announce('files', undefined);
     return ref;
@@ -70,6 +70,18 @@ export class Files {
     checkRef(ref);
     const value = ref.id === undefined ? ref : { id: ref.id };
     return this.#tab.writer.write(entity, { command: 'edit', edits: [{ op: 'pull', path: [field], value }] });
+  }
+
+  /** Gives up an upload. @param {FileUpload} upload */
+  async drop({ type, id, hash }) {
+    const tab = this.#tab;
+    const keys = [rowKeyOf({ type, id }, hash), copyKeyOf({ type, id }, hash)];
+    const rows = await tab.store.files?.(rowKeyOf({ type, id }, ''));
+    const unsent = rows?.filter(([key, row]) => row.isUnsent && keys.includes(key)) ?? [];
+    if (!unsent.length) return;
+    await tab.commit({ files: new Map(unsent.map(([key]) => [key, null])) });
+    tab.announce('files', undefined);
+    tab.announce('file', { type, id, hash, size: unsent.at(0)?.[1].blob?.size ?? 0, sent: 0, status: 'dropped' });
   }
 
   /** @param {Named} entity @param {FileRef} ref @param {{ signal?: AbortSignal }} [options] */
@@ -91,9 +103,18 @@ export class Files {
     /** @type {FileRow | undefined} */
     const row = rows?.[0]?.[1];
     if (row && (row.isUnsent || Date.now() - row.used < HOUR)) return row.blob;
+    const original = !row && (await this.#original(entity, hash));
+    if (original) return original;
     const blob = row?.blob ?? (await this.download(entity, hash, size));
     if (await this.cache(entity, hash, blob)) tab.announce('files', undefined);
     return blob;
+  }
+
+  /** Returns the device's content for a copied reference that the leader has not taken up yet. @param {Named} entity @param {string} hash @returns {Promise<Blob | undefined>} */
+  async #original(entity, hash) {
+    const { store } = this.#tab;
+    const rows = (await store.files?.(copyKeyOf(entity, hash)))?.length ? await store.files?.('') : [];
+    return rows?.find(([, row]) => row.hash === hash && row.blob)?.[1].blob;
   }
 
   /** Downloads and verifies a file. @param {Named} entity @param {string} hash @param {number} size */
@@ -143,7 +164,7 @@ export class Files {
     }
   }
 
-  /** Tells whether the local view references a file; undefined if this tab does not have the view. @param {FileRow} row */
+  /** Tells whether the local view references a file; undefined if this tab does not have the view. @param {FileUpload} row */
   isReferenced(row) {
     const { mirror, leader } = this.#tab;
     if (!mirror.models.has(row.type)) return undefined;

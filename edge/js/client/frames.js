@@ -158,7 +158,7 @@ const FRAMES = {
     now: number,
     types: object,
     want: filters,
-    limits: shape({ items: number, item: number, message: number }),
+    limits: shape({ items: number, item: number, message: number, file: maybeNumber }),
     remember: number,
     can: words,
     denied: filters,

@@ -90,7 +90,7 @@ export function takeWelcome(ledger, session) {
   const before = ledger.progress.versions ?? {};
   const versions = { ...before, ...Object.fromEntries(Object.keys(types).map((type) => [type, types[type][1]])) };
   ledger.reload((type) => emptied.has(type) || (own(before, type) ?? versions[type]) !== versions[type]);
-  ledger.advance({ user, versions, largest: limits.item });
+  ledger.advance({ user, versions, largest: limits.item, largestFile: limits.file });
   if (isSubject) ledger.advance({ subject: user });
 }
 

@@ -1,12 +1,14 @@
 /** @import { Events, Filter, Json, JsonObject, Options, Query, Row, SetAside, Status, SyncResult, Write } from './types.js' */
+/** @import { FileUpload } from './files-types.js' */
 /** @import { DocumentsOf, Opened, Schemas } from './typed.js' */
 import { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';
 import { demand, demandNoMore, failure, guarded, storageFailure } from './errors.js';
 import { once } from './events.js';
 import { deviceName, filter } from './frames.js';
-import { isEqual, isObject, plain } from './json.js';
+import { isEqual, isObject, plain, stringify } from './json.js';
+import { moment } from './leader.js';
 import { includes, planOf } from './query.js';
-import { lacksVerdict } from './queue.js';
+import { lacksVerdict, newWrite } from './queue.js';
 import { isSameList, Snapshots } from './snapshots.js';
 import { Store } from './store.js';
 import { randomName, Tab, tabs } from './tab.js';
@@ -198,13 +200,13 @@ export class EdgeClient {
   }
 
   /**
-   * Tells whether a subscription that includes all matches of a query has finished its first load. Until then, an
-   * empty result does not mean that nothing matches. A `change` event follows each change of the answer.
+   * Tells whether a subscription that includes all matches of a query has loaded, for all of the user's groups. Until
+   * then, an empty result does not mean that nothing matches. A `change` event follows each change of the answer.
    * @param {Query} query
    */
   isComplete(query) {
     const plan = planOf(query);
-    return this.#tab.mirror.progress.areas.some((area) => !area.listings && includes(area.filter, plan));
+    return this.#tab.mirror.hasListed((filter) => includes(filter, plan));
   }
 
   /**
@@ -329,9 +331,26 @@ export class EdgeClient {
     await this.#tab.call('resume', true);
   }
 
+  /** Lists the files that a majority of the nodes does not have yet. @returns {Promise<FileUpload[]>} */
+  async uploads() {
+    this.#tab.closed.signal.throwIfAborted();
+    await Promise.allSettled([this.#tab.writer.saved]);
+    const rows = await this.#tab.store.files?.('').catch((error) => Promise.reject(storageFailure(error)));
+    return (rows ?? []).flatMap(([, { type, id, hash, isUnsent }]) => (isUnsent ? { type, id, hash } : []));
+  }
+
   /**
-   * Deletes the database and closes the clients in all tabs. Returns the writes that had not reached the status `safe`
-   * and may be lost. If `ifSent` is set and there are such writes, rejects with `unsent` and deletes nothing.
+   * Abandons an upload and deletes the device's copy of the file. Its reference stays; `detach` removes both.
+   * @param {FileUpload} upload
+   */
+  async dropUpload(upload) {
+    await (await this.#tab.files()).drop(upload).catch((error) => Promise.reject(storageFailure(error)));
+  }
+
+  /**
+   * Deletes the database, and closes and empties the clients in all tabs. Returns the writes that had not reached the
+   * status `safe` and may be lost, and one with the command `~file` for each unsent file whose reference had. If
+   * `ifSent` is set and the result would not be empty, rejects with `unsent` and deletes nothing.
    * @param {{ ifSent?: boolean }} options @returns {Promise<Write[]>}
    */
   async signOut({ ifSent, ...others } = {}) {
@@ -339,10 +358,17 @@ export class EdgeClient {
     demandNoMore(others);
     await Promise.allSettled([tab.writer.saved]);
     tab.closed.signal.throwIfAborted();
-    const hasUnsentFiles = ifSent && (await tab.store.files?.(''))?.some(([, row]) => row.isUnsent);
-    demand(!hasUnsentFiles, 'files are unsent; sync or detach them first', 'unsent', Error);
+    const files = await this.uploads();
+    demand(!(ifSent && files.length), 'files are unsent; sync, or call dropUpload first', 'unsent', Error);
     const unsent = await tab.store.wipe(!ifSent).catch((error) => Promise.reject(storageFailure(error)));
-    tab.close('the user has signed out');
+    tab.signedOut();
+    for (const { type, id, hash } of files) {
+      if (unsent.some((write) => write.type === type && write.id === id && stringify(write.command).includes(hash)))
+        continue;
+      unsent.push(
+        newWrite({ type, id, name: '', seen: '', version: 1, command: { command: '~file', $file: hash } }, moment()),
+      );
+    }
     return unsent;
   }
 

@@ -257,7 +257,8 @@ export class Lazy {
   watch(plan, listener) {
     const { mirror } = this.#tab;
     const table = mirror.table(plan.type);
-    const find = () => this.#find(plan).catch((error) => void this.#report(error));
+    const find = () =>
+      this.#find(plan).catch((error) => (this.#tab.status.isSignedOut ? [] : void this.#report(error)));
     const watch = new LazyWatch(plan, find, listener);
     /** @param {Changes} changes */
     const follow = (changes) => {

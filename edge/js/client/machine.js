@@ -329,6 +329,11 @@ export class Machine {
     /** @type {JsonObject[]} */
     const items = isOvertaken || (access && !advances) ? [] : changes.items;
     if (advances && isGoverned(session) && (access || items.some((item) => item.gone))) session.fence = this.counter;
+    if (
+      advances &&
+      (!more || access?.groups.some((/** @type {string} */ it) => !ledger.progress.access?.groups.includes(it)))
+    )
+      ledger.advance({ isGrowing: more || undefined });
     if (advances && access) {
       session.held.clear();
       takeAccess(ledger, access, items);

@@ -1,5 +1,5 @@
 // The client loads this module only where there is no IndexedDB.
-/** @import { Change, Confirmed, Head, Json, Options, Storage, Write } from './types.js' */
+/** @import { Change, Confirmed, Head, Json, OnClose, Options, Storage, Write } from './types.js' */
 import { demand } from './errors.js';
 import { MemoryLocks, newChannelClass } from './memory-tabs.js';
 import { claimed, isPurged, unsentOf } from './store.js';
@@ -13,7 +13,7 @@ class Database {
   states = new Map();
   /** @type {Map<string, Json>} */
   files = new Map();
-  /** @type {Map<MemoryStore, (() => void) | undefined>} the open stores, each with the function that closes its client */
+  /** @type {Map<MemoryStore, OnClose | undefined>} the open stores, each with the function that closes its client */
   users = new Map();
 }
 
@@ -37,7 +37,7 @@ export class MemoryStore {
     return /** @type {Database} */ (databases.get(this));
   }
 
-  /** @param {string} device @param {string} [owner] @param {() => void} [onClose] */
+  /** @param {string} device @param {string} [owner] @param {OnClose} [onClose] */
   async open(device, owner, onClose) {
     const database = this.#database;
     demand(!database.users.has(this), 'the store is in use by another client; close it first', 'in-use', Error);
@@ -89,7 +89,7 @@ export class MemoryStore {
     const unsent = unsentOf([...database.writes.values()], force);
     database.head = undefined;
     for (const table of [database.writes, database.states, database.files]) table.clear();
-    for (const [store, onClose] of database.users) if (store !== this) onClose?.();
+    for (const [store, onClose] of database.users) if (store !== this) onClose?.({ newVersion: null });
     return unsent;
   }
 

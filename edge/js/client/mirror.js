@@ -1,6 +1,6 @@
 /** @import { Indexes } from './indexes.js' */
 /** @import { Lazy } from './lazy.js' */
-/** @import { Change, Command, Confirmed, Contents, Json, Model, Named, Progress, View, Write } from './types.js' */
+/** @import { Change, Command, Confirmed, Contents, Filter, Json, Model, Named, Progress, View, Write } from './types.js' */
 import { demand } from './errors.js';
 import { frozen, isEqual } from './json.js';
 import { hasPrefixOf } from './ledger.js';
@@ -82,7 +82,7 @@ export class Mirror {
   #apply({ added = [], writes, states, progress }) {
     this.revision++;
     // Queries may have become complete or incomplete.
-    if (progress && !isEqual(progress.areas, this.progress.areas))
+    if (progress && (progress.isGrowing !== this.progress.isGrowing || !isEqual(progress.areas, this.progress.areas)))
       for (const { filter } of [...progress.areas, ...this.progress.areas]) this.onChange(filter.type);
     this.progress = progress ?? this.progress;
     for (const write of added) {
@@ -142,12 +142,15 @@ export class Mirror {
     return { ...view, value, pending: view.pending + writes };
   }
 
+  /** Tells whether all entities of a subscription that passes a test have come. @param {(filter: Filter) => boolean} test */
+  hasListed(test) {
+    return !this.progress.isGrowing && this.progress.areas.some((it) => !it.listings && test(it.filter));
+  }
+
   /** Tells whether a view rests on a state, on a listing that lacks the entity, or on the device's own writes. @param {Named} entity */
   isKnown(entity, countsOwn = true) {
     const { isLoaded, pending, code } = this.view(entity);
-    const isListed = this.progress.areas.some(
-      (it) => !it.listings && !it.filter.where && hasPrefixOf(it.filter, entity),
-    );
+    const isListed = this.hasListed((filter) => !filter.where && hasPrefixOf(filter, entity));
     return isLoaded || (countsOwn && pending > 0) || (isListed && !code && !this.lazy?.lacks(entity));
   }
 

@@ -1,4 +1,4 @@
-/** @import { Change, Confirmed, Contents, Head, Json, Options, Storage, Write } from './types.js' */
+/** @import { Change, Confirmed, Contents, Head, Json, OnClose, Options, Storage, Write } from './types.js' */
 import { demand } from './errors.js';
 
 const STORES = ['sync_metadata', 'sync_queue', 'local_data'];
@@ -50,7 +50,7 @@ export class Store {
     this.durability = durability;
   }
 
-  /** @param {string} device @param {string | undefined} owner @param {() => void} onClose */
+  /** @param {string} device @param {string | undefined} owner @param {OnClose} onClose */
   async open(device, owner, onClose) {
     this.#database = await this.connect();
     this.#database.onversionchange = this.#database.onclose = onClose;

@@ -2,6 +2,7 @@
 import { Election } from './election.js';
 import { failure, storageFailure } from './errors.js';
 import { Emitter, once } from './events.js';
+import { stringify } from './json.js';
 import { Leader } from './leader.js';
 import { Mirror } from './mirror.js';
 import { modelsOf } from './models.js';
@@ -75,7 +76,9 @@ export class Tab extends Emitter {
 
   /** @param {string} device the name for a new database */
   async start(device) {
-    await this.store.open(device, this.options.user, () => this.close('the database was deleted or upgraded'));
+    await this.store.open(device, this.options.user, (event) =>
+      event?.newVersion === null ? this.signedOut() : this.close('the database was deleted or upgraded'),
+    );
     if (this.#election.name) {
       this.#channel = new (this.options.BroadcastChannel ?? BroadcastChannel)(this.#election.name);
       this.#channel.onmessage = ({ data }) => {
@@ -169,9 +172,36 @@ export class Tab extends Emitter {
   async commit(change, term) {
     const { lazy } = this.mirror;
     if (lazy) await lazy.prepare(change);
+    const hasCopies = this.#noteCopies(change);
     const revision = await this.store.commit(change, term);
     this.#post({ kind: 'commit', revision, change: { ...change, files: undefined } });
     lazy?.shed(change);
+    if (hasCopies) this.announce('files', undefined);
+  }
+
+  /**
+   * Adds a row for each new reference that comes without its file, so that the leader supplies the content. This does
+   * not use the module for files, which may fail to load offline.
+   * @param {Change} change
+   */
+  #noteCopies(change) {
+    let hasCopies = false;
+    for (const { type, id, command, at } of (this.store.files && change.added) || []) {
+      const key = keyOf({ type, id });
+      for (const [, hash = ''] of stringify(command).matchAll(/"\$file(?:":"|:)([0-9a-f]{64})/g)) {
+        if (change.files?.has(`${key}\0${hash}`) || stringify(this.mirror.states.get(key)?.state ?? 0).includes(hash))
+          continue;
+        change.files = (change.files ?? new Map()).set(`${key}\0?${hash}`, {
+          type,
+          id,
+          hash,
+          isUnsent: true,
+          used: at,
+        });
+        hasCopies = true;
+      }
+    }
+    return hasCopies;
   }
 
   /** Keeps an entity up to date until the returned function is called. @param {Named} entity */
@@ -278,15 +308,24 @@ export class Tab extends Emitter {
     this.#election.withdraw();
   }
 
-  /** @param {string} error */
-  close(error) {
+  /** Closes the tab and empties its views, after this tab or another one has deleted the database. */
+  signedOut() {
+    // No read or broadcast that is still in flight has a later revision, so none brings data back.
+    const head = { device: '', revision: Infinity, seq: Infinity, progress: { areas: [], lastSync: 0 } };
+    this.mirror.reset({ head, writes: [], states: [] });
+    this.close('the user has signed out', { isSignedOut: true });
+    this.emit('peers', { peers: [] });
+  }
+
+  /** @param {string} error @param {Partial<Status>} [details] */
+  close(error, details) {
     if (this.closed.signal.aborted) return;
     this.#depart();
     this.closed.abort(failure('closed', error));
     this.#channel?.close();
     this.store.close();
     this.#rejectCalls(this.closed.signal.reason);
-    this.status = { phase: 'stopped', code: 'closed', error };
+    this.status = { phase: 'stopped', code: 'closed', error, ...details };
     this.emit('status', this.status);
   }
 }

@@ -325,6 +325,10 @@ export interface Progress {
   versions?: Record<string, number>;
   /** The bytes of the largest command that the last gateway took. */
   largest?: number;
+  /** The bytes of the largest file that it took. */
+  largestFile?: number;
+  /** True while the entities of a group that the user has gained are being listed. */
+  isGrowing?: boolean;
   access?: Access;
 }
 
@@ -358,12 +362,15 @@ export interface Contents {
   states: Confirmed[];
 }
 
+/** Closes a client whose database is gone. As in `IDBVersionChangeEvent`, a `newVersion` of null means a deletion. */
+export type OnClose = (event?: Json) => void;
+
 /** A device's database. */
 export interface Storage {
   /** The database name. Set only if tabs share the database. */
   name?: string;
   /** Opens the database and creates it if necessary. Rejects if it belongs to a different owner. */
-  open(device: string, owner: string | undefined, onClose: () => void): Promise<void>;
+  open(device: string, owner: string | undefined, onClose: OnClose): Promise<void>;
   /**
    * Loads all contents. If `term` is given, also fences off previous leaders. May omit the writes and states if the
    * database is still at `revision`.
@@ -491,6 +498,8 @@ export interface Status {
   transport?: 'websocket' | 'http';
   /** True while the leader tab is in the background. */
   isHidden?: boolean;
+  /** True, with the code `closed`, if this tab or another one has signed out. All views are empty then. */
+  isSignedOut?: boolean;
 }
 
 export interface Traffic {

@@ -52,7 +52,8 @@ export function useFile(handle, ref) {
     };
     let { session } = client.status;
     const stop = client.on('status', (status) => {
-      if (timer && status.session && status.session !== session) load();
+      if (status.isSignedOut) URL.revokeObjectURL(url);
+      if (status.isSignedOut || (timer && status.session && status.session !== session)) load();
       session = status.session;
     });
     load();

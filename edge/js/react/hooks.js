@@ -1,6 +1,6 @@
 /** @import { Entity } from '../client/entities.js' */
 /** @import { EdgeClient } from '../client/index.js' */
-/** @import { Json, Query, Write } from '../client/types.js' */
+/** @import { Json, Query, Row, Write } from '../client/types.js' */
 /** @import { DocumentOf, Presence, QueryOf, QueryResult, TypeName } from './types.js' */
 import { useEffect, useMemo, useRef, useState } from 'react';
 import { useEdgeClient } from './provider.js';
@@ -29,7 +29,13 @@ function useByContent(value) {
 export function useQuery(query) {
   const client = useEdgeClient();
   const stable = /** @type {Query | undefined} */ (useByContent(query));
-  return /** @type {QueryResult<N>} */ (useSource(useMemo(() => querySource(client, stable), [client, stable])));
+  // A list that grows as it scrolls must keep its rows. Those of any other query could be wrong.
+  const shown = useMemo(() => ({ rows: /** @type {readonly Row[]} */ ([]) }), [client, keyOf({ ...query, limit: 0 })]);
+  const result = useSource(useMemo(() => querySource(client, stable, shown.rows), [client, stable, shown]));
+  useEffect(() => {
+    shown.rows = result.rows;
+  }, [shown, result]);
+  return /** @type {QueryResult<N>} */ (result);
 }
 
 /**

@@ -11,8 +11,12 @@ const NO_RESULT = Object.freeze({ rows: Object.freeze([]), isComplete: false });
 const stable = (last, rows, isComplete) =>
   rows === last.rows && isComplete === last.isComplete ? last : { rows, isComplete };
 
-/** @param {EdgeClient} client @param {Query | undefined} query @returns {Source<Result>} */
-export function querySource(client, query) {
+/**
+ * @param {EdgeClient} client @param {Query | undefined} query
+ * @param {Result['rows']} [known] the first rows of the result, to show until a lazy type has been read
+ * @returns {Source<Result>}
+ */
+export function querySource(client, query, known) {
   if (!query) return { subscribe: () => () => {}, read: () => NO_RESULT };
   /** @type {Result} */
   let last;
@@ -20,7 +24,7 @@ export function querySource(client, query) {
     last = { rows: client.query(query), isComplete: client.isComplete(query) };
   } catch (error) {
     if (/** @type {CodedError} */ (error).code !== 'lazy-type') throw error;
-    return lazySource(client, query);
+    return lazySource(client, query, known);
   }
   return {
     // The watch keeps the result up to date incrementally; the event also covers `isComplete`.
@@ -35,10 +39,10 @@ export function querySource(client, query) {
 /**
  * The rows of a lazy type come from the disk, after the first load has ended. Until they have caught up, the result
  * must not claim to be complete.
- * @param {EdgeClient} client @param {Query} query @returns {Source<Result>}
+ * @param {EdgeClient} client @param {Query} query @param {Result['rows']} [known] @returns {Source<Result>}
  */
-function lazySource(client, query) {
-  let last = NO_RESULT;
+function lazySource(client, query, known) {
+  let last = known?.length ? { rows: known.slice(0, query.limit), isComplete: false } : NO_RESULT;
   let hasCaughtUp = client.isComplete(query);
   /** @type {Row[] | undefined} */
   let rows;

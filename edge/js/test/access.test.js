@@ -49,6 +49,24 @@ test('a lost group takes its states, completed writes and cached files from the 
   );
 });
 
+test('a query is incomplete from the gain of a group until its entities have loaded', async (t) => {
+  const { world, cluster, client } = await ruled(t);
+  for (let n = 0; n < 10; n++) cluster.change(`new-${n}`, { readers: ['c'] });
+  await world.pass(1000);
+  const query = { type: 'tags' };
+  /** @type {string[]} */
+  const seen = [];
+  client.on('change', () => seen.push(`${client.count(query)} ${client.isComplete(query)}`));
+  cluster.groups = ['a', 'b', 'c'];
+  cluster.replicate();
+  await world.pass(5000);
+  assert.deepEqual([...new Set(seen)], ['6 false', '10 false', '12 true']);
+
+  for (let n = 0; n < 10; n++) cluster.change(`new-${n}`, { tag: 'changed' });
+  await world.pass(5000);
+  assert.deepEqual([...new Set(seen.slice(seen.indexOf('12 true')))], ['12 true']);
+});
+
 test('a watched entity that is reassigned becomes empty, and comes back', async (t) => {
   const { world, cluster, client, removed } = await ruled(t);
   const mine = client.entity('tags', 'mine');

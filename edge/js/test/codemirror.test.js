@@ -59,6 +59,17 @@ test('a remote edit among equal characters leaves the caret at its character', a
   assert.equal(view.state.selection.main.head, 3);
 });
 
+test('a sign-out empties the editor and removes the cursors of others', async (t) => {
+  const { ada, bob, view } = await setUp(t, 'secret');
+  const other = editorOf(t, bob, { name: 'bob' });
+  await shows(other, 'secret');
+  other.dispatch({ selection: { anchor: 2 } });
+  await eventually(() => view.dom.textContent?.includes('bob'), true);
+  await ada.signOut();
+  await shows(view, '');
+  await eventually(() => view.dom.textContent?.includes('bob'), false);
+});
+
 test('undo takes back only local edits, on all devices', async (t) => {
   const { remote, view } = await setUp(t, 'one');
   assert.equal(undoDepth(view.state), 0);

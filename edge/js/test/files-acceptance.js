@@ -1,10 +1,11 @@
-// Attachments against a real node. `AttachmentsOnDevicesTest` runs this, with a quota of 1 MiB for each entity.
+// Attachments against a real node. `AttachmentsOnDevicesTest` runs this, with a quota of 1 MiB for each entity,
+// and files of at most 2 MiB.
 /** @import { TestContext } from 'node:test' */
 /** @import { FileEvent } from '../client/files-types.js' */
 /** @import { Options } from '../client/types.js' */
 import 'fake-indexeddb/auto';
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import { EdgeClient } from '../client/index.js';
 import { MemoryDevice, MemoryStore } from '../client/memory.js';
@@ -79,6 +80,82 @@ test('a file over the quota stays on the device until it is detached', async (t)
   await profile.detach('photos', ref);
   await reaches('dropped');
   assert.deepEqual(await hashes(), []);
+});
+
+test('an upload that cannot finish is listed, can be dropped, and is reported by a sign-out', async (t) => {
+  const id = randomUUID();
+  const { client, reaches } = await openDevice(t);
+  const profile = client.document('profile', id);
+  const first = await profile.attach('photos', new Blob([new Uint8Array(1_100_000)]));
+  const second = await profile.attach('photos', new Blob([new Uint8Array(1_100_001)]));
+  await eventually(() => client.queue().every(({ status }) => status === 'safe'), true);
+  const upload = { type: 'profile', id, hash: first.$file };
+  assert.deepEqual(
+    (await client.uploads()).find(({ hash }) => hash === first.$file),
+    upload,
+  );
+
+  await client.dropUpload(upload);
+  await reaches('dropped');
+  const lost = (await client.signOut()).map(({ type, id, command }) => ({ type, id, command }));
+  assert.deepEqual(lost, [{ type: 'profile', id, command: { command: '~file', $file: second.$file } }]);
+});
+
+test('attach rejects a file above the limit of the nodes, also offline after a restart', async (t) => {
+  const store = new MemoryStore();
+  const { client } = await openDevice(t, { store });
+  await client.want({ type: 'profile', ids: [randomUUID()] });
+  await client.sync();
+  await client.close();
+  const offline = (await openDevice(t, { store, paused: true })).client;
+  const profile = offline.document('profile', randomUUID());
+  const sealing = new Sealing(['*'], [{ id: 'one', key: new Uint8Array(32).fill(7) }]);
+  await assert.rejects(profile.attach('photos', new Blob([new Uint8Array((2 << 20) + 1)])), { code: 'too-large' });
+  const largest = new Blob([new Uint8Array(2 << 20)]);
+  await assert.rejects(sealing.document(profile).attach('scans', largest), { code: 'too-large' });
+  assert.deepEqual([offline.queue(), await offline.uploads()], [[], []]);
+  await profile.attach('photos', largest);
+});
+
+test('a file that is moved to another document offline arrives there', async (t) => {
+  const [from, to] = [randomUUID(), randomUUID()];
+  const { client, reaches } = await openDevice(t);
+  const ref = await client.document('profile', from).attach('photos', new Blob(['receipt']));
+  await reaches('safe');
+  await client.pause();
+  await client.document('profile', to).replace(client.document('profile', from).view().value.fields);
+  await client.document('profile', from).delete();
+  await client.resume();
+  await eventually(async () => (await fileAtNode(to, ref.$file)).text(), 'receipt');
+  await eventually(() => client.uploads(), []);
+});
+
+for (const lazy of [[], ['profile']])
+  test(`a device downloads a file for its copy, with the lazy types [${lazy}]`, async (t) => {
+    const [from, to] = [randomUUID(), randomUUID()];
+    const author = await openDevice(t);
+    const ref = await author.client.document('profile', from).attach('photos', new Blob([from]));
+    await author.reaches('safe');
+    const { client } = await openDevice(t, { ...new MemoryDevice().options(), store: undefined, name: to, lazy });
+    await client.want({ type: 'profile', prefix: from });
+    await client.sync();
+    const [original] = await client.find({ type: 'profile', prefix: from });
+    await client.document('profile', to).replace(original?.value.fields);
+    await eventually(async () => (await fileAtNode(to, ref.$file)).text(), from);
+  });
+
+test('a reference without a source fails visibly, until its content comes from elsewhere', async (t) => {
+  const id = randomUUID();
+  const hash = createHash('sha256').update(id).digest('hex');
+  const { client, events, reaches } = await openDevice(t, { settings: { ...settings, longestBackoff: 20 } });
+  await client.document('profile', id).patch({ photo: { $file: hash, size: id.length } });
+  await reaches('failed');
+  assert.deepEqual([events[0]?.code, events[0]?.size], ['file-missing', id.length]);
+  assert.deepEqual(await client.uploads(), [{ type: 'profile', id, hash }]);
+
+  const upload = { method: 'PATCH', headers: { 'Upload-Offset': '0' }, body: new Blob([id]) };
+  await fetch(`${NODE}/v1/entities/profile/${id}/files/${hash}`, upload);
+  await eventually(() => client.uploads(), []);
 });
 
 test('wanted files arrive in advance, and leave with their reference or their entity', async (t) => {

@@ -115,6 +115,56 @@ test('useQuery reads a lazy type from the disk, and is complete only with its ro
   assert.ok(results.every(({ rows, isComplete }) => rows.length || !isComplete));
 });
 
+/** Opens two tabs whose jobs `a`, `b` and `c` are on disk. @param {TestContext} t @param {string[]} lazy */
+async function twoTabs(t, lazy) {
+  const gateway = new MemoryGateway(t);
+  Object.assign(globalThis, { indexedDB, IDBKeyRange });
+  t.after(() => Reflect.deleteProperty(globalThis, 'indexedDB'));
+  const { locks, BroadcastChannel } = new MemoryDevice().options();
+  const options = { name: t.name, locks, BroadcastChannel, lazy };
+  const first = await gateway.open(options);
+  await first.want({ type: 'job' });
+  for (const id of 'abc') await first.document('job', id).patch({ title: 'secret' });
+  await first.sync();
+  return { first, second: await gateway.open(options) };
+}
+
+test('useQuery keeps the rows of a lazy type while only its limit changes', async (t) => {
+  const { first } = await twoTabs(t, ['job']);
+  const { now, results, render } = mount(t, first, (query) => useQuery({ type: 'job', ...query }), {
+    limit: 2,
+    prefix: '',
+  });
+  await eventually(() => idsOf(now()), ['ab', true]);
+  results.length = 0;
+  render({ limit: 3, prefix: '' });
+  assert.deepEqual(idsOf(now()), ['ab', false]);
+  await eventually(() => idsOf(now()), ['abc', true]);
+  render({ limit: 1, prefix: '' });
+  assert.deepEqual(idsOf(now()), ['a', false]);
+  assert.ok(results.every(({ rows }) => rows.length));
+  render({ limit: 1, prefix: 'c' });
+  assert.deepEqual(idsOf(now()), ['', false]);
+});
+
+for (const lazy of [[], ['job']])
+  test(`a sign-out empties the views of all tabs, with the lazy types [${lazy}]`, async (t) => {
+    const { first, second } = await twoTabs(t, lazy);
+    await first.pause();
+    const photo = await first.document('job', 'a').attach('photos', new Blob(['photo']));
+    const screens = [first, second].map((client) =>
+      mount(t, client, () => {
+        const [view, job] = useDocument('job', 'a');
+        const [{ rows }, queue, file] = [useQuery({ type: 'job' }), useQueue(), useFile(job, photo)];
+        return [rows.length, view.value.fields.title, queue.length > 0, file.status, useStatus().isSignedOut];
+      }),
+    );
+    for (const { now } of screens) await eventually(now, [3, 'secret', true, 'ready', undefined]);
+    await first.signOut();
+    for (const { now } of screens) await eventually(now, [0, undefined, false, 'failed', true]);
+    assert.equal(second.status.code, 'closed');
+  });
+
 test('useDocument syncs a document while it is mounted, and shows a write within its event', async (t) => {
   const gateway = new MemoryGateway(t);
   const [ada, bob] = [await gateway.open({ keepUsed: false }), await gateway.open()];

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.node.files.FileService;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.sync.Edge;
@@ -14,7 +15,7 @@ final class EdgeWiring {
   final UserGroups groups;
   final Optional<Edge> edge;
 
-  EdgeWiring(NodeBase node, AccessRules rules, Entities entities, boolean hasFiles) {
+  EdgeWiring(NodeBase node, AccessRules rules, Entities entities, Optional<FileService> files) {
     groups =
         new UserGroups(
             node.config(),
@@ -38,7 +39,7 @@ final class EdgeWiring {
                     node.system().executionContext()::execute,
                     node.ended(),
                     groups,
-                    hasFiles,
+                    files.stream().mapToLong(it -> it.settings().maxSize()).findFirst(),
                     node.setup().wallMillis()))
             : Optional.empty();
     edge.ifPresent(gateway -> node.parts().add("edge", gateway::close));

@@ -364,7 +364,7 @@ final class NodeWiring {
       requireSameLayout();
       return new Departure(config.drainTime(), Optional.empty(), lastRows);
     }
-    EdgeWiring devices = new EdgeWiring(base, rules, entities, files.isPresent());
+    EdgeWiring devices = new EdgeWiring(base, rules, entities, files);
     UserGroups groups = devices.groups;
     Optional<Edge> edge = devices.edge;
     NodeBackup backup = new NodeBackup(config.name(), partitions, store::export, files, wallMillis);

@@ -26,7 +26,8 @@ class AttachmentsOnDevicesTest {
     ConvergeNode node =
         ConvergeNode.start(
             config,
-            ConfigFactory.parseString("converge.files { enabled = on, entity-quota = 1 MiB }"));
+            ConfigFactory.parseString(
+                "converge.files { enabled = on, entity-quota = 1 MiB, max-size = 2 MiB }"));
     try {
       Path log = folder.resolve("node.js.log");
       ProcessBuilder builder =

@@ -4,8 +4,14 @@ import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.EdgeClient;
+import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.Query;
+import dev.converge.edge.client.RefusedException;
 import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
@@ -17,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +53,7 @@ class HiddenDataUnderRulesTest {
         delete = "'owner:' + id in user.groups"
         history = "true"
       }
+      converge.files.max-size = 1 KiB
       converge.access.member.delete = "'owner:' + old.team in user.groups"
       """;
 
@@ -171,6 +179,57 @@ class HiddenDataUnderRulesTest {
 
     node.put(user, "job/noted", "'team':'noting'");
     before.awaitKeys("job|noted", "text|noted");
+  }
+
+  private EdgeClient phone(Path folder, String token) {
+    return EdgeClient.open(
+        EdgeConfig.in(folder.toFile()).documents("job").gateway(node.address()).credential(token));
+  }
+
+  private void awaitFile(String job) {
+    await().atMost(RuledNode.LIMIT).until(() -> download(OPERATOR, job).body().equals(PHOTO));
+  }
+
+  @Test
+  void theJavaClientSuppliesCopiedFilesOrSaysWhyItCannot(@TempDir Path folder) throws Exception {
+    String ida = node.member("ida", "copies", "write");
+    node.put(OPERATOR, "job/source", "'team':'copies'," + REFERENCE);
+    upload(OPERATOR, "source", 0, PHOTO.length());
+    Map<String, Object> fields;
+    try (EdgeClient phone = phone(folder, ida)) {
+      phone.want("job", "");
+      await().atMost(RuledNode.LIMIT).until(() -> phone.count(Query.of("job")) == 1);
+      phone.pause();
+      fields =
+          Map.of(
+              "team",
+              "copies",
+              "photo",
+              phone.document("job", "source").view().value().at("/fields/photo"));
+      phone.document("job", "downloaded").replace(fields);
+    }
+    try (EdgeClient phone = phone(folder, ida)) {
+      phone.pause();
+      assertThatThrownBy(
+              () -> phone.document("job", "source").attach("scans", new byte[1_025], "image/png"))
+          .isInstanceOfSatisfying(
+              RefusedException.class, e -> assertThat(e.code()).isEqualTo("too-large"));
+      phone.resume();
+      awaitFile("downloaded");
+      await().atMost(RuledNode.LIMIT).until(() -> phone.uploads().isEmpty());
+
+      phone.pause();
+      phone.document("job", "moved").replace(fields);
+      phone.document("job", "source").delete();
+      phone.document("job", "downloaded").delete();
+      phone.resume();
+      awaitFile("moved");
+
+      phone.document("job", "moved").set("lost", Map.of("$file", "0".repeat(64), "size", 1));
+      await()
+          .atMost(RuledNode.LIMIT)
+          .until(() -> phone.uploads().toString().contains("file-missing"));
+    }
   }
 
   private RuledDevice device(String name, String token) throws Exception {

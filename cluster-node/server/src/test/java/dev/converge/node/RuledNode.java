@@ -117,6 +117,10 @@ final class RuledNode implements AutoCloseable {
     assertThat(HTTP.send(request, BodyHandlers.ofFile(file)).statusCode()).isEqualTo(200);
   }
 
+  String address() {
+    return "http://127.0.0.1:" + port;
+  }
+
   int partitionOf(String id) {
     return node.partitions().layout().partitionOf(id);
   }
@@ -176,7 +180,7 @@ final class RuledNode implements AutoCloseable {
   }
 
   private HttpRequest.Builder request(String token, String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+    return HttpRequest.newBuilder(URI.create(address() + path))
         .timeout(LIMIT)
         .header("Authorization", "Bearer " + token);
   }

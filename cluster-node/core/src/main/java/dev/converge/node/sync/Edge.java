@@ -14,6 +14,7 @@ import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -41,7 +42,7 @@ public final class Edge implements AutoCloseable {
    * @param conflicts what conflicts and decisions are towards the outside
    * @param executor for short work that follows commits
    * @param ended is given an error that ends one of the threads
-   * @param hasFiles whether the node stores attachments
+   * @param maxFileBytes the size of the largest attachment; empty if the node stores none
    */
   public Edge(
       NodeConfig config,
@@ -54,21 +55,30 @@ public final class Edge implements AutoCloseable {
       Executor executor,
       CompletableFuture<Throwable> ended,
       UserGroups groups,
-      boolean hasFiles,
+      OptionalLong maxFileBytes,
       LongSupplier wallMillis) {
     EdgeConfig edge = config.edge();
     Limits limits =
         new Limits(
             edge.maxWrites(),
             edge.maxWriteBytes(),
-            (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE));
+            (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE),
+            maxFileBytes.orElse(0));
     recorder = new Recorder(partitions, types);
     worker = new ThreadScheduler("edge", 2, ended);
     GatewayMemory memory = new GatewayMemory(budget);
     ScopeIndexes indexes = new ScopeIndexes(metrics, ended);
     host =
         new LocalNode(
-            config, partitions, recorder, indexes, groups, hasFiles, memory, executor, worker);
+            config,
+            partitions,
+            recorder,
+            indexes,
+            groups,
+            maxFileBytes.isPresent(),
+            memory,
+            executor,
+            worker);
     PartitionLayout layout = partitions.layout();
     Region region = partitions.region().orElse(null);
     DeviceEntries entries = DeviceEntries.of(host);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class Attachments {
   private final Callbacks callbacks;
   private final FileStore files;
   private final FileUses uses;
+  private final FileCopies copies;
   private final FileUploader uploader;
   private final ScheduledThreadPoolExecutor workers = Threads.single("converge-sync-files");
   private final Set<EntityName> toSweep = ConcurrentHashMap.newKeySet();
@@ -55,7 +57,8 @@ final class Attachments {
     this.callbacks = callbacks;
     this.files = files;
     this.uses = new FileUses(loop, types, reads, files);
-    this.uploader = new FileUploader(loop, files, uses, this::client);
+    this.copies = new FileCopies(loop, files, uses, this::download);
+    this.uploader = new FileUploader(loop, files, uses, copies, this::client);
     workers.setCorePoolSize(THREADS);
   }
 
@@ -89,6 +92,16 @@ final class Attachments {
     Sealing sealing = types.sealing(document.name.type());
     SecretKey key = sealing != null && sealing.fields().contains(field) ? AesGcm.newKey() : null;
     byte[] stored = key == null ? content : AesGcm.encrypt(key, content, List.of());
+    long limit = loop.state().facts().fileLimit();
+    if (limit > 0 && stored.length > limit) {
+      throw new RefusedException(
+          RefusedException.TOO_LARGE,
+          "a file of "
+              + document.name
+              + " must be at most "
+              + limit
+              + " bytes; attach a smaller one, or increase converge.files.max-size on the nodes");
+    }
     FileReference reference = new FileReference(Sha256.hex(stored), stored.length, key);
     JsonNode json = reference.json(mediaType);
     List<PathEdit> edits = new ArrayList<>();
@@ -109,6 +122,20 @@ final class Attachments {
       }
     }
     return json;
+  }
+
+  /** Runs a write, and supplies the files of the references that it copies from elsewhere. */
+  Written withCopies(EntityName entity, JsonNode command, Supplier<Written> write) {
+    return copies.write(entity, command, write);
+  }
+
+  void drop(FileUpload upload) {
+    FileStore.Name name = new FileStore.Name(upload.entity(), upload.hash());
+    synchronized (uses.attaching) {
+      if (files.unsent().contains(name)) {
+        files.delete(name);
+      }
+    }
   }
 
   static Written detach(EdgeDocument document, String field, JsonNode json) {

@@ -1,8 +1,10 @@
 package dev.converge.edge.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
@@ -23,6 +25,7 @@ import dev.converge.edge.protocol.WriteName;
 import java.io.File;
 import java.math.BigInteger;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -343,8 +346,8 @@ public final class EdgeClient implements AutoCloseable {
 
   /**
    * Returns whether a {@linkplain #want subscription} that includes all matches of a query has
-   * finished its first load, which distinguishes an empty result from one that is still loading.
-   * Check it again when {@link #watchStatus} reports a change.
+   * loaded, for all of the user's groups, which distinguishes an empty result from one that is
+   * still loading. Check it again when {@link #watchStatus} reports a change.
    */
   public boolean isComplete(Query query) {
     return queries.isComplete(query);
@@ -374,6 +377,21 @@ public final class EdgeClient implements AutoCloseable {
    */
   public List<FileUpload> uploads() {
     return attachments == null ? List.of() : attachments.uploads();
+  }
+
+  /**
+   * Abandons an upload and deletes the device's copy of the file. Its reference stays; {@link
+   * EdgeDocument#detach} removes both.
+   */
+  public void dropUpload(FileUpload upload) {
+    loop.requireOpen();
+    attachments().drop(upload);
+  }
+
+  /** Stores a write, and sees to it that the files which it references reach its entity. */
+  Written write(EntityName name, Handling handling, JsonNode command) {
+    Supplier<Written> write = () -> writes.write(name, handling, command);
+    return attachments == null ? write.get() : attachments.withCopies(name, command, write);
   }
 
   /**
@@ -542,7 +560,8 @@ public final class EdgeClient implements AutoCloseable {
    * directory. Call {@link #sync} and {@link EdgeQueue#unsent} first to check which writes would be
    * lost.
    *
-   * @return the writes that a majority of nodes had not acknowledged
+   * @return the writes that a majority of nodes had not acknowledged, and one with the command
+   *     {@code ~file} for each {@linkplain #uploads unsent file} whose reference it had
    * @throws IllegalStateException if the client is closed
    * @throws StoreException if a file cannot be deleted
    */
@@ -551,8 +570,14 @@ public final class EdgeClient implements AutoCloseable {
     List<QueuedWrite> unsent = new ArrayList<>();
     loop.close(
         () -> {
+          List<FileUpload> files = uploads();
           failFutures();
           unsent.addAll(queue().unsent());
+          for (FileUpload file : files) {
+            if (unsent.stream().noneMatch(write -> write.references(file))) {
+              unsent.add(QueuedWrite.of(file, Instant.ofEpochMilli(loop.now().wall())));
+            }
+          }
         });
     loop.forget();
     if (folder != null) {

@@ -187,6 +187,8 @@ public final class EdgeDocument extends EdgeEntity {
    * @param field the name of a top-level field
    * @param mediaType for example {@code image/jpeg}
    * @return the reference, with the fields {@code id}, {@code $file}, {@code size} and {@code type}
+   * @throws RefusedException with the code {@code too-large} if the file exceeds the limit that the
+   *     last gateway has reported
    * @throws IllegalStateException if the client has no data directory or no HTTP gateway
    */
   public JsonNode attach(String field, byte[] content, String mediaType) {

@@ -54,7 +54,7 @@ public class EdgeEntity {
    * @throws dev.converge.edge.client.store.StoreException if the command cannot be stored
    */
   public Written write(JsonNode command) {
-    return client.writes.write(name, handling, command);
+    return client.write(name, handling, command);
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.node.json.Json;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,20 @@ record FileReference(String hash, int size, @Nullable SecretKey key) {
     String key = json.path("key").asText("");
     return new FileReference(
         hash, size.intValue(), key.isEmpty() ? null : AesGcm.key(Base64.getDecoder().decode(key)));
+  }
+
+  /** Adds the hashes of the references that a command writes, at any depth. */
+  static void collect(JsonNode value, Set<String> hashes) {
+    if (value.path("op").asText("").equalsIgnoreCase("pull") && value.has("path")) {
+      return;
+    }
+    String hash = value.path(HASH).asText("");
+    if (value.path("size").isNumber() && hash.matches("[0-9a-f]{64}")) {
+      hashes.add(hash);
+    }
+    for (JsonNode inner : value) {
+      collect(inner, hashes);
+    }
   }
 
   /** Returns the reference as a new array element. */

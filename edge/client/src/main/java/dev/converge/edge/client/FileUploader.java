@@ -35,7 +35,7 @@ final class FileUploader {
 
   /** Problems that last until an operator or the user acts, and are retried less often. */
   private static final Set<String> LASTING =
-      Set.of("quota-exceeded", "value-too-large", "wrong-hash", "not-implemented");
+      Set.of("file-missing", "quota-exceeded", "value-too-large", "wrong-hash", "not-implemented");
 
   private static final int LASTING_FACTOR = 20;
 
@@ -56,6 +56,7 @@ final class FileUploader {
   private final Loop loop;
   private final FileStore files;
   private final FileUses uses;
+  private final FileCopies copies;
   private final Supplier<FileClient> client;
   private final Map<FileStore.Name, Progress> progresses = new ConcurrentHashMap<>();
   private final ScheduledThreadPoolExecutor thread = Threads.single("converge-sync-upload");
@@ -63,10 +64,12 @@ final class FileUploader {
   private @Nullable ScheduledFuture<?> retry;
   private int chunk = FIRST_CHUNK;
 
-  FileUploader(Loop loop, FileStore files, FileUses uses, Supplier<FileClient> client) {
+  FileUploader(
+      Loop loop, FileStore files, FileUses uses, FileCopies copies, Supplier<FileClient> client) {
     this.loop = loop;
     this.files = files;
     this.uses = uses;
+    this.copies = copies;
     this.client = client;
   }
 
@@ -142,14 +145,31 @@ final class FileUploader {
     FileClient.Reply reply = client.get().append(progress.gateway, path, new byte[0], 0, 0);
     if (reply.isOk() && !reply.body().path("complete").asBoolean()) {
       byte[] content = files.read(name);
-      if (content == null) {
+      if (content == null && !files.isPlaceholder(name)) {
         postpone(
             progress,
             new SyncError(
                 "wrong-hash", "the copy on this device is damaged; attach the file again"));
         return;
       }
-      reply = send(path, content, reply, progress);
+      if (content == null) {
+        try {
+          content = copies.original(name, reply.body().path("size").asInt());
+        } catch (EdgeException e) {
+          postpone(progress, new SyncError(e.code(), String.valueOf(e.getMessage())));
+          return;
+        }
+      }
+      reply = send(name, path, content, reply, progress);
+    }
+    boolean isDone =
+        reply.isOk()
+            ? reply.body().path("safe").asBoolean()
+            : reply.code().equals("not-implemented");
+    if (isDone && files.isPlaceholder(name)) {
+      // There is nothing to cache. To nodes without attachments, a reference is an ordinary value.
+      files.delete(name);
+      return;
     }
     if (!reply.isOk()) {
       failed(name, progress, reply);
@@ -163,7 +183,7 @@ final class FileUploader {
 
   /** Sends chunks while they are accepted, and returns the last reply. */
   private FileClient.Reply send(
-      String path, byte[] content, FileClient.Reply first, Progress progress) {
+      FileStore.Name name, String path, byte[] content, FileClient.Reply first, Progress progress) {
     FileClient.Reply reply = first;
     int stalls = 0;
     int furthest = -1;
@@ -179,7 +199,10 @@ final class FileUploader {
       }
       stalls = progress.sent > furthest ? 0 : stalls + 1;
       furthest = Math.max(furthest, progress.sent);
-      if (reply.body().path("complete").asBoolean() || stalls > MAX_STALLS || !isConnected()) {
+      if (reply.body().path("complete").asBoolean()
+          || stalls > MAX_STALLS
+          || !isConnected()
+          || !files.unsent().contains(name)) {
         return reply;
       }
       int length = Math.min(chunk, content.length - progress.sent);

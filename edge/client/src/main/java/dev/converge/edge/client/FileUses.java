@@ -72,7 +72,7 @@ final class FileUses {
   }
 
   /** Returns the JSON of an entity's view, which has the hash of each reference and marker. */
-  private String shown(EntityName entity) {
+  String shown(EntityName entity) {
     synchronized (loop) {
       return isOnDevice(entity) ? reads.view(entity).value().toString() : "";
     }

@@ -141,10 +141,11 @@ final class Queries {
     types.get(asked.type());
     DeviceState state = loop.state();
     EntityName first = new EntityName(asked.type(), asked.prefix());
-    return state
-            .areas()
-            .findKey((area, isLacking) -> !isLacking && area.has(first) && implies(query, area))
-        != null;
+    return !state.facts().isGrowing()
+        && state
+                .areas()
+                .findKey((area, isLacking) -> !isLacking && area.has(first) && implies(query, area))
+            != null;
   }
 
   private static boolean implies(Query query, Area area) {

@@ -1,8 +1,10 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
+import dev.converge.node.json.Json;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -49,5 +51,18 @@ public record QueuedWrite(
         write.rule(),
         write.why(),
         write.conflict());
+  }
+
+  /** Returns the entry by which a sign-out reports a lost file. It was never in the queue. */
+  static QueuedWrite of(FileUpload file, Instant now) {
+    JsonNode command = Json.object().put("command", "~file").put("$file", file.hash());
+    EntityName entity = file.entity();
+    return new QueuedWrite(
+        0, "", entity.type(), entity.id(), command, Status.PENDING, now, null, 0, null, null, null);
+  }
+
+  boolean references(FileUpload file) {
+    return file.entity().equals(new EntityName(type, id))
+        && command.toString().contains(file.hash());
   }
 }

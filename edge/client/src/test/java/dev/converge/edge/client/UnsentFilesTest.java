@@ -90,6 +90,28 @@ class UnsentFilesTest {
       assertThat(phone.uploads()).hasSize(1);
       assertThat(String.valueOf(phone.uploads().get(0).error())).startsWith("not-found");
       assertThat(job.file(reference).join()).isEqualTo(PHOTO);
+      phone.dropUpload(phone.uploads().get(0));
+      assertThat(phone.uploads()).isEmpty();
+    }
+  }
+
+  @Test
+  void a_sign_out_reports_each_unsent_file_once() {
+    ScriptedGateway gateway =
+        new ScriptedGateway(item -> Verdict.applied(item.name(), NodeStates.token(1)));
+    try (EdgeClient phone = open(gateway)) {
+      JsonNode reference = phone.document("job", "a").attach("photos", PHOTO, "image/png");
+      phone.sync().join();
+      gateway.safe = gateway.taken.stream().map(WriteItem::name).toList();
+      phone.sync().join();
+      phone.pause();
+      phone.document("job", "b").attach("photos", PHOTO, "image/png");
+
+      List<QueuedWrite> lost = phone.signOut();
+      assertThat(lost)
+          .extracting(write -> write.id() + " " + write.command().path("command").asText())
+          .containsExactly("b edit", "a ~file");
+      assertThat(lost.get(1).command().path("$file")).isEqualTo(reference.path("$file"));
     }
   }
 

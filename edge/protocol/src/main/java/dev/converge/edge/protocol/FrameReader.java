@@ -236,7 +236,8 @@ final class FrameReader {
                 new Limits(
                     is.small("items", Limits.DEFAULT.items()),
                     is.small("item", Limits.DEFAULT.item()),
-                    is.small("message", Limits.DEFAULT.message()))),
+                    is.small("message", Limits.DEFAULT.message()),
+                    is.number("file", 0))),
         part.number("remember"),
         new TreeSet<>(part.texts("can")),
         filters(part, "denied"),

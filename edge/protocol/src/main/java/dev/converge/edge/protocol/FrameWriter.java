@@ -169,10 +169,12 @@ final class FrameWriter {
         .forEach((type, is) -> types.putArray(type).add(is.lowest()).add(is.present()));
     filters(node, "want", welcome.want());
     Limits limits = welcome.limits();
-    node.putObject("limits")
-        .put("items", limits.items())
-        .put("item", limits.item())
-        .put("message", limits.message());
+    ObjectNode sizes =
+        node.putObject("limits")
+            .put("items", limits.items())
+            .put("item", limits.item())
+            .put("message", limits.message());
+    number(sizes, "file", limits.file());
     capabilities(node.put("remember", welcome.remember()), welcome.can());
     filters(node, "denied", welcome.denied());
     return text(node, "user", welcome.user());

@@ -198,7 +198,9 @@ public record DeviceState(
         && !known.isBehind()
         && !health.isDenied(name)
         && (!known.equals(Known.ABSENT)
-            || areas.findKey((area, isLacking) -> isLacking && area.has(name)) == null);
+            || areas.findKey(
+                    (area, isLacking) -> (isLacking || facts.isGrowing()) && area.has(name))
+                == null);
   }
 
   /**

@@ -123,6 +123,9 @@ final class Downloads {
       return;
     }
     Frame.Access access = changes.access();
+    turn.facts =
+        turn.facts.growing(
+            changes.more() && (turn.facts.isGrowing() || Groups.gains(turn, access)));
     if (access != null) {
       Groups.changed(turn, access);
     }

@@ -34,6 +34,13 @@ final class Groups {
     return !govern(turn) || access == null || access.token().isEmpty() ? null : access.token();
   }
 
+  /** Returns whether a frame gives the user a further group. */
+  static boolean gains(Turn turn, Frame.@Nullable Access next) {
+    Frame.Access before = turn.facts.access();
+    return next != null
+        && (before == null || !new HashSet<>(before.groups()).containsAll(next.groups()));
+  }
+
   /** Takes the user's groups, and deletes the states that are in none of them. */
   static void changed(Turn turn, Frame.Access access) {
     turn.facts = turn.facts.withAccess(access);

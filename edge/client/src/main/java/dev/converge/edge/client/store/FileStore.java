@@ -182,6 +182,15 @@ public final class FileStore {
     return content != null && Sha256.hex(content).equals(name.hash()) ? content : null;
   }
 
+  /** Returns whether a file was stored empty, in place of content that the device lacks. */
+  public synchronized boolean isPlaceholder(Name name) {
+    byte[] empty = new byte[0];
+    Held entry = held.get(name);
+    return entry != null
+        && entry.size() == cipher.encrypt(empty, place(name)).length
+        && !Sha256.hex(empty).equals(name.hash());
+  }
+
   /** Moves a file that a majority of nodes has to the cache. */
   public synchronized void markSent(Name name) {
     Held entry = held.get(name);

@@ -103,13 +103,16 @@ final class Tables {
 
   static ClusterFacts readFacts(SqlDatabase database) {
     String limit = database.value(READ_META, "commandLimit");
+    String fileLimit = database.value(READ_META, "fileLimit");
     return new ClusterFacts(
         database.value(READ_META, "history"),
         database.value(READ_META, "user"),
         limit == null ? 0 : Integer.parseInt(limit),
         null,
         database.value(READ_META, "subject"),
-        database.value(READ_META, "owner"));
+        database.value(READ_META, "owner"),
+        fileLimit == null ? 0 : Long.parseLong(fileLimit),
+        database.value(READ_META, "growing") != null);
   }
 
   static void writeFacts(SqlDatabase database, ClusterFacts facts) {
@@ -118,6 +121,8 @@ final class Tables {
     database.execute(WRITE_META, "subject", facts.subject());
     database.execute(WRITE_META, "owner", facts.owner());
     database.execute(WRITE_META, "commandLimit", String.valueOf(facts.commandLimit()));
+    database.execute(WRITE_META, "fileLimit", String.valueOf(facts.fileLimit()));
+    database.execute(WRITE_META, "growing", facts.isGrowing() ? "1" : null);
   }
 
   static Map<Area, Boolean> readAreas(SqlDatabase database, StorageCipher cipher) {

@@ -87,6 +87,23 @@ class GroupsTest extends DrivenDevice {
   }
 
   @Test
+  void an_area_is_not_fetched_while_a_new_group_is_listed_also_after_a_restart() {
+    load(noteIn("team/1", "a"));
+    assertThat(state.isFetched(note("team/3"))).isTrue();
+    List<EntityState> page = List.of(noteIn("team/2", "c"));
+    hear(
+        new Frame.Changes(
+            last(Frame.Got.class).ask(), page, PLACE, 0, true, access("a", "c"), null));
+    assertThat(state.isFetched(note("team/3"))).isFalse();
+    state = start("r2");
+    assertThat(state.isFetched(note("team/3"))).isFalse();
+    hello();
+    welcome(CAN, List.of(), "ann");
+    changes(null, null, List.of());
+    assertThat(state.isFetched(note("team/3"))).isTrue();
+  }
+
+  @Test
   void the_same_state_with_other_groups_replaces_them() {
     load(noteIn("team/1", "a"));
     changes(null, null, List.of(noteIn("team/1", "b")));
