@@ -155,6 +155,7 @@ public final class HttpServer {
     }
     return answer
         .exceptionally(error -> Problem.of(error).response())
+        .thenApply(response -> ResponseTap.pass(request, visit.match, response))
         .thenApply(response -> sendable(request, Caching.applied(request, response), visit))
         .thenApply(response -> guard.share(request, run.signed(response)))
         .thenApply(connections::released)

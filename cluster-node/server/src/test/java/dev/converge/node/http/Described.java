@@ -27,7 +27,7 @@ public final class Described {
   }
 
   /** Returns where {@code value} violates {@code schema}; empty if it conforms. */
-  private String wrong(JsonNode schema, JsonNode value, String at) {
+  String wrong(JsonNode schema, JsonNode value, String at) {
     if (schema.has("$ref")) {
       return wrong(document.at(schema.get("$ref").textValue().substring(1)), value, at);
     }

@@ -110,7 +110,8 @@ public final class Requests implements AutoCloseable {
               query,
               body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
               who);
-      return match.handler().handle(call).toCompletableFuture().join();
+      HttpResponse response = match.handler().handle(call).toCompletableFuture().join();
+      return ResponseTap.pass(call.request(), match, response);
     } catch (CompletionException | Problem | BadInputException e) {
       return Problem.of(e).response();
     }

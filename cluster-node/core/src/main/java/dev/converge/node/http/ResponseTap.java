@@ -1,0 +1,30 @@
+package dev.converge.node.http;
+
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+
+/** Lets tests compare the responses of all nodes in their JVM with the OpenAPI file. */
+final class ResponseTap {
+  /** Receives responses before they are compressed; must not throw. */
+  interface Listener {
+    void responded(HttpRequest request, Router.Route route, HttpResponse response);
+  }
+
+  private static volatile @Nullable Listener listener;
+
+  private ResponseTap() {}
+
+  static void listen(Listener replacement) {
+    listener = replacement;
+  }
+
+  static HttpResponse pass(
+      HttpRequest request, Router.@Nullable Match match, HttpResponse response) {
+    Listener present = listener;
+    if (present != null && match != null) {
+      present.responded(request, match.route(), response);
+    }
+    return response;
+  }
+}

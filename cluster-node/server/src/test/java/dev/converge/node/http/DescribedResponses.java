@@ -1,0 +1,98 @@
+package dev.converge.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Fails a test class if a node of this JVM gave a response that {@code openapi.json} does not
+ * describe. JUnit applies it to all classes of the module. Of streams and downloads, it checks the
+ * status and the media type.
+ */
+public final class DescribedResponses implements BeforeAllCallback, AfterAllCallback {
+  private static final ObjectMapper MAPPER = new ObjectMapper();
+
+  /** One example for each route and status. */
+  private static final Map<String, String> VIOLATIONS = new ConcurrentHashMap<>();
+
+  private static final class Spec {
+    static final JsonNode DOCUMENT = ApiSpec.document();
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    ResponseTap.listen(DescribedResponses::check);
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    List<String> found = new ArrayList<>(VIOLATIONS.values());
+    VIOLATIONS.clear();
+    assertThat(found).as("responses that violate openapi.json").isEmpty();
+  }
+
+  private static void check(HttpRequest request, Router.Route route, HttpResponse response) {
+    String wrong = violation(request, route, response);
+    if (!wrong.isEmpty()) {
+      String kind = route.method() + " " + route.pattern() + " " + response.status().intValue();
+      VIOLATIONS.putIfAbsent(kind, kind + ": " + wrong.substring(0, Math.min(300, wrong.length())));
+    }
+  }
+
+  static String violation(HttpRequest request, Router.Route route, HttpResponse response) {
+    JsonNode responses =
+        Spec.DOCUMENT
+            .path("paths")
+            .path(route.pattern())
+            .path(route.method().toLowerCase(Locale.ROOT))
+            .path("responses");
+    if (responses.isMissingNode()) {
+      return ""; // the console, the manual, OPTIONS, and the routes of tests and plugins
+    }
+    int status = response.status().intValue();
+    JsonNode described = responses.path(String.valueOf(status));
+    if (described.isMissingNode() && status >= 400) {
+      described = responses.path("default");
+    }
+    if (described.isMissingNode()) {
+      return "the status is not listed";
+    }
+    HttpEntity body = response.entity();
+    if (body.isKnownEmpty() || described.path("content").has("*/*")) {
+      return "";
+    }
+    String mediaType = body.getContentType().mediaType().toString().replaceFirst(";.*", "");
+    JsonNode content = described.path("content").path(mediaType);
+    if (content.isMissingNode()) {
+      return "the media type " + mediaType + " is not listed";
+    }
+    // With numbers=text, the caller asks for strings in place of the numbers.
+    if (!(body instanceof HttpEntity.Strict strict)
+        || !mediaType.matches("application/(problem\\+)?json")
+        || request.getUri().rawQueryString().orElse("").contains("numbers=text")) {
+      return "";
+    }
+    try {
+      JsonNode json = MAPPER.readTree(strict.getData().toArrayUnsafe());
+      return new Described(Spec.DOCUMENT).wrong(content.path("schema"), json, "");
+    } catch (StreamConstraintsException e) {
+      return ""; // deeper or longer than this parser reads
+    } catch (IOException e) {
+      return "the body is not JSON: " + e.getMessage();
+    }
+  }
+}
