@@ -584,6 +584,7 @@
         <tests.excluded>full</tests.excluded>
         <tests.skip-partitioned>false</tests.skip-partitioned>
         <tests.quick>false</tests.quick>
+        <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone.plugin>
       </properties>
       <build>
         <plugins>
@@ -591,12 +592,29 @@
             <!-- Error Prone and NullAway take longer than compiling, so the first tier leaves them out. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone.plugin} -Xep:NullAway:ERROR</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone.plugin} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -102,8 +102,18 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
+        <!-- JMH writes sources of its own, which need not be free of warnings. -->
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration><compilerArgs combine.self="override"/></configuration>
+          </execution>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration><compilerArgs combine.self="override"/></configuration>
+          </execution>
+        </executions>
         <configuration>
-          <!-- JMH writes sources of its own, which need not be free of warnings. -->
           <compilerArgs combine.self="override"/>
           <annotationProcessorPaths combine.self="override">
             <path>
