@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets tests compare the responses of all nodes in their JVM with the OpenAPI file. */
 final class ResponseTap {
-  /** Receives responses before they are compressed; must not throw. */
+  /** Receives the response of each request that has a route; must not throw. */
   interface Listener {
     void responded(HttpRequest request, Router.Route route, HttpResponse response);
   }

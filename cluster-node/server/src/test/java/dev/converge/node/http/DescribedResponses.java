@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Fails a test class if a node of this JVM gave a response that {@code openapi.json} does not
- * describe. JUnit applies it to all classes of the module. Of streams and downloads, it checks the
+ * describe. JUnit applies it to all classes of the module. Of streams, downloads and compressed bodies, it checks the
  * status and the media type.
  */
 public final class DescribedResponses implements BeforeAllCallback, AfterAllCallback {
@@ -83,6 +83,7 @@ public final class DescribedResponses implements BeforeAllCallback, AfterAllCall
     // With numbers=text, the caller asks for strings in place of the numbers.
     if (!(body instanceof HttpEntity.Strict strict)
         || !mediaType.matches("application/(problem\\+)?json")
+        || response.getHeader("Content-Encoding").isPresent()
         || request.getUri().rawQueryString().orElse("").contains("numbers=text")) {
       return "";
     }
