@@ -22,11 +22,13 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** A server whose handlers wait for the test, with a controlled clock and 1 MB for bodies. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(DescribedResponses.STUBS)
 class AdmissionControlTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String SLOW = "/v1/entities/slow";

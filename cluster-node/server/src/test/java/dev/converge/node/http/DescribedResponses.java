@@ -20,10 +20,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Fails a test class if a node of this JVM gave a response that {@code openapi.json} does not
- * describe. JUnit applies it to all classes of the module. Of streams, downloads and compressed bodies, it checks the
- * status and the media type.
+ * describe. JUnit applies it to all classes of the module. Of streams, downloads and compressed
+ * bodies, it checks the status and the media type.
  */
 public final class DescribedResponses implements BeforeAllCallback, AfterAllCallback {
+  /** The tag of classes that put handlers of their own at the paths of the API. */
+  public static final String STUBS = "stub-routes";
+
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   /** One example for each route and status. */
@@ -42,7 +45,9 @@ public final class DescribedResponses implements BeforeAllCallback, AfterAllCall
   public void afterAll(ExtensionContext context) {
     List<String> found = new ArrayList<>(VIOLATIONS.values());
     VIOLATIONS.clear();
-    assertThat(found).as("responses that violate openapi.json").isEmpty();
+    if (!context.getTags().contains(STUBS)) {
+      assertThat(found).as("responses that violate openapi.json").isEmpty();
+    }
   }
 
   private static void check(HttpRequest request, Router.Route route, HttpResponse response) {

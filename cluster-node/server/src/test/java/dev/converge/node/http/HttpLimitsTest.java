@@ -29,9 +29,11 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A small server of 24 connections, of which clients want more than there are. */
+@Tag(DescribedResponses.STUBS)
 class HttpLimitsTest {
   private static final int STREAMS = 12;
   private static final int UNDER_WAY = 9;

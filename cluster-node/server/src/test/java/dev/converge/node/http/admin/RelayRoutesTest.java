@@ -10,6 +10,7 @@ import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.AccessGuard;
 import dev.converge.node.http.Answers;
+import dev.converge.node.http.DescribedResponses;
 import dev.converge.node.http.Listening;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
@@ -24,9 +25,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The relay in front of a peer that writes down what it is asked. */
+@Tag(DescribedResponses.STUBS)
 class RelayRoutesTest {
   private final Router router = new Router();
   private final Requests requests = new Requests(router);
