@@ -251,6 +251,27 @@ groups:
         annotations:
           summary: "Hooks fail for {{ $value }} entities on {{ $labels.instance }}; run converge hooks for the errors"
           runbook: docs/troubleshooting.md#a-hook-fails
+      - alert: ConvergeTimersStuck
+        expr: converge_timer_failing > 0 or converge_timer_overdue_seconds > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Timers fail or are overdue on {{ $labels.instance }}; run converge status for the entities"
+          runbook: docs/troubleshooting.md#a-timer-is-stuck
+      - alert: ConvergeTimersPaused
+        expr: converge_timer_paused > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} fires no timers in {{ $value }} partitions; check its clock"
+          runbook: docs/troubleshooting.md#a-timer-is-stuck
+      - alert: ConvergeProjectionStuck
+        expr: converge_projection_failing > 0 or converge_projection_lag_seconds > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Projection {{ $labels.projection }} fails or lags on {{ $labels.instance }}; run converge status for the entity"
+          runbook: docs/troubleshooting.md#a-projection-is-stuck
       - alert: ConvergeDeviceWritesRefused
         expr: |
           sum by (instance) (rate(converge_sync_failures_total[10m]))

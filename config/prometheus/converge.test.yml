@@ -250,6 +250,34 @@ tests:
         exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
   - interval: 1m
     input_series:
+      - { series: 'converge_timer_failing{instance="bad"}', values: '1x30' }
+      - { series: 'converge_timer_failing{instance="good"}', values: '0x30' }
+      - { series: 'converge_timer_overdue_seconds{instance="bad"}', values: '3600x30' }
+      - { series: 'converge_timer_overdue_seconds{instance="good"}', values: '2x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeTimersStuck",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_timer_paused{instance="bad"}', values: '1x30' }
+      - { series: 'converge_timer_paused{instance="good"}', values: '0x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeTimersPaused",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
+      - { series: 'converge_projection_failing{instance="bad",projection="orders.all"}', values: '0x30' }
+      - { series: 'converge_projection_failing{instance="good",projection="orders.all"}', values: '0x30' }
+      - { series: 'converge_projection_lag_seconds{instance="bad",projection="orders.all"}', values: '900x30' }
+      - { series: 'converge_projection_lag_seconds{instance="good",projection="orders.all"}', values: '1x30' }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ConvergeProjectionStuck",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: [ { labels: '{instance="bad"}', value: 1 } ]
+  - interval: 1m
+    input_series:
       - { series: 'converge_final_hooks_failing{instance="bad"}', values: '1x30' }
       - { series: 'converge_final_hooks_failing{instance="good"}', values: '0x30' }
     promql_expr_test:

@@ -237,6 +237,7 @@ final class NodeWiring {
             telemetry.api(),
             (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
     entities = entityWiring.entities();
+    metrics.addProjections(entities.feed(), wallMillis);
     indexService = entityWiring.startIndexes();
     indexes = indexService;
     NodeQuestions questions = new NodeQuestions(partitions);
@@ -265,6 +266,7 @@ final class NodeWiring {
     worker.ifPresent(
         it -> {
           ReplicaCalls.serve(it.member(), partitions);
+          metrics.stuck().shareIn(it.member());
           metrics.addRegion(
               new RegionStates(
                   config, hasHttp, it.member(), partitions, cluster, this::health, store::size));

@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  * @param atEnd whether the reader must wait for the feed to move
  * @param blocked why this node cannot read further, or null
  * @param failure why the projection must not continue after these changes, or null
+ * @param unreadable the entity that causes the failure, or null
  */
 record ChangePage<E, S>(
     List<Change<E, S>> changes,
     String next,
     boolean atEnd,
     @Nullable String blocked,
-    @Nullable String failure) {
+    @Nullable String failure,
+    @Nullable EntityKey unreadable) {
 
   /** Converts a page of first states that was read from the cursor {@code from}. */
   @SuppressWarnings("unchecked") // the feed was read for one type
@@ -96,7 +98,7 @@ record ChangePage<E, S>(
             + reason
             + ". It resumes when corrected code is deployed or the entity is erased; if events"
             + " were compacted, rebuild the read model";
-    return new ChangePage<E, S>(before, from, true, null, failure);
+    return new ChangePage<E, S>(before, from, true, null, failure, entity);
   }
 
   private static <E, S> ChangePage<E, S> completed(
@@ -110,6 +112,6 @@ record ChangePage<E, S>(
     if (!next.equals(last) && !FirstStates.isCursor(next)) {
       changes.add(new Change.Progress<E, S>(next));
     }
-    return new ChangePage<E, S>(changes, next, atEnd, blocked, null);
+    return new ChangePage<E, S>(changes, next, atEnd, blocked, null, null);
   }
 }

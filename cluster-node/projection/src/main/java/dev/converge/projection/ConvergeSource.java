@@ -3,9 +3,9 @@ package dev.converge.projection;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.FeedReaders;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FirstStates;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -76,6 +76,14 @@ public final class ConvergeSource<E, S> extends SourceProvider<String, Change<E,
     return key;
   }
 
+  String type() {
+    return type;
+  }
+
+  FeedReaders readers() {
+    return FeedReaders.of(feed);
+  }
+
   @Override
   public CompletionStage<Source<Change<E, S>, NotUsed>> source(
       Supplier<CompletionStage<Optional<String>>> offset) {
@@ -83,7 +91,7 @@ public final class ConvergeSource<E, S> extends SourceProvider<String, Change<E,
   }
 
   private Source<Change<E, S>, NotUsed> changes(Optional<String> offset) {
-    return pages(offset).<Change<E, S>>mapConcat(page -> page);
+    return pages(offset).<Change<E, S>>mapConcat(ChangePage::changes);
   }
 
   @Override
@@ -97,19 +105,18 @@ public final class ConvergeSource<E, S> extends SourceProvider<String, Change<E,
     return change instanceof Change.Event<E, S> event ? event.time().millis() : 0;
   }
 
-  /** Returns the changes after an offset, in pages that are not empty. */
-  Source<List<Change<E, S>>, NotUsed> pages(Optional<String> offset) {
+  /** Returns the changes after an offset, in pages that may be empty. */
+  Source<ChangePage<E, S>, NotUsed> pages(Optional<String> offset) {
     Position first = new Position(offset.orElse(FirstStates.START), READY, null);
-    return Source.<Position, List<Change<E, S>>>unfoldAsync(
-            first, position -> position.more().thenCompose(more -> next(position)))
-        .filter(page -> !page.isEmpty());
+    return Source.<Position, ChangePage<E, S>>unfoldAsync(
+        first, position -> position.more().thenCompose(more -> next(position)));
   }
 
-  private CompletionStage<Optional<Pair<Position, List<Change<E, S>>>>> next(Position from) {
+  private CompletionStage<Optional<Pair<Position, ChangePage<E, S>>>> next(Position from) {
     // Before the read, so that no notification is missed.
     CompletionStage<Void> moved = feed.moved();
     return read(from.cursor())
-        .thenApply(page -> Optional.of(Pair.create(after(from, page, moved), page.changes())));
+        .thenApply(page -> Optional.of(Pair.create(after(from, page, moved), page)));
   }
 
   private CompletionStage<ChangePage<E, S>> read(String cursor) {
@@ -126,7 +133,8 @@ public final class ConvergeSource<E, S> extends SourceProvider<String, Change<E,
     String failure = page.failure();
     if (failure != null) {
       CompletionStage<Void> failed =
-          CompletableFuture.failedFuture(new IllegalStateException(failure));
+          CompletableFuture.failedFuture(
+              new StuckAtEntityException(page.unreadable(), failure, null));
       return new Position(page.next(), failed, null);
     }
     String blocked = page.blocked();

@@ -23,8 +23,11 @@ final class FencedSource<E, S> extends SourceProvider<String, FencedSource.Batch
   private final ConvergeSource<E, S> source;
   private final Fence fence;
   private final Executor blocking;
+  private final ProjectionWatch<E, S> watch;
 
-  FencedSource(ConvergeSource<E, S> source, Fence fence, Executor blocking) {
+  FencedSource(
+      ConvergeSource<E, S> source, Fence fence, Executor blocking, ProjectionWatch<E, S> watch) {
+    this.watch = watch;
     this.source = source;
     this.fence = fence;
     this.blocking = blocking;
@@ -38,7 +41,16 @@ final class FencedSource<E, S> extends SourceProvider<String, FencedSource.Batch
   }
 
   private Source<Batch<E, S>, NotUsed> batches(String token, Optional<String> offset) {
-    return source.pages(offset).<Batch<E, S>>map(page -> new Batch<E, S>(token, page));
+    watch.restarted();
+    return source
+        .pages(offset)
+        .<Batch<E, S>>mapConcat(
+            page -> {
+              watch.read(page);
+              return page.changes().isEmpty()
+                  ? List.<Batch<E, S>>of()
+                  : List.of(new Batch<E, S>(token, page.changes()));
+            });
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.converge.projection;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.converge.pekko.EntityKey;
 import dev.converge.projection.FencedSource.Batch;
 import java.sql.Connection;
 import java.util.Map;
@@ -130,19 +131,22 @@ public final class JdbcProjections {
     Executor blocking =
         system.dispatchers().lookup(DispatcherSelector.fromConfig(config.getString(DISPATCHER)));
     Fence fence = new Fence(name + "." + source.key(), connections);
+    ProjectionWatch<E, S> watch =
+        new ProjectionWatch<>(source.readers(), name + "." + source.key());
     Supplier<Session> sessions = () -> Session.open(connections);
     Supplier<JdbcHandler<Batch<E, S>, Session>> handlers =
-        () -> new BatchHandler<E, S>(fence, handler);
+        () -> new BatchHandler<E, S>(fence, source.type(), handler);
     Projection<Batch<E, S>> projection =
         JdbcProjection.<String, Batch<E, S>, Session>exactlyOnce(
                 ProjectionId.of(name, source.key()),
-                new FencedSource<E, S>(source, fence, blocking),
+                new FencedSource<E, S>(source, fence, blocking, watch),
                 sessions,
                 handlers,
                 system)
             // A strategy that skips would let a fenced runner store its offset.
-            .withRecoveryStrategy(HandlerRecoveryStrategy.fail());
-    return Runner.create(projection, () -> createTables(system, sessions, fence, blocking));
+            .withRecoveryStrategy(HandlerRecoveryStrategy.fail())
+            .withStatusObserver(watch);
+    return Runner.create(projection, watch, () -> createTables(system, sessions, fence, blocking));
   }
 
   private static CompletionStage<Void> createTables(
@@ -164,9 +168,11 @@ public final class JdbcProjections {
 
   private static final class BatchHandler<E, S> extends JdbcHandler<Batch<E, S>, Session> {
     private final Fence fence;
+    private final String type;
     private final Handler<E, S> handler;
 
-    BatchHandler(Fence fence, Handler<E, S> handler) {
+    BatchHandler(Fence fence, String type, Handler<E, S> handler) {
+      this.type = type;
       this.fence = fence;
       this.handler = handler;
     }
@@ -175,9 +181,22 @@ public final class JdbcProjections {
     public void process(Session session, Batch<E, S> batch) throws Exception {
       fence.require(session.connection(), batch.token());
       for (Change<E, S> change : batch.changes()) {
-        if (!(change instanceof Change.Progress<?, ?>)) {
-          handler.apply(session.connection(), change);
+        if (change instanceof Change.FirstState<E, S> first) {
+          apply(session, change, first.id(), "the first state");
+        } else if (change instanceof Change.Event<E, S> event) {
+          apply(session, change, event.id(), "event " + event.dot());
+        } else if (change instanceof Change.Erased<E, S> erased) {
+          apply(session, change, erased.id(), "the erasure");
         }
+      }
+    }
+
+    private void apply(Session session, Change<E, S> change, String id, String what) {
+      try {
+        handler.apply(session.connection(), change);
+      } catch (Exception e) {
+        String message = "the handler cannot apply %s of %s/%s: %s".formatted(what, type, id, e);
+        throw new StuckAtEntityException(new EntityKey(type, id), message, e);
       }
     }
   }

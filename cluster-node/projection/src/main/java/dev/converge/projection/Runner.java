@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.projection.Projection;
@@ -26,9 +27,14 @@ final class Runner {
   }
 
   private final Projection<?> projection;
+  private final ProjectionWatch<?, ?> watch;
   private final Supplier<CompletionStage<Void>> prepare;
 
-  private Runner(Projection<?> projection, Supplier<CompletionStage<Void>> prepare) {
+  private Runner(
+      Projection<?> projection,
+      ProjectionWatch<?, ?> watch,
+      Supplier<CompletionStage<Void>> prepare) {
+    this.watch = watch;
     this.projection = projection;
     this.prepare = prepare;
   }
@@ -38,15 +44,27 @@ final class Runner {
    *
    * @param prepare creates the tables; repeated until it succeeds
    */
-  static Behavior<Void> create(Projection<?> projection, Supplier<CompletionStage<Void>> prepare) {
-    Runner runner = new Runner(projection, prepare);
+  static Behavior<Void> create(
+      Projection<?> projection,
+      ProjectionWatch<?, ?> watch,
+      Supplier<CompletionStage<Void>> prepare) {
+    Runner runner = new Runner(projection, watch, prepare);
     Behavior<Object> behavior = Behaviors.setup(runner::start);
     return behavior.<Void>narrow();
   }
 
   private Behavior<Object> start(ActorContext<Object> context) {
     context.getSelf().tell(Step.PREPARE);
-    return Behaviors.<Object>receiveMessage(message -> receive(context, message));
+    watch.open();
+    return Behaviors.receive(Object.class)
+        .onAnyMessage(message -> receive(context, message))
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              watch.close();
+              return Behaviors.same();
+            })
+        .build();
   }
 
   private Behavior<Object> receive(ActorContext<Object> context, Object message) {
@@ -56,6 +74,7 @@ final class Runner {
     } else if (message == Step.RUN) {
       context.spawn(ProjectionBehavior.create(projection), "projection");
     } else if (message instanceof Throwable error) {
+      watch.failed(error);
       LOG.warn(
           "projection {} cannot create its offset tables, and will retry: {}",
           projection.projectionId().id(),

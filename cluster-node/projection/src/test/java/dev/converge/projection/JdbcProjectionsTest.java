@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.feed.FeedCursor;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -68,6 +71,7 @@ class JdbcProjectionsTest {
   private static final EntityType<Add, Add, Long> SHARED = EntityType.of("shared", Sum::new);
   private static final EntityType<Add, Add, Long> RARE = EntityType.of("rare", Sum::new);
   private static final EntityType<Add, Add, Long> LONG_IDS = EntityType.of("long", Sum::new);
+  private static final EntityType<Add, Add, Long> STUCK = EntityType.of("stuck", Sum::new);
   private static final AtomicInteger RUNNERS = new AtomicInteger();
 
   @TempDir static Path directory;
@@ -84,6 +88,7 @@ class JdbcProjectionsTest {
             .host(FAILING)
             .host(SHARED)
             .host(RARE)
+            .host(STUCK)
             .host(LONG_IDS)
             .withoutHttp()
             .start();
@@ -217,6 +222,55 @@ class JdbcProjectionsTest {
             assertThat(applied("failing"))
                 .containsExactly("a is 5", "a + 1 = 6", "a + 2 = 8", "a is erased"));
     assertThat(hasFailed).isTrue();
+  }
+
+  @Test
+  void aStuckProjectionReportsItsEntityAndItsLagUntilItRecovers() {
+    addBefore(STUCK, "a", 1);
+    AtomicBoolean isBroken = new AtomicBoolean(true);
+    run(
+        STUCK,
+        (connection, change) -> {
+          if (change instanceof Change.Event<?, ?> && isBroken.get()) {
+            throw new SQLException("value too long for column");
+          }
+          insert(connection, "stuck", change);
+        });
+    eventually(() -> assertThat(applied("stuck")).containsExactly("a is 1"));
+    eventually(() -> assertThat(gauge("converge_projection_lag_seconds", "stuck")).isZero());
+
+    add(STUCK, "b", 2);
+    eventually(() -> assertThat(alarms("stuck")).hasSize(1));
+    JsonNode alarm = alarms("stuck").get(0);
+    assertThat(alarm.path("kind").asText()).isEqualTo("projection");
+    assertThat(alarm.path("id").asText()).isEqualTo("b");
+    assertThat(alarm.path("detail").asText()).contains("stuck.all", "stuck/b", "value too long");
+    assertThat(gauge("converge_projection_failing", "stuck")).isEqualTo(1);
+    assertThat(gauge("converge_projection_lag_seconds", "stuck")).isPositive();
+
+    isBroken.set(false);
+    eventually(() -> assertThat(applied("stuck")).containsExactly("a is 1", "b + 2 = 2"));
+    eventually(() -> assertThat(alarms("stuck")).isEmpty());
+    eventually(() -> assertThat(gauge("converge_projection_lag_seconds", "stuck")).isZero());
+  }
+
+  /** Returns the alarms that the node's status would show for a type. */
+  private static List<JsonNode> alarms(String type) {
+    NodeMetrics metrics = new NodeMetrics(CompletableFuture::new);
+    metrics.addProjections(node.entities().feed(), System::currentTimeMillis);
+    return metrics.stuck().alarms().stream()
+        .filter(alarm -> alarm.path("type").asText().equals(type))
+        .toList();
+  }
+
+  private static double gauge(String name, String projection) {
+    return join(node.metrics()).stream()
+        .filter(metric -> metric.getMetadata().getName().equals(name))
+        .flatMap(metric -> ((GaugeSnapshot) metric).getDataPoints().stream())
+        .filter(point -> (projection + ".all").equals(point.getLabels().get("projection")))
+        .findFirst()
+        .orElseThrow()
+        .getValue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.config.NodeConfig.Resolver;
@@ -9,8 +10,10 @@ import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReplicatedEntity;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** An entity type with two timers. It counts every firing, so that a second effect shows. */
@@ -109,6 +112,25 @@ final class Alarms extends ReplicatedEntity<Alarms.Change, Alarms.Change, Alarms
 
   static Alarm state(ConvergeNode node, String id) {
     return node.entities().get(TYPE, id).get().toCompletableFuture().join().state();
+  }
+
+  /** Returns the value of a gauge without labels. */
+  static double gauge(ConvergeNode node, String name) {
+    return node.metrics().toCompletableFuture().join().stream()
+        .filter(metric -> metric.getMetadata().getName().equals(name))
+        .flatMap(metric -> ((GaugeSnapshot) metric).getDataPoints().stream())
+        .findFirst()
+        .orElseThrow()
+        .getValue();
+  }
+
+  /** Returns the alarms of one kind in a response of {@code /v1/status}. */
+  static List<JsonNode> raised(JsonNode status, String kind) {
+    return status
+        .path("alarms")
+        .valueStream()
+        .filter(it -> kind.equals(it.path("kind").asText()))
+        .toList();
   }
 
   /** Returns the number of attempts with an outcome since the node started. */

@@ -3,11 +3,13 @@ package dev.converge.node;
 import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.Alarms.Alarm;
 import dev.converge.node.Alarms.Arm;
 import dev.converge.node.Alarms.Mode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
+import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.ReadLevel;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -136,6 +139,42 @@ class ClusterTimersTest {
     awaitRings(0, missed);
     cluster.start(Alarms.DEPLOYMENT, 2);
     assertRangOnce(missed);
+  }
+
+  @Test
+  void aNodeWhoseClockJumpsAheadOfTheMajorityPausesItsTimers() {
+    AtomicLong skew = new AtomicLong();
+    cluster.stop(2);
+    cluster.start(
+        new Deployment(
+            Alarms.DEPLOYMENT.offers(),
+            node ->
+                Alarms.DEPLOYMENT.types().apply(node).clock(() -> CLOCK.wallMillis() + skew.get())),
+        2);
+    List<String> ids = arm("fast", 12, 1);
+    await("timers run").until(() -> Alarms.gauge(cluster.node(2), "converge_timer_paused") == 0);
+
+    skew.set(2 * HOUR.toMillis());
+    try {
+      // The link reports the skew only after seconds, by which time every timer would have fired.
+      await("the skew is reported")
+          .until(() -> status(2).path("peers").findValuesAsText("clockOff").contains("true"));
+      assertThat(ids).allSatisfy(id -> assertThat(state(2, id).rings()).isZero());
+      assertThat(Alarms.raised(status(2), "timers-paused"))
+          .singleElement()
+          .satisfies(it -> assertThat(it.path("detail").asText()).contains("ahead of", "node-1"));
+      assertThat(Alarms.gauge(cluster.node(2), "converge_timer_paused")).isPositive();
+      assertThat(Alarms.raised(status(0), "timers-paused")).isEmpty();
+    } finally {
+      skew.set(0);
+      CLOCK.advance(HOUR.multipliedBy(2));
+    }
+    assertRangOnce(ids);
+    await("timers resume").until(() -> Alarms.raised(status(2), "timers-paused").isEmpty());
+  }
+
+  private static JsonNode status(int node) {
+    return cluster.get(node, "/v1/status").body();
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.converge.node.Alarms.Mode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.TestClock;
+import dev.converge.node.metrics.MonitoringFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,8 +143,66 @@ class TimersTest {
             });
 
     assertThat(rings("d/throws")).isZero();
+    CLOCK.advance(HOUR);
+    await("the alarms and the gauges")
+        .untilAsserted(
+            () -> {
+              assertThat(stuck())
+                  .extracting(it -> it.path("type").asText() + "/" + it.path("id").asText())
+                  .containsExactlyInAnyOrder("alarm/d/throws", "alarm/d/no-due-time");
+              assertThat(gauge("converge_timer_overdue_seconds")).isBetween(3_600.0, 86_400.0);
+              assertThat(gauge("converge_timer_failing")).isEqualTo(2);
+            });
+    assertThat(stuck().get(0).path("detail").asText() + stuck().get(1).path("detail").asText())
+        .contains("timer 'ring' of alarm/d/throws", "a bug in the command handler");
+
     Alarms.run(cluster.node(0), "d/throws", new Arm(0, Mode.RINGS));
     Alarms.run(cluster.node(0), "d/no-due-time", new Arm(0, Mode.RINGS));
+    await("the end of the alarms")
+        .until(
+            () -> {
+              CLOCK.advance(Duration.ofMinutes(1));
+              return stuck().isEmpty() && gauge("converge_timer_overdue_seconds") == 0;
+            });
+  }
+
+  @Test
+  void theMetricsThatTheAlertsUseExist() throws IOException {
+    assertThat(MonitoringFiles.metricsOf("timer"))
+        .isNotEmpty()
+        .allSatisfy(name -> assertThat(gauge(name)).isNotNegative());
+  }
+
+  private static List<JsonNode> stuck() {
+    return Alarms.raised(cluster.get(0, "/v1/status").body(), "timer");
+  }
+
+  private static double gauge(String name) {
+    return Alarms.gauge(cluster.node(0), name);
+  }
+
+  @Test
+  void aDueTimeThatIsSetAgainAfterItsFiringFiresAgain() {
+    long at = arm("f/again", Mode.RINGS);
+    CLOCK.advance(HOUR);
+    for (int round = 1; round <= 5; round++) {
+      int expected = round;
+      await("ring " + round).untilAsserted(() -> assertThat(rings("f/again")).isEqualTo(expected));
+      Alarms.run(cluster.node(0), "f/again", new Arm(round < 5 ? at : 0, Mode.RINGS));
+    }
+  }
+
+  @Test
+  void aCommandThatKeepsItsDueTimeIsNotRepeatedWhenTheEntityChanges() {
+    arm("g/keeps", Mode.KEEPS_DUE_TIME);
+    CLOCK.advance(HOUR);
+    awaitRing("g/keeps");
+    passAnotherTimer("g", "first");
+    long before = attempts("duplicate");
+    Alarms.run(cluster.node(0), "g/keeps", new Alarms.Touch());
+    await("the attempt").until(() -> attempts("duplicate") > before);
+    assertThat(rings("g/keeps")).isEqualTo(1);
+    Alarms.run(cluster.node(0), "g/keeps", new Arm(0, Mode.RINGS));
   }
 
   @Test

@@ -18,7 +18,8 @@ import java.util.Map;
  * @param cameTooLate the entities in memory that received events ordered before events that were
  *     already final, each with those events; this means that a replica violated its watermark
  * @param hooksWaiting the number of local events that are waiting for finality or for their hook
- * @param hookFailures the events whose last hook call failed, each with its error
+ * @param hookFailures the events whose last hook call failed, each with its error, and the entities
+ *     whose reactions have long waited for earlier ones
  */
 public record EntitiesStatus(
     int live,

@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.engine.event.OriginId;
+import dev.converge.engine.replica.TimerRepeats;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,9 +36,9 @@ public record EntityTimer<C, S>(String name, Function<S, Optional<Instant>> due,
     Objects.requireNonNull(command, "command");
   }
 
-  /** Returns the request id under which every node fires this timer for one due time. */
+  /** Returns the request id under which every node first fires this timer for a due time. */
   public OriginId request(Instant time) {
-    return new OriginId(prefix() + time);
+    return TimerRepeats.request(name, time, 1);
   }
 
   /** Returns whether a request id could be that of one of this timer's firings. */

@@ -211,13 +211,14 @@ public record EntityType<C, E, S>(
 
   /**
    * Returns a copy with a timer. When the time that {@code due} derives from an entity's state has
-   * come, a node runs {@code command} with the request id {@code timer/NAME/DUE}. Each due time
-   * therefore takes effect once, even if both sides of a network partition fire it. Devices do not
-   * fire timers.
+   * come, a node runs {@code command} with the request id {@code timer/NAME/DUE}. A firing
+   * therefore takes effect once, even if it happens on both sides of a network partition. Devices
+   * do not fire timers.
    *
-   * <p>The command should clear or move the due time. If it is rejected or leaves the time
-   * unchanged, it is not tried again until the entity changes. A cancellation can be concurrent
-   * with a firing, so the event handler must accept both orders.
+   * <p>The command should clear or move the due time. If other events set the same time again, the
+   * timer fires again; a command that leaves the time set takes effect once. A rejected command is
+   * not tried again until the entity changes. A cancellation can be concurrent with a firing, so
+   * the event handler must accept both orders.
    *
    * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}, unique within the type
    * @param due a pure function that returns when the timer is due, or empty if it is not set.

@@ -28,6 +28,11 @@ public interface ReactionContext<S> {
    * Runs a command, which may be {@linkplain EntityType#internal internal}, on any entity, and
    * waits until a majority of the replicas has its events.
    *
+   * <p>The commands that one entity causes reach a target in the order of the entity's events, also
+   * across reactions and nodes. A command therefore waits for the reactions to earlier events: for
+   * those that have ever sent a command to the target's type until they are done, and for others at
+   * most ten seconds.
+   *
    * <p>The request id is derived from {@link #key}, so a repeated call does not apply the command
    * again. Several commands to one entity are told apart by their order. A rejection is not
    * remembered, so a repeated call can get another result; if that matters, let the target record

@@ -2,11 +2,15 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.testkit.CommandResult;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
 import dev.converge.engine.testkit.TestReplica;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@linkplain Reaction reactions} of entities in test kits. As on a node, the replica that
@@ -35,10 +40,23 @@ public final class ReactionTestKit {
   private record Entity<C, E, S>(
       EntityType<C, E, S> type, String id, ReplicatedEntityTestKit<S, E, C> kit) {}
 
-  private record Due(String name, Supplier<CompletionStage<?>> call) {}
+  /** A call; {@code event} orders it among those of its entity. */
+  private record Call(
+      String name,
+      String source,
+      String reaction,
+      ReplicatedEvent<?> event,
+      boolean isDue,
+      Supplier<CompletionStage<?>> run) {}
 
   private final Map<String, Entity<?, ?, ?>> entities = new LinkedHashMap<>();
   private final Set<String> done = new HashSet<>();
+
+  /** {reaction → the entity types that it has sent commands to}. */
+  private final Map<String, Set<String>> targets = new HashMap<>();
+
+  /** {source and target → the replica that ran the last command}. */
+  private final Map<List<String>, String> lastSentAt = new HashMap<>();
 
   private ReactionTestKit() {}
 
@@ -64,21 +82,40 @@ public final class ReactionTestKit {
    * Calls the reactions that are due now, one at a time: {@code onStored} for events that a
    * majority of the replicas has, and {@code onFinal} after {@link
    * ReplicatedEntityTestKit#makeFinal}. Reactions to the events of their commands need another
-   * call.
+   * call. An entity's calls run in the order of its events; as on a node, one that sends commands
+   * waits while an earlier call that sends commands to the same type is not due.
    *
    * @return the number of calls
    * @throws AssertionError if a call fails; it then remains due
    */
   public int runDue() {
-    List<Due> all = new ArrayList<>();
+    List<Call> all = new ArrayList<>();
     for (Entity<?, ?, ?> entity : entities.values()) {
-      collect(entity, all);
+      List<Call> own = new ArrayList<>();
+      collect(entity, own);
+      own.sort(Comparator.comparing(Call::event, ReplicatedEvent.TOTAL_ORDER));
+      all.addAll(own);
     }
-    for (Due due : all) {
-      await(due);
-      done.add(due.name());
+    List<Call> open = new ArrayList<>();
+    for (Call call : all) {
+      if (call.isDue() && open.stream().noneMatch(earlier -> holdsUp(earlier, call))) {
+        await(call);
+        done.add(call.name());
+      } else {
+        open.add(call);
+      }
     }
-    return all.size();
+    return all.size() - open.size();
+  }
+
+  private boolean holdsUp(Call earlier, Call later) {
+    return earlier.source().equals(later.source())
+        && !earlier.event().dot().equals(later.event().dot())
+        && !Collections.disjoint(targetsOf(earlier.reaction()), targetsOf(later.reaction()));
+  }
+
+  private Set<String> targetsOf(String reaction) {
+    return targets.computeIfAbsent(reaction, name -> new HashSet<>());
   }
 
   /** Makes all past calls due again, as a crash can, to test that they are idempotent. */
@@ -87,7 +124,7 @@ public final class ReactionTestKit {
     return this;
   }
 
-  private <C, E, S> void collect(Entity<C, E, S> entity, List<Due> into) {
+  private <C, E, S> void collect(Entity<C, E, S> entity, List<Call> into) {
     for (TestReplica<S, E, C> replica : entity.kit().all()) {
       for (Folded<E> outcome : replica.history()) {
         if (outcome.dot().replica().name().equals(replica.name())) {
@@ -98,7 +135,7 @@ public final class ReactionTestKit {
   }
 
   private <C, E, S> void collect(
-      Entity<C, E, S> entity, TestReplica<S, E, C> writer, Folded<E> outcome, List<Due> into) {
+      Entity<C, E, S> entity, TestReplica<S, E, C> writer, Folded<E> outcome, List<Call> into) {
     String type = entity.type().name();
     Dot dot = outcome.dot();
     List<TestReplica<S, E, C>> replicas = entity.kit().all();
@@ -107,22 +144,31 @@ public final class ReactionTestKit {
       String name =
           "reaction '" + reaction.name() + "' to event " + dot + " of " + type + "/" + entity.id();
       boolean isDue = reaction.awaitsFinality() ? outcome.isFinal() : holders > replicas.size() / 2;
-      if (!isDue || done.contains(name)) {
+      if (done.contains(name)) {
         continue;
       }
       if (reaction.appliesTo(outcome)) {
         FinalEvent<E> event = new FinalEvent<>(type, entity.id(), outcome);
         S state = writer.stateAfter(dot);
-        into.add(new Due(name, () -> reaction.call(event, state, new CommandsAt(writer.name()))));
-      } else {
+        String source = entity.type().key(entity.id());
+        CommandsAt commands = new CommandsAt(writer.name(), source, reaction.name());
+        into.add(
+            new Call(
+                name,
+                source,
+                reaction.name(),
+                outcome.event(),
+                isDue,
+                () -> reaction.call(event, state, commands)));
+      } else if (isDue) {
         done.add(name); // a node decides once, too
       }
     }
   }
 
-  private static void await(Due due) {
+  private static void await(Call due) {
     try {
-      due.call().get().toCompletableFuture().join();
+      due.run().get().toCompletableFuture().join();
     } catch (RuntimeException e) {
       throw new AssertionError(due.name() + " failed: " + e, e);
     }
@@ -131,8 +177,12 @@ public final class ReactionTestKit {
   /** Runs commands on the replicas of one name. */
   private final class CommandsAt implements NamedReaction.Commands {
     private final String replica;
+    private final String source;
+    private final String reaction;
 
-    CommandsAt(String replica) {
+    CommandsAt(String replica, String source, String reaction) {
+      this.source = source;
+      this.reaction = reaction;
       this.replica = replica;
     }
 
@@ -145,6 +195,8 @@ public final class ReactionTestKit {
         throw new IllegalArgumentException(
             "entity " + type.name() + "/" + id + " not found; add it to the ReactionTestKit");
       }
+      targetsOf(reaction).add(type.name());
+      catchUp(target.kit(), lastSentAt.put(List.of(source, type.key(id)), replica));
       CommandResult<T, Object, C> result = target.kit().at(replica).run(command, request);
       CompletableFuture<T> state = new CompletableFuture<>();
       if (result.refusal().isPresent()) {
@@ -153,6 +205,17 @@ public final class ReactionTestKit {
         state.complete(result.state());
       }
       return state;
+    }
+
+    /** Stands for the majority read by which a node sees the commands that others have sent. */
+    private void catchUp(ReplicatedEntityTestKit<?, ?, ?> target, @Nullable String earlier) {
+      if (earlier != null && !earlier.equals(replica)) {
+        try {
+          target.deliver(earlier, replica);
+        } catch (IllegalStateException partitioned) {
+          // The test has cut this link, and commands in the kit do not wait for a majority.
+        }
+      }
     }
   }
 }

@@ -89,6 +89,32 @@ class ReactionTestKitTest {
   }
 
   @Test
+  void commandsFollowTheOrderOfEventsAcrossReactionsAndReplicas() {
+    ReactionTestKit reactions =
+        kitOf(
+            ORDER
+                .onFinal("take", Place.class, (place, at) -> take(at, 3))
+                .onStored("return", Note.class, (note, at) -> take(at, -1)));
+    order.at("b").run(new Place("tea"));
+    order.deliverAll().at("a").run(new Note());
+    order.deliverAll().makeFinal();
+    reactions.runDue();
+    assertThat(calls).containsExactly("7 left", "8 left");
+
+    order.at("a").run(new Place("milk"));
+    order.at("a").run(new Note());
+    order.deliverAll();
+    assertThat(reactions.runDue()).isZero();
+    order.makeFinal();
+    reactions.runDue();
+    assertThat(calls).endsWith("5 left", "6 left");
+  }
+
+  private CompletionStage<?> take(ReactionContext<Integer> at, int pieces) {
+    return at.run(STOCK, "tea", new Take(pieces)).thenApply(left -> calls.add(left + " left"));
+  }
+
+  @Test
   void onFinalGetsOnlyFinalEventsOfItsClassThatHaveAnEffectWithTheStateAfterEach() {
     ReactionTestKit reactions = kitOf(ORDER.onFinal("mail", Place.class, this::mail));
     order.at("a").run(new Place("tea"));

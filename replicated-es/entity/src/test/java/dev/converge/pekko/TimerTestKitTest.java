@@ -143,6 +143,41 @@ class TimerTestKitTest {
   }
 
   @Test
+  void aCommandThatKeepsTheDueTimeIsNotRepeatedForOtherEvents() {
+    kit.at("a").run(new Schedule(MINUTE, 0));
+    kit.advance(Duration.ofMinutes(2)).at("a").run(new Schedule(MINUTE, 0));
+    kit.advance(Duration.ofMinutes(2));
+    assertThat(kit.at("a").state().count()).isEqualTo(1);
+  }
+
+  @Test
+  void aDueTimeThatIsSetAgainFiresAgainAndOnceOnBothReplicas() {
+    kit.at("a").run(new Schedule(MINUTE, 10 * MINUTE));
+    kit.deliverAll().advance(Duration.ofMinutes(2)).deliverAll();
+    kit.at("b").run(new Schedule(MINUTE, 10 * MINUTE));
+    kit.deliverAll().advance(Duration.ZERO).deliverAll().assertConverged();
+
+    assertThat(kit.at("a").state().count()).isEqualTo(2);
+    assertThat(kit.at("a").history().get(5).event().originId())
+        .hasToString("timer/tick/1970-01-01T00:01:00Z/2");
+  }
+
+  @Test
+  void timersThatSetEachOtherDoNotLoop() {
+    Optional<Instant> first = Optional.of(Instant.ofEpochMilli(MINUTE));
+    ReplicatedEntityTestKit<Ticks, Change, Change> toggle =
+        EntityTestKit.of(
+            plain(60 * MINUTE)
+                .timer("on", it -> it.count() % 2 == 0 ? first : Optional.empty(), new Tick())
+                .timer("off", it -> it.count() % 2 == 1 ? first : Optional.empty(), new Tick()),
+            "a");
+    toggle.at("a").run(new Schedule(0, 0));
+    toggle.advance(Duration.ofMinutes(2)).at("a").run(new Schedule(0, 0));
+    toggle.advance(Duration.ofMinutes(2));
+    assertThat(toggle.at("a").state().count()).isEqualTo(2);
+  }
+
+  @Test
   void timersSurviveTheOtherOptionsOfAType() {
     assertThat(type.withStates().revision(2).keepHistory().withEscalation().timers())
         .isEqualTo(type.timers())

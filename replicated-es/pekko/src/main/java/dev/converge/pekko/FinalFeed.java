@@ -55,6 +55,7 @@ public final class FinalFeed {
   private static final int LOOKUPS_AT_ONCE = 16;
 
   private final FeedSource source;
+  private final FeedReaders readers;
 
   /**
    * An event, and the cursor from which to resume after it.
@@ -141,7 +142,16 @@ public final class FinalFeed {
   }
 
   private FinalFeed(FeedSource source) {
+    this(source, new FeedReaders());
+  }
+
+  private FinalFeed(FeedSource source, FeedReaders readers) {
     this.source = source;
+    this.readers = readers;
+  }
+
+  FeedReaders readers() {
+    return readers;
   }
 
   /** Creates the feed of all partitions. Call it once for a node. */
@@ -169,7 +179,7 @@ public final class FinalFeed {
    * @throws IllegalArgumentException if the partition does not exist
    */
   public FinalFeed partition(int number) {
-    return new FinalFeed(source.partition(number));
+    return new FinalFeed(source.partition(number), readers);
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +95,72 @@ class ReactionsTest {
     node.entities.hooks().retry(LEDGER);
     eventually(() -> assertThat(mails).isEqualTo(balances(32, 50)));
     assertThat(audits).isEqualTo(balances(31, 50));
+  }
+
+  sealed interface Step {}
+
+  record Placed(int number) implements Step {}
+
+  record Cancelled(int number) implements Step {}
+
+  @Test
+  void aCommandWaitsForEarlierCommandsButNotIndefinitelyForAFailingMail() {
+    EntityType<String, String, String> stock =
+        Deploys.type("stock", String.class, "", (log, line) -> log + line);
+    AtomicBoolean isBroken = new AtomicBoolean();
+    EntityType<Step, Step, Integer> order =
+        Deploys.type("order", Step.class, 0, (count, step) -> count + 1)
+            .onFinal(
+                "mail",
+                Placed.class,
+                (placed, at) ->
+                    at.id().equals("no-mail") ? failure() : CompletableFuture.completedFuture(true))
+            .onFinal(
+                "reserve",
+                Placed.class,
+                (placed, at) ->
+                    isBroken.get() && at.id().equals("stuck")
+                        ? failure()
+                        : at.run(stock, at.id(), "+" + placed.number()))
+            .onFinal(
+                "release",
+                Cancelled.class,
+                (cancelled, at) -> at.run(stock, at.id(), "-" + cancelled.number()));
+    Node first = cluster.start("n1", order, stock);
+    List.of(new Placed(1), new Cancelled(1)).forEach(it -> join(first.get(order, "stuck").run(it)));
+    awaitState(first, stock, "stuck", "+1-1");
+
+    // Which reactions send commands must survive a restart.
+    Node node = deploy(cluster, first, order, stock);
+    isBroken.set(true);
+    for (String id : List.of("stuck", "no-mail", "healthy")) {
+      List.of(new Placed(2), new Cancelled(2)).forEach(it -> join(node.get(order, id).run(it)));
+    }
+    awaitState(node, stock, "healthy", "+2-2");
+    awaitState(node, stock, "no-mail", "+2-2");
+    eventually(
+        () ->
+            assertThat(node.entities.status().hookFailures())
+                .hasEntrySatisfying(
+                    "order/stuck (release)",
+                    why -> assertThat(why).contains("wait for the reaction 'reserve'")));
+    assertThat(join(node.get(stock, "stuck").get()).state()).isEqualTo("+1-1");
+
+    // The waiting call survives a crash, and is not skipped with the one that it waits for.
+    node.close();
+    Node last = cluster.start("n1", order, stock);
+    cluster.settle();
+    assertThat(join(last.entities.hooks().skip(new EntityKey("order", "stuck")))).isEqualTo(1);
+    awaitState(last, stock, "stuck", "+1-1-2");
+  }
+
+  private static CompletionStage<?> failure() {
+    return CompletableFuture.failedFuture(new IllegalStateException("the service is down"));
+  }
+
+  private void awaitState(Node node, EntityType<?, ?, String> type, String id, String state) {
+    cluster.settle();
+    eventually(() -> assertThat(join(node.get(type, id).get()).state()).isEqualTo(state));
   }
 
   @Test

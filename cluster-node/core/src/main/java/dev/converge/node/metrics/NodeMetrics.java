@@ -2,6 +2,8 @@ package dev.converge.node.metrics;
 
 import dev.converge.node.files.FileService;
 import dev.converge.node.index.Indexes;
+import dev.converge.pekko.FeedReaders;
+import dev.converge.pekko.FinalFeed;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -17,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +30,7 @@ public final class NodeMetrics {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final HttpMetrics http = new HttpMetrics(registry);
   private final SyncMetrics sync = new SyncMetrics(registry);
+  private final StuckWork stuck = new StuckWork();
   private final Supplier<CompletionStage<NodeState>> states;
   private volatile Optional<RegionStates> region = Optional.empty();
 
@@ -91,7 +95,21 @@ public final class NodeMetrics {
 
   /** Adds the metrics of timers. Call it at most once. */
   public TimerMetrics registerTimers() {
-    return new TimerMetrics(registry);
+    TimerMetrics timers = new TimerMetrics(registry);
+    stuck.add(timers::alarms);
+    return timers;
+  }
+
+  /** Adds the metrics of the projections that read a feed. Call it at most once. */
+  public void addProjections(FinalFeed feed, LongSupplier wallMillis) {
+    ProjectionMetrics projections = new ProjectionMetrics(FeedReaders.of(feed), wallMillis);
+    projections.register(registry);
+    stuck.add(projections::alarms);
+  }
+
+  /** Returns the alarms of timers and projections. */
+  public StuckWork stuck() {
+    return stuck;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.util.List;
 
 /** Metrics of the timers of entity types. Only a node with timers has them. Thread-safe. */
 public final class TimerMetrics {
@@ -12,6 +13,8 @@ public final class TimerMetrics {
   private final Histogram delay;
   private final Gauge overdue;
   private final Gauge paused;
+  private final Gauge failing;
+  private volatile List<StuckWork.Alarm> alarms = List.of();
 
   TimerMetrics(PrometheusRegistry registry) {
     attempts =
@@ -32,12 +35,17 @@ public final class TimerMetrics {
         Gauge.builder()
             .name("converge_timer_overdue")
             .unit(Unit.SECONDS)
-            .help("Age of the oldest due timer that waits for an attempt on this node.")
+            .help("Age of the oldest due timer that waits or fails on this node.")
             .register(registry);
     paused =
         Gauge.builder()
             .name("converge_timer_paused")
-            .help("Partitions that are closed, are catching up, or cannot read a timer's index.")
+            .help("Partitions that are closed or catching up, or lack an index or a trusted clock.")
+            .register(registry);
+    failing =
+        Gauge.builder()
+            .name("converge_timer_failing")
+            .help("Due timers whose last attempt on this node failed or had to wait.")
             .register(registry);
   }
 
@@ -56,8 +64,18 @@ public final class TimerMetrics {
     delay.observe(seconds);
   }
 
-  /** Sets the age of the oldest waiting timer, and the number of paused partitions. */
-  public void backlog(double overdueSeconds, int pausedPartitions) {
+  List<StuckWork.Alarm> alarms() {
+    return alarms;
+  }
+
+  /** Sets the age of the oldest timer that has not fired, and what keeps timers from firing. */
+  public void backlog(
+      double overdueSeconds,
+      int pausedPartitions,
+      int failingTimers,
+      List<StuckWork.Alarm> raised) {
+    alarms = List.copyOf(raised);
+    failing.set(failingTimers);
     overdue.set(overdueSeconds);
     paused.set(pausedPartitions);
   }

@@ -6,7 +6,7 @@ import java.util.Locale;
 enum Outcome {
   /** The command stored events. */
   FIRED,
-  /** The entity already had a firing for this due time. */
+  /** The due time has fired, and no other event has set it again. */
   DUPLICATE,
   /** The command was rejected or stored nothing. */
   REJECTED,

@@ -5,9 +5,12 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.peer.PeerStatus;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open partition as the timers see it: its members, and whether it has caught up with them. A
@@ -19,6 +22,9 @@ final class PartitionTimers {
 
   /** After this, firing on an old state is better than a broken link that stops all timers. */
   private static final Duration GIVE_UP = Duration.ofMinutes(5);
+
+  /** The skew up to which clocks agree, in addition to the round trip to the peer. */
+  private static final long CLOCK_TOLERANCE_MILLIS = 5_000;
 
   final Partition partition;
 
@@ -72,6 +78,34 @@ final class PartitionTimers {
     }
     String self = self();
     return set.voters().stream().map(ReplicaId::name).filter(name -> !name.equals(self)).toList();
+  }
+
+  /** Returns why this node's time must not fire timers; null if it may. */
+  @Nullable String clockProblem(Instant now) {
+    Map<String, PeerStatus> status = partition.link().status();
+    List<String> peers = peers();
+    List<String> behind = new ArrayList<>();
+    List<String> ahead = new ArrayList<>();
+    for (String name : peers) {
+      PeerStatus peer = status.get(name);
+      if (peer == null || !peer.isUp()) {
+        continue;
+      }
+      long tolerance = CLOCK_TOLERANCE_MILLIS + Math.max(0, peer.roundTripMillis());
+      // The measured skew follows a jump of this clock only after seconds, too late for a timer.
+      long theirs = partition.link().timeAt(name).orElse(now.toEpochMilli());
+      if (now.toEpochMilli() - theirs > tolerance) {
+        behind.add(partition.id().nodeName(name));
+      } else if (peer.clockSkewMillis() > tolerance) {
+        ahead.add(partition.id().nodeName(name));
+      }
+    }
+    if (!TimerRules.isClockOutvoted(behind.size(), ahead.size(), peers.size() + 1)) {
+      return null;
+    }
+    boolean isFast = behind.size() > ahead.size();
+    return "timers are paused on this node, because its clock is %s the clocks of %s; correct it"
+        .formatted(isFast ? "ahead of" : "behind", String.join(", ", isFast ? behind : ahead));
   }
 
   /** Returns whether timers may fire, and takes the next step towards that. */

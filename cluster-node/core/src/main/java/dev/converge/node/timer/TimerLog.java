@@ -16,16 +16,28 @@ final class TimerLog {
   void attempted(DueTimer timer, Firing.Result result, long nowMillis) {
     Throwable cause = result.cause();
     Outcome outcome = result.outcome();
-    if (cause == null || !isTime(timer.type(), timer.timer(), outcome.label(), nowMillis)) {
+    if ((cause == null && outcome != Outcome.DUPLICATE)
+        || !isTime(timer.type(), timer.timer(), outcome.label(), nowMillis)) {
       return;
     }
     String name = "timer '%s' of %s/%s".formatted(timer.timer(), timer.type(), timer.id());
-    if (outcome == Outcome.REJECTED) {
+    if (cause == null) {
+      LOG.info(
+          "{} has already fired for {}; to fire again, its command must clear or move the due time",
+          name,
+          result.due());
+    } else if (outcome == Outcome.REJECTED) {
       LOG.info("{} was rejected, and waits until the entity changes: {}", name, cause.getMessage());
     } else if (outcome == Outcome.WAITING || cause instanceof EntityUnavailableException) {
       LOG.warn("{} is delayed: {}", name, cause.getMessage());
     } else {
       LOG.warn("{} failed and will be retried; correct the entity's code", name, cause);
+    }
+  }
+
+  void clockPaused(String why, long nowMillis) {
+    if (isTime("", "", "clock", nowMillis)) {
+      LOG.warn("{}", why);
     }
   }
 

@@ -146,6 +146,9 @@ final class TimerQueue {
 
   /** Returns the time of the earliest timer that waits for its turn. */
   Optional<Instant> earliest() {
-    return waiting.values().stream().map(one -> one.timer().time()).min(Comparator.naturalOrder());
+    return waiting.values().stream()
+        .map(one -> one.timer().time())
+        .filter(time -> !time.equals(Firing.UNKNOWN_TIME))
+        .min(Comparator.naturalOrder());
   }
 }

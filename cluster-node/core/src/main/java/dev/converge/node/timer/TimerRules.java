@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 
 /** The decisions about a single timer. Pure. */
 final class TimerRules {
@@ -52,6 +55,36 @@ final class TimerRules {
   static long deadline(Instant due, long finalMillis, long windowMillis) {
     long from = due.isAfter(Instant.ofEpochMilli(finalMillis)) ? due.toEpochMilli() : finalMillis;
     return windowMillis > Long.MAX_VALUE - from ? Long.MAX_VALUE : from + windowMillis;
+  }
+
+  /**
+   * Returns the first round of a due time that has not fired, given that round 1 has. It asks O(log
+   * rounds) times, because a timer that serves as a work flag uses one due time for ever.
+   */
+  static CompletionStage<Long> nextRound(LongFunction<CompletionStage<Boolean>> hasFired) {
+    return search(hasFired, 1, Long.MAX_VALUE);
+  }
+
+  private static CompletionStage<Long> search(
+      LongFunction<CompletionStage<Boolean>> hasFired, long fired, long unused) {
+    if (unused == fired + 1) {
+      return CompletableFuture.completedFuture(unused);
+    }
+    long round = Math.min(2 * fired, fired + (unused - fired) / 2);
+    return hasFired
+        .apply(round)
+        .thenCompose(has -> has ? search(hasFired, round, unused) : search(hasFired, fired, round));
+  }
+
+  /**
+   * Returns whether a majority of the members has clocks that are all behind this node's, or all
+   * ahead of it. Clocks that merely differ from each other never pause the node in the middle.
+   *
+   * @param behind the reachable members whose clock is behind by more than the tolerance
+   * @param members includes this node
+   */
+  static boolean isClockOutvoted(long behind, long ahead, int members) {
+    return Math.max(behind, ahead) > members / 2;
   }
 
   /**

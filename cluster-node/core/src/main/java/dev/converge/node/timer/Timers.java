@@ -2,6 +2,7 @@ package dev.converge.node.timer;
 
 import dev.converge.node.config.TimerSettings;
 import dev.converge.node.index.IndexService;
+import dev.converge.node.metrics.StuckWork;
 import dev.converge.node.metrics.TimerMetrics;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
@@ -21,13 +22,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timers of a node, for all its types and partitions. One thread, which never blocks, reads the
  * due entries of the indexes into a {@link TimerQueue} and starts the attempts that it returns.
  *
  * <p>Every attempt moves or removes its index entry, until the entity has new events. Rejected and
- * failing timers therefore take no memory, and never stay ahead of the others.
+ * failing timers therefore never stay ahead of the others.
  */
 public final class Timers implements AutoCloseable {
   private static final Duration START_PAUSE = Duration.ofMillis(50);
@@ -47,6 +49,7 @@ public final class Timers implements AutoCloseable {
   private final ThreadScheduler thread;
   private final TimerQueue queue;
   private final TimerLog log = new TimerLog();
+  private final FailingTimers failing = new FailingTimers();
   private final Map<Integer, PartitionTimers> open = new HashMap<>();
 
   /** Set before the thread has a task that reads it. */
@@ -114,13 +117,17 @@ public final class Timers implements AutoCloseable {
     if (known != null && known.partition == partition) {
       open.remove(known.number());
       queue.pause(known.number());
+      failing.closed(known.number());
     }
   }
 
   private void readAll(int partitions) {
     int active = 0;
+    String clockProblem = null;
     for (PartitionTimers one : open.values()) {
-      if (!one.prepare(thread.millis())) {
+      String problem = one.clockProblem(now());
+      clockProblem = problem == null ? clockProblem : problem;
+      if (!one.prepare(thread.millis()) || problem != null) {
         queue.pause(one.number());
         continue;
       }
@@ -130,7 +137,20 @@ public final class Timers implements AutoCloseable {
       }
     }
     int expected = region.isPresent() ? open.size() : partitions;
-    metrics.backlog(queue.earliest().map(this::secondsSince).orElse(0.0), expected - active);
+    report(expected - active, clockProblem);
+  }
+
+  private void report(int paused, @Nullable String clockProblem) {
+    double overdue =
+        Math.max(
+            queue.earliest().map(this::secondsSince).orElse(0.0),
+            failing.earliest().map(this::secondsSince).orElse(0.0));
+    List<StuckWork.Alarm> alarms = new ArrayList<>(failing.alarms());
+    if (clockProblem != null) {
+      log.clockPaused(clockProblem, thread.millis());
+      alarms.add(new StuckWork.Alarm("timers-paused", null, clockProblem));
+    }
+    metrics.backlog(overdue, paused, failing.size(), alarms);
   }
 
   private void read(PartitionTimers from, int limit) {
@@ -167,6 +187,10 @@ public final class Timers implements AutoCloseable {
                 // Beyond the limit, the entries of one index could overtake those of another.
                 List<DueTimer> first =
                     found.stream().sorted(DueTimer.EARLIEST_FIRST).limit(limit).toList();
+                if (!from.lacksIndex) {
+                  failing.read(
+                      number, first, first.size() < limit ? now : first.get(limit - 1).time());
+                }
                 queue.read(number, first, from.self(), from.reachablePeers(), thread.millis());
               }
             },
@@ -175,14 +199,17 @@ public final class Timers implements AutoCloseable {
 
   private void fire(DueTimer due) {
     PartitionTimers in = open.get(due.partition());
-    Optional<Region.Hold> hold = in == null ? Optional.empty() : hold(due.partition());
+    Instant now = now();
+    // The clock may have jumped since the last read.
+    Optional<Region.Hold> hold =
+        in == null || in.clockProblem(now) != null ? Optional.empty() : hold(due.partition());
     if (in == null || hold.isEmpty()) {
       queue.finished(due);
       return;
     }
     timers
         .of(due)
-        .attempt(in.partition, due, now())
+        .attempt(in.partition, due, now)
         .thenComposeAsync(result -> settle(due, result), thread)
         .whenComplete((done, error) -> hold.get().close())
         .whenCompleteAsync(
@@ -217,6 +244,9 @@ public final class Timers implements AutoCloseable {
     }
     // A firing's entry is removed too, or an index that lags would offer it again.
     Instant retry = TimerRules.retry(result.outcome(), result.due(), now()).orElse(null);
+    if (open.containsKey(due.partition())) {
+      failing.attempted(due, result, retry, now());
+    }
     IndexService.Due entry = new IndexService.Due(due.time(), due.id(), due.stamp());
     return bounded(() -> indexes.postpone(due.partition(), timers.of(due).index(), entry, retry));
   }

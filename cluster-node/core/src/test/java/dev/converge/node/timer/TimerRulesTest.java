@@ -3,11 +3,35 @@ package dev.converge.node.timer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TimerRulesTest {
+  @Test
+  void theNextRoundIsFoundWithFewQuestions() {
+    for (long fired : new long[] {1, 2, 3, 4, 7, 8, 100_000}) {
+      List<Long> asked = new ArrayList<>();
+      CompletionStage<Long> next =
+          TimerRules.nextRound(
+              round -> CompletableFuture.completedFuture(asked.add(round) && round <= fired));
+      assertThat(next.toCompletableFuture().join()).isEqualTo(fired + 1);
+      assertThat(asked).hasSizeLessThan(40);
+    }
+  }
+
+  @Test
+  void onlyAMajorityOnOneSideOutvotesAClock() {
+    assertThat(TimerRules.isClockOutvoted(2, 0, 3)).isTrue();
+    assertThat(TimerRules.isClockOutvoted(0, 3, 5)).isTrue();
+    assertThat(TimerRules.isClockOutvoted(1, 1, 3)).isFalse();
+    assertThat(TimerRules.isClockOutvoted(1, 0, 2)).isFalse();
+    assertThat(TimerRules.isClockOutvoted(2, 0, 4)).isFalse();
+  }
+
   private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Asks each node what it sees. */
@@ -19,7 +20,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Show cluster membership and replication status.",
       "Shows each node's readiness, its view of the other members, replication and"
-          + " finality lag, and differences between the nodes' entity types. Exits with code 1"
+          + " finality lag, stuck hooks, timers and projections, and differences between the nodes'"
+          + " entity types. Exits with code 1"
           + " if a node is unreachable or not ready, or has a closed partition.",
       "For a worker, it also shows the workers of its region and the host of each partition, and"
           + " exits with code 1 if a worker is unreachable or a partition has no host."
@@ -31,6 +33,11 @@ final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private Addresses addresses = new Addresses();
+
+  @Option(
+      names = "--fail-on-alarm",
+      description = "Also exit with code 1 if a node has an alarm, such as a stuck timer.")
+  private boolean failsOnAlarm;
 
   @Override
   public Integer call() throws CommandFailedException {
@@ -60,7 +67,8 @@ final class StatusCommand implements Callable<Integer> {
         views.stream().allMatch(NodeView::isWell)
             && PartitionsTable.areAllOpen(reports)
             && regions.stream().allMatch(WorkersTable::isWell);
-    return isWell ? 0 : 1;
+    boolean hasAlarm = reports.stream().anyMatch(report -> !report.path("alarms").isEmpty());
+    return isWell && !(failsOnAlarm && hasAlarm) ? 0 : 1;
   }
 
   /** A node that does not respond is already shown in the first table. */

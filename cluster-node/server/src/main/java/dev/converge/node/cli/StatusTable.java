@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 
 /** Renders views of nodes, a row each. Pure. */
 final class StatusTable {
-  /** The alarms about resources and partitions; the other tables explain the other causes. */
+  /**
+   * The alarms about resources, partitions and stuck work; the other tables explain the other
+   * causes.
+   */
   private static final Set<String> SHOWN_ALARMS =
       Set.of(
           "disk-low",
@@ -20,11 +23,15 @@ final class StatusTable {
           "database-unavailable",
           "memory-exhausted",
           "partition-unavailable",
-          "layout-mismatch");
+          "layout-mismatch",
+          "hook",
+          "timer",
+          "timers-paused",
+          "projection");
 
   private StatusTable() {}
 
-  /** Returns the alarms about resources and the warnings in responses of {@code /v1/status}. */
+  /** Returns the shown alarms and the warnings in responses of {@code /v1/status}. */
   static List<String> remarks(List<JsonNode> statuses) {
     List<String> lines = new ArrayList<>();
     for (JsonNode status : statuses) {
@@ -33,7 +40,8 @@ final class StatusTable {
       for (JsonNode alarm : status.path("alarms")) {
         String kind = alarm.path("kind").asText();
         if (SHOWN_ALARMS.contains(kind)) {
-          String subject = alarm.has("partition") ? region : node;
+          boolean isOfRegion = alarm.has("partition") || kind.equals("hook");
+          String subject = alarm.path("worker").asText(isOfRegion ? region : node);
           lines.add(subject + " " + kind + ": " + alarm.path("detail").asText());
         }
       }

@@ -115,6 +115,9 @@ class HooksCommandTest {
       eventually(() -> assertThat(run("hooks")).contains("entities: 2, waiting events: 4"));
       assertThat(run("hooks", "list")).startsWith("1 ").contains("bad/1", "a:1", "within 500 ms");
 
+      assertThat(run("status")).startsWith("0 ").contains("a hook: mail/bad/1 ");
+      assertThat(run("status", "--fail-on-alarm")).startsWith("1 ");
+
       assertThat(run("hooks", "skip")).startsWith("2 ");
       assertThat(run("hooks", "skip", "mail", "good")).startsWith("1 ").contains("skipped: 0");
       assertThat(run("hooks", "skip", "mail", "bad 2", "--all")).contains("skipped: 2");
@@ -129,6 +132,7 @@ class HooksCommandTest {
       assertThat(run("hooks", "retry", "mail", "bad/1")).contains("retried");
       eventually(() -> assertThat(node.entities().hooks().waiting()).isZero());
       assertThat(run("hooks")).startsWith("0 ");
+      assertThat(run("status", "--fail-on-alarm")).startsWith("0 ");
     }
     assertThat(sent).containsExactly("once", "kept");
   }

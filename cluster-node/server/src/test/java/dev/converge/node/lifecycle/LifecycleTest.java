@@ -47,7 +47,7 @@ class LifecycleTest {
     play(FIRST, folder, LifecycleTest::newDatabase, Lifecycle::useRegions);
   }
 
-  private static DatabaseConfig newDatabase() {
+  static DatabaseConfig newDatabase() {
     return new DatabaseConfig(
         DatabaseConfig.Kind.POSTGRESQL,
         TestPostgres.newDatabase(),

@@ -35,6 +35,11 @@ public final class MonitoringFiles {
     return all;
   }
 
+  /** Returns the metrics that the alerts ask only of nodes with timers, or with projections. */
+  public static Set<String> metricsOf(String feature) throws IOException {
+    return found(RULES, "\\b(converge_" + feature + "_[a-z_]+)\\b");
+  }
+
   /** Returns the metrics that they ask of every node. */
   public static Set<String> metrics() throws IOException {
     String name = "\\b((?:converge|jvm|process)_[a-z_]+)\\b";
@@ -43,6 +48,8 @@ public final class MonitoringFiles {
     all.remove(WITH_BROKER);
     all.remove(WITH_PARTITIONS);
     all.removeAll(regionMetrics());
+    all.removeAll(metricsOf("timer"));
+    all.removeAll(metricsOf("projection"));
     return all;
   }
 }

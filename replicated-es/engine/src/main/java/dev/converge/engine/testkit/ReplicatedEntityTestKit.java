@@ -51,8 +51,8 @@ public final class ReplicatedEntityTestKit<S, E, C> {
   private final EntityModel<S, E> model;
   private final Map<String, TestReplica<S, E, C>> replicas = new LinkedHashMap<>();
   private final Set<Link> cut = new HashSet<>();
-  private final TestTimers<S, E, C> timers = new TestTimers<>();
   private long now = START_MILLIS;
+  private final TestTimers<S, E, C> timers = new TestTimers<>(() -> now);
 
   private ReplicatedEntityTestKit(
       EntityModel<S, E> model, CommandHandler<S, E, C> commands, List<String> names) {
@@ -140,7 +140,8 @@ public final class ReplicatedEntityTestKit<S, E, C> {
    * Advances time on all replicas, and fires the timers that are due by then, in order and each at
    * its time. Every replica fires by its own state and {@linkplain TestReplica#clockAhead clock},
    * as in a network partition, and the firings are deduplicated when they are delivered. A command
-   * that is rejected or leaves the due time unchanged is not tried again until the entity changes.
+   * that is rejected is not tried again until the entity changes. A due time that has fired fires
+   * again only if other events have set it again; a command that leaves it set takes effect once.
    *
    * @throws IllegalArgumentException if the duration is negative
    * @throws IllegalStateException if timers fire more than 100,000 times in one call

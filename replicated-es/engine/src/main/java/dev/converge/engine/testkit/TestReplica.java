@@ -108,16 +108,27 @@ public final class TestReplica<S, E, C> {
   }
 
   private CommandResult<S, E, C> run(C command, @Nullable OriginId request, CausalContext seen) {
-    if (request != null && replica.find(request).isPresent()) {
+    if (request != null && hasRequest(request)) {
       return result(command, List.of(), CommandOutcome.none());
     }
-    CommandOutcome<E> outcome;
-    try {
-      outcome = commands.decide(state(), command);
-    } catch (IllegalArgumentException e) {
-      outcome = CommandOutcome.refuse(String.valueOf(e.getMessage()));
-    }
+    CommandOutcome<E> outcome = decide(state(), command);
     return result(command, write(outcome.events(), request, seen), outcome);
+  }
+
+  boolean hasRequest(OriginId request) {
+    return replica.find(request).isPresent();
+  }
+
+  CommandOutcome<E> decide(S state, C command) {
+    try {
+      return commands.decide(state, command);
+    } catch (IllegalArgumentException e) {
+      return CommandOutcome.refuse(String.valueOf(e.getMessage()));
+    }
+  }
+
+  EntityModel<S, E> model() {
+    return model;
   }
 
   /** Stores an event without a command, like an import or a manual conflict resolution. */

@@ -1,8 +1,12 @@
 package dev.converge.engine.testkit;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.event.OriginId;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.replica.TimerRepeats;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The timers of a {@link ReplicatedEntityTestKit}. */
@@ -29,6 +34,12 @@ final class TestTimers<S, E, C> {
 
   /** The events that a replica had when it last tried a timer. */
   private final Map<Slot, VersionVector> tried = new HashMap<>();
+
+  private final LongSupplier kitMillis;
+
+  TestTimers(LongSupplier kitMillis) {
+    this.kitMillis = kitMillis;
+  }
 
   void add(String name, Function<S, Optional<Instant>> due, C command) {
     if (timers.putIfAbsent(name, new Timer<>(name, due, command)) != null) {
@@ -58,8 +69,38 @@ final class TestTimers<S, E, C> {
       reach.accept(next.time().toEpochMilli());
       TestReplica<S, E, C> replica = next.replica();
       tried.put(new Slot(replica.name(), name), replica.vector());
-      replica.run(next.timer().command(), new OriginId("timer/" + name + "/" + next.due()));
+      long round = 1;
+      while (replica.hasRequest(TimerRepeats.request(name, next.due(), round))) {
+        round++;
+      }
+      if (round == 1 || isDueAgain(next)) {
+        replica.run(next.timer().command(), TimerRepeats.request(name, next.due(), round));
+      }
     }
+  }
+
+  private boolean isDueAgain(Firing<S, E, C> firing) {
+    TestReplica<S, E, C> replica = firing.replica();
+    String name = firing.timer().name();
+    List<Folded<E>> history = replica.history();
+    ReplicatedEvent<E> last = history.get(history.size() - 1).event();
+    if (TimerRepeats.sawAll(last, name, firing.due(), replica.vector())) {
+      return false;
+    }
+    List<TimerRepeats.Timer<S, E>> all = new ArrayList<>();
+    for (Timer<S, C> timer : timers.values()) {
+      all.add(
+          new TimerRepeats.Timer<>(
+              timer.name(), timer.due(), state -> replica.decide(state, timer.command()).events()));
+    }
+    return new TimerRepeats<>(replica.model(), all)
+        .endsDueTime(
+            name,
+            replica.state(),
+            ReplicaId.of(replica.name()),
+            replica.vector(),
+            replica.latestTime(),
+            Instant.ofEpochMilli(kitMillis.getAsLong() + replica.aheadMillis()));
   }
 
   private @Nullable Firing<S, E, C> first(Instant end, List<TestReplica<S, E, C>> replicas) {

@@ -171,6 +171,10 @@ public final class EntityMaintenance {
             EntityRuntime.shown(one.key()) + " " + one.event() + suffix,
             String.valueOf(one.error()));
       }
+      hooks
+          .named(name)
+          .heldUp()
+          .forEach((key, why) -> hookFailures.put(EntityRuntime.shown(key) + suffix, why));
     }
     return new EntitiesStatus(
         census.live(),

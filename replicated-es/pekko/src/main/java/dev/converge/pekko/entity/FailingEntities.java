@@ -3,20 +3,28 @@ package dev.converge.pekko.entity;
 import dev.converge.pekko.threads.Backoff;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entities of one log whose hook has failed, with their retry schedule. Their events stay in
- * the journal, so an entity costs the same memory however many wait. An entity leaves the list when
- * its last event is done. Pure; not thread-safe. Times are monotonic nanoseconds.
+ * The entities of one log whose hook has failed or was deferred, with their retry schedule. Their
+ * events stay in the journal, so an entity costs the same memory however many wait. An entity
+ * leaves the list when its last event is done. Pure; not thread-safe. Times are monotonic
+ * nanoseconds.
  */
 final class FailingEntities {
   private static final long SECOND = 1_000_000_000L;
+
+  /** The pause after an event's first deferral. */
+  static final long FIRST_DEFERRAL_NANOS = SECOND / 200;
+
   private static final Backoff PAUSE_NANOS = new Backoff(SECOND, 64 * SECOND);
+  private static final Backoff DEFERRAL_NANOS = new Backoff(FIRST_DEFERRAL_NANOS, 2 * SECOND);
   private static final int MAX_ERROR_CHARS = 200;
 
   private final Map<String, Entity> byKey = new TreeMap<>();
@@ -41,7 +49,18 @@ final class FailingEntities {
     /** A journal position before the next event, so that the search does not start from 0. */
     private long position;
 
-    private Entity(HookProgress.Failing stored) {
+    private final long listedAt;
+
+    /** What the next event waits for, if it was deferred; see {@link ReactionOrder}. */
+    private @Nullable String waitsFor;
+
+    private long deferredAt;
+
+    /** Whether a call was deferred, and none has failed since. */
+    private boolean isHealthy;
+
+    private Entity(HookProgress.Failing stored, long now) {
+      this.listedAt = now;
       this.key = stored.key();
       this.since = stored.since();
       this.after = stored.after();
@@ -54,24 +73,70 @@ final class FailingEntities {
 
   /**
    * A running retry of the first event of {@code key} with an LSN in {@code (after, last]}. It ends
-   * by exactly one of {@link #done}, {@link #failed} and {@link #postpone}.
+   * by exactly one of {@link #done}, {@link #failed}, {@link #deferred} and {@link #postpone}.
    */
-  record Retry(Entity entity, String key, long after, long last, long position) {}
+  record Retry(Entity entity, String key, long after, long last, long position) {
+    /** Returns when the entity came onto the list in this process. */
+    long listedAt() {
+      return entity.listedAt;
+    }
+  }
 
   /** Adds an entity from stored progress; it is retried at once. */
   void restore(HookProgress.Failing stored, long now) {
-    Entity entity = new Entity(stored);
+    Entity entity = new Entity(stored, now);
     byKey.put(entity.key, entity);
     schedule(entity, now);
   }
 
   /** Adds an entity after the first failure of its hook. */
   void add(HookQueue.Entry failed, String error, long now, long wallMillis) {
+    failed(add(failed, now, wallMillis), failed, error, now);
+  }
+
+  /** Adds an entity whose next event has to wait for other reactions. */
+  void addDeferred(HookQueue.Entry entry, String reason, long now, long wallMillis) {
+    defer(add(entry, now, wallMillis), reason, now);
+  }
+
+  private Entity add(HookQueue.Entry first, long now, long wallMillis) {
+    long lsn = first.lsn();
     Entity entity =
         new Entity(
-            new HookProgress.Failing(failed.key(), 0, failed.lsn(), 1, null, null, wallMillis));
+            new HookProgress.Failing(first.key(), lsn - 1, lsn, 1, null, null, wallMillis), now);
     byKey.put(entity.key, entity);
-    failed(entity, failed, error, now);
+    return entity;
+  }
+
+  /** Ends a retry whose event has to wait for other reactions; returns the pause. */
+  long deferred(Retry retry, String reason, long now) {
+    return defer(retry.entity(), reason, now);
+  }
+
+  private long defer(Entity entity, String reason, long now) {
+    if (entity.waitsFor == null) {
+      entity.deferredAt = now;
+    }
+    // It no longer counts as failing, or skipping the call that it waits for would skip it too.
+    entity.event = null;
+    entity.error = null;
+    entity.waitsFor = reason;
+    entity.isHealthy = true;
+    // Doubling would be too coarse: each pause adds to the wait of all later calls of the entity.
+    long pause = DEFERRAL_NANOS.bounded((now - entity.deferredAt) / 16);
+    schedule(entity, now + pause);
+    return pause;
+  }
+
+  /** Returns {key → reason} of the entities whose next event has been deferred since a time. */
+  Map<String, String> deferredSince(long time) {
+    Map<String, String> reasons = new TreeMap<>();
+    for (Entity one : byKey.values()) {
+      if (one.waitsFor != null && one.deferredAt - time <= 0) {
+        reasons.put(one.key, one.waitsFor);
+      }
+    }
+    return reasons;
   }
 
   /** Counts a later event as waiting; returns false if its entity is not on the list. */
@@ -86,11 +151,25 @@ final class FailingEntities {
 
   /** Starts the retries that are due, the longest overdue first. */
   List<Retry> begin(long now, int most) {
+    return begin(now, most, one -> true);
+  }
+
+  /** Works like {@link #begin} for the entities that are listed only because they had to wait. */
+  List<Retry> beginDeferred(long now, int most) {
+    return begin(now, most, one -> one.isHealthy);
+  }
+
+  private List<Retry> begin(long now, int most, Predicate<Entity> isWanted) {
     List<Retry> due = new ArrayList<>();
-    while (due.size() < most && !idle.isEmpty() && idle.first().notBefore <= now) {
-      Entity one = idle.first();
-      idle.remove(one);
-      due.add(new Retry(one, one.key, one.after, one.last, one.position));
+    for (Iterator<Entity> all = idle.iterator(); due.size() < most && all.hasNext(); ) {
+      Entity one = all.next();
+      if (one.notBefore > now) {
+        break;
+      }
+      if (isWanted.test(one)) {
+        all.remove();
+        due.add(new Retry(one, one.key, one.after, one.last, one.position));
+      }
     }
     return due;
   }
@@ -123,6 +202,8 @@ final class FailingEntities {
       entity.after = entry.lsn() - 1;
       entity.event = entry.dot().toString();
     }
+    entity.waitsFor = null;
+    entity.isHealthy = false;
     entity.error = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
     schedule(entity, now + PAUSE_NANOS.pause(entity.attempts++));
   }
@@ -139,6 +220,7 @@ final class FailingEntities {
       entity.event = null;
       entity.error = null;
       entity.attempts = 0;
+      entity.waitsFor = null;
     }
     if (entity.after >= entity.last && byKey.remove(entity.key, entity)) {
       idle.remove(entity);
@@ -200,11 +282,17 @@ final class FailingEntities {
 
   /** Returns the entities, sorted by key. */
   List<HookProgress.Failing> list() {
-    return byKey.values().stream()
-        .map(
-            one ->
-                new HookProgress.Failing(
-                    one.key, one.after, one.last, one.waiting, one.event, one.error, one.since))
-        .toList();
+    return byKey.values().stream().map(FailingEntities::stored).toList();
+  }
+
+  /** Returns an entity if it is on the list. */
+  List<HookProgress.Failing> listOf(String key) {
+    Entity entity = byKey.get(key);
+    return entity == null ? List.of() : List.of(stored(entity));
+  }
+
+  private static HookProgress.Failing stored(Entity one) {
+    return new HookProgress.Failing(
+        one.key, one.after, one.last, one.waiting, one.event, one.error, one.since);
   }
 }

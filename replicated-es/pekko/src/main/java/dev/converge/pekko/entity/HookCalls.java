@@ -40,10 +40,13 @@ final class HookCalls {
   private final HookLane lane;
   private final int lanes;
   private final Duration timeout;
+  private final ReactionOrder order;
   private final EntityResources.View shared;
 
   /** Creates the caller for one of a partition's lanes, which divide its threads equally. */
-  HookCalls(EntityRuntime hosting, HookLane lane, int lanes, Duration timeout) {
+  HookCalls(
+      EntityRuntime hosting, HookLane lane, int lanes, Duration timeout, ReactionOrder order) {
+    this.order = order;
     this.hosting = hosting;
     this.lane = lane;
     this.lanes = lanes;
@@ -60,14 +63,19 @@ final class HookCalls {
     return Math.max(1, limit * shared.hookAllowance() / THREADS / lanes);
   }
 
-  /** Completes when the event needs no further call. */
-  CompletionStage<?> call(HookQueue.Entry entry) {
+  /**
+   * Completes when the event needs no further call. Fails with {@link ReactionOrder.Deferred} if it
+   * was not made because others come first.
+   *
+   * @param sinceNanos when the entity's calls in this lane began to wait
+   */
+  CompletionStage<?> call(HookQueue.Entry entry, long sinceNanos) {
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
     if (type == null) {
       return failedFuture(
           new EntityUnavailableException("this node does not host the entity's type", null));
     }
-    CompletionStage<?> called = lane.isNamed() ? react(type, entry) : call(type, entry);
+    CompletionStage<?> called = lane.isNamed() ? react(type, entry, sinceNanos) : call(type, entry);
     shared.hookCalls.incrementAndGet();
     called.whenComplete((done, error) -> shared.hookCalls.decrementAndGet());
     return called;
@@ -83,24 +91,33 @@ final class HookCalls {
         .thenCompose(found -> call(entry, found, event -> withTimeout(() -> hook.onFinal(event))));
   }
 
-  private <C, E, S> CompletionStage<?> react(EntityType<C, E, S> type, HookQueue.Entry entry) {
+  private <C, E, S> CompletionStage<?> react(
+      EntityType<C, E, S> type, HookQueue.Entry entry, long sinceNanos) {
     NamedReaction<E, S> reaction = lane.reactionOf(type);
     if (reaction == null) {
       return completedFuture(entry);
     }
+    ReactionCommands commands = new ReactionCommands(hosting, order, type, lane, entry, sinceNanos);
     return new Outcomes(hosting)
         .withStates(type, entry.key(), List.of(entry.dot()))
         .thenCompose(
-            result -> call(entry, result.found(), event -> react(reaction, event, result)));
+            result ->
+                call(entry, result.found(), event -> react(reaction, event, result, commands)));
   }
 
   private <E, S> CompletionStage<Boolean> react(
-      NamedReaction<E, S> reaction, FinalEvent<E> event, Outcomes.WithStates<E, S> result) {
+      NamedReaction<E, S> reaction,
+      FinalEvent<E> event,
+      Outcomes.WithStates<E, S> result,
+      ReactionCommands commands) {
     if (!reaction.appliesTo(event.outcome())) {
       return completedFuture(true);
     }
     S state = Objects.requireNonNull(result.states().get(event.dot()), "state");
-    return withTimeout(() -> reaction.call(event, state, new ReactionCommands(hosting)));
+    return commands
+        .requireTurn()
+        .thenCompose(turn -> withTimeout(() -> reaction.call(event, state, commands)))
+        .whenComplete((done, error) -> commands.ended());
   }
 
   private <E> CompletionStage<Boolean> call(

@@ -1,6 +1,9 @@
 package dev.converge.pekko.entity;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
@@ -10,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /** The failing hooks of all logs that a node runs, by entity key; see FinalHooks. Thread-safe. */
 public final class HookControl {
   private static final Logger LOG = LoggerFactory.getLogger(HookControl.class);
+
+  /** A call that waits for longer than this depends on a failing call or on a lost node. */
+  private static final Duration HELD_UP = ReactionOrder.GRACE.plusSeconds(2);
 
   private final EntityRuntime hosting;
   private final List<Hooks> lanes;
@@ -55,6 +61,14 @@ public final class HookControl {
         .flatMap(log -> log.with(queue -> queue.failing().list()).stream())
         .filter(entity -> entity.error() != null)
         .toList();
+  }
+
+  /** Returns {key → reason} of the entities that have long waited for their earlier reactions. */
+  public Map<String, String> heldUp() {
+    long since = hosting.nanoTime() - HELD_UP.toNanos();
+    Map<String, String> reasons = new TreeMap<>();
+    logs().forEach(log -> reasons.putAll(log.with(queue -> queue.failing().deferredSince(since))));
+    return reasons;
   }
 
   /** Retries an entity now; returns false if it is not on a list. */

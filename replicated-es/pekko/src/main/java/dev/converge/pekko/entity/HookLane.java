@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hooks that share one progress: the unnamed final hooks of all types, or the reactions with
- * one name and trigger. Lanes are independent, so a failing or waiting one delays no other.
+ * one name and trigger. A failing or waiting lane delays no other, except that commands keep their
+ * {@link ReactionOrder}.
  *
  * @param name the reaction's name; empty for the unnamed hooks
  */

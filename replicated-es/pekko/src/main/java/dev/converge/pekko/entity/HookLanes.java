@@ -56,10 +56,15 @@ final class HookLanes {
             ? config.getDuration(HookCalls.TIMEOUT_SETTING)
             : DEFAULT_TIMEOUT;
     List<Hooks> lanes = new ArrayList<>();
+    ReactionOrder order = new ReactionOrder(hosting);
     ledgers.forEach(
         (lane, ledger) ->
             lanes.add(
-                new Hooks(hosting, ledger, new HookCalls(hosting, lane, ledgers.size(), timeout))));
+                new Hooks(
+                    hosting,
+                    ledger,
+                    new HookCalls(hosting, lane, ledgers.size(), timeout, order))));
+    lanes.stream().filter(one -> one.lane().isNamed()).forEach(order::add);
     return new HookLanes(List.copyOf(lanes), types);
   }
 

@@ -1,13 +1,17 @@
 package dev.converge.pekko.entity;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.wire.WireException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,9 @@ final class HookLedger {
   /** {type → {origin → LSN}}: a type's hook is for the rows after these. */
   private final Map<String, VersionVector> starts = new ConcurrentHashMap<>();
 
+  /** The entity types to which a reaction of this lane has sent a command, on any node. */
+  private final Set<String> targets = new ConcurrentSkipListSet<>();
+
   private final Map<String, Long> done = new TreeMap<>();
   private final Map<String, HookProgress> logs = new TreeMap<>();
 
@@ -29,12 +36,15 @@ final class HookLedger {
    * The stored and sent form. 5a07fdc5 reads and writes only {@code done}.
    *
    * @param done {origin → LSN} up to which no event waits
+   * @param targets the entity types that the lane sends commands to; release 3 ignores them
    */
   record Report(
       Map<String, Long> done,
       @Nullable Map<String, String> starts,
-      @Nullable Map<String, HookProgress> logs) {
+      @Nullable Map<String, HookProgress> logs,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<String> targets) {
     Report {
+      targets = targets == null ? null : List.copyOf(targets);
       done = Map.copyOf(done);
       starts = starts == null ? null : Map.copyOf(starts);
       logs = logs == null ? null : Map.copyOf(logs);
@@ -105,7 +115,20 @@ final class HookLedger {
         });
   }
 
+  /** Returns the entity types to which this lane is known to send commands. */
+  Set<String> targets() {
+    return Set.copyOf(targets);
+  }
+
+  /** Records the types of some commands; returns whether one of them is new. */
+  boolean addTargets(Collection<String> types) {
+    return targets.addAll(types);
+  }
+
   private void addProgress(Report report) {
+    if (report.targets() != null) {
+      targets.addAll(report.targets());
+    }
     report.done().forEach((origin, lsn) -> done.merge(origin, lsn, Math::max));
     if (report.logs() != null) {
       report.logs().forEach(this::addProgress);
@@ -154,12 +177,12 @@ final class HookLedger {
   synchronized Report report(boolean withStarts) {
     Map<String, HookProgress> sent = new TreeMap<>(logs);
     sent.replaceAll((origin, log) -> log.limitedTo(SENT_ENTITIES));
-    return new Report(done, withStarts ? startTexts() : Map.of(), sent);
+    return new Report(done, withStarts ? startTexts() : Map.of(), sent, List.copyOf(targets));
   }
 
   /** Returns the complete report, for a backup. */
   synchronized Report complete() {
-    return new Report(done, startTexts(), logs);
+    return new Report(done, startTexts(), logs, List.copyOf(targets));
   }
 
   private Map<String, String> startTexts() {

@@ -69,7 +69,7 @@ public final class HookMarks {
   public static Map<String, byte[]> states(VersionVector done) {
     Map<String, Long> marks = new TreeMap<>();
     done.forEach((origin, lsn) -> marks.put(origin.toString(), lsn));
-    return states(PeerForms.write(new Report(marks, null, null)));
+    return states(PeerForms.write(new Report(marks, null, null, null)));
   }
 
   /** Returns the named values to store in a new journal, given what {@link #exact} returned. */
@@ -80,7 +80,7 @@ public final class HookMarks {
       return Map.of(LEDGER, exact);
     }
     Map<String, byte[]> states = new TreeMap<>();
-    states.put(LEDGER, PeerForms.write(new Report(all.done(), all.starts(), all.logs())));
+    states.put(LEDGER, PeerForms.write(new Report(all.done(), all.starts(), all.logs(), null)));
     states.put(NAMED_LANES, encode(List.copyOf(reactions.keySet())));
     reactions.forEach(
         (id, report) -> states.put(ledgerName(HookLane.parse(id)), PeerForms.write(report)));

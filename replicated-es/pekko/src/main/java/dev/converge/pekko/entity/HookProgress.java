@@ -27,7 +27,7 @@ public record HookProgress(long sequence, long scanned, List<Long> pending, List
    *
    * @param waiting the number of these events
    * @param event the dot of the first, if its call has failed
-   * @param error null if the entity is catching up after a failure
+   * @param error null if the entity is catching up, or waits for earlier reactions
    * @param since the time of the first failure, in milliseconds since 1970
    */
   public record Failing(
@@ -80,6 +80,20 @@ public record HookProgress(long sequence, long scanned, List<Long> pending, List
   /** Returns whether an entity is failing and has a waiting event at or before an LSN. */
   boolean waits(String key, long lsn) {
     return failing.stream().anyMatch(one -> one.after() < lsn && one.key().equals(key));
+  }
+
+  /** Returns whether an entity's event at an LSN is not known to be done. */
+  boolean isOpen(String key, long lsn) {
+    return lsn > scanned
+        || pending.contains(lsn)
+        || failing.stream()
+            .anyMatch(one -> one.key().equals(key) && one.after() < lsn && lsn <= one.last());
+  }
+
+  /** Returns the LSN up to which none of an entity's events waits. */
+  long doneUpTo(String key) {
+    List<Failing> own = failing.stream().filter(one -> one.key().equals(key)).toList();
+    return new HookProgress(sequence, scanned, pending, own).doneUpTo();
   }
 
   HookProgress without(String key) {

@@ -30,7 +30,13 @@ final class HookQueue {
   private long scanned;
 
   /** An event that waits for its hook. */
-  record Entry(long lsn, String key, Dot dot, HybridTimestamp time) {}
+  record Entry(long lsn, String key, Dot dot, HybridTimestamp time) {
+    /** Returns whether this event comes first in the total order. */
+    boolean precedes(Entry other) {
+      int byTime = time.compareTo(other.time);
+      return byTime < 0 || (byTime == 0 && dot.compareTo(other.dot) < 0);
+    }
+  }
 
   private static final class Waiting {
     final Entry entry;
@@ -123,6 +129,18 @@ final class HookQueue {
       return; // erased meanwhile
     }
     failing.add(entry, error, now, wallMillis);
+    moveToFailing();
+  }
+
+  /** Works like {@link #failed} for an entry that was not called, because others come first. */
+  void deferred(Entry entry, String reason, long now, long wallMillis) {
+    if (entries.remove(entry.lsn()) != null) {
+      failing.addDeferred(entry, reason, now, wallMillis);
+      moveToFailing();
+    }
+  }
+
+  private void moveToFailing() {
     for (Iterator<Waiting> all = entries.values().iterator(); all.hasNext(); ) {
       if (failing.append(all.next().entry)) {
         all.remove();
@@ -148,6 +166,17 @@ final class HookQueue {
   /** Returns the number of waiting events among the scanned rows. */
   long waiting() {
     return entries.size() + failing.waiting();
+  }
+
+  /** Returns a progress that is exact for one entity, and omits the others. */
+  HookProgress progressOf(String key) {
+    List<Long> pending = new ArrayList<>();
+    for (Waiting waiting : entries.values()) {
+      if (waiting.entry.key().equals(key)) {
+        pending.add(waiting.entry.lsn());
+      }
+    }
+    return new HookProgress(0, scanned, pending, failing.listOf(key));
   }
 
   HookProgress progress(long sequence) {

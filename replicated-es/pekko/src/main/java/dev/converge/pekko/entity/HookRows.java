@@ -9,6 +9,7 @@ import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,6 +86,30 @@ final class HookRows {
         if (found != null) {
           return Optional.of(found);
         }
+      }
+    }
+  }
+
+  /** Returns at most so many of an entity's events that are earlier than {@code next} and open. */
+  List<Entry> openBefore(Entry next, HookProgress progress, int most) {
+    String key = next.key();
+    long done = progress.doneUpTo(key);
+    long position = log.row(origin, done + 1).map(row -> row.position() - 1).orElse(0L);
+    List<Entry> open = new ArrayList<>();
+    while (true) {
+      List<LogRow> page = log.entityRows(key, position, ENTITY_PAGE);
+      for (LogRow row : page) {
+        position = row.position();
+        Entry entry = row.origin().equals(origin) && row.lsn() > done ? entry(row) : null;
+        if (entry != null && (!entry.precedes(next) || open.size() == most)) {
+          return open;
+        }
+        if (entry != null && progress.isOpen(key, entry.lsn())) {
+          open.add(entry);
+        }
+      }
+      if (page.isEmpty()) {
+        return open;
       }
     }
   }

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration ENTITY_LIMIT = Duration.ofSeconds(1);
   private static final int TICKS_PER_EXCHANGE = 5;
 
   // Together they stay below the five seconds that a stopping node gives its entities.
@@ -68,6 +69,72 @@ final class Hooks {
     this.own = new OriginHooks(hosting, hosting.self(), calls, ledger);
     logs.put(hosting.self(), own);
     hosting.parts().peers().handle(topic, this::answer);
+    if (lane.isNamed()) {
+      hosting.parts().peers().handle(entityTopic(), this::answerEntity);
+    }
+  }
+
+  /** A question to the runner of a log about one entity. */
+  record EntityQuestion(String origin, String key) {}
+
+  /** The exact progress for that entity, and the lane's {@linkplain HookLedger#targets targets}. */
+  record EntityProgress(HookProgress progress, List<String> targets) {}
+
+  private String entityTopic() {
+    return "reactions-of-entity/" + lane.id();
+  }
+
+  HookLedger ledger() {
+    return ledger;
+  }
+
+  /** Returns whether this node runs the lane for a log, or another has reported that it does. */
+  boolean isRunFor(ReplicaId origin) {
+    return logs.containsKey(origin) || ledger.knows(origin);
+  }
+
+  /** Records that a call of this lane sends a command to an entity of a type. */
+  void sendsTo(String type) {
+    if (ledger.addTargets(List.of(type))) {
+      store();
+    }
+  }
+
+  /** Returns what this node knows of an entity's progress in a log; exact if it runs that log. */
+  HookProgress progressOf(ReplicaId origin, String key) {
+    OriginHooks log = logs.get(origin);
+    return log == null ? ledger.progress(origin) : log.with(queue -> queue.progressOf(key));
+  }
+
+  /**
+   * Works like {@link #progressOf}, but asks the log's runner. If that is down or runs release 3,
+   * the result is its last report, which may show calls as open that are done.
+   */
+  CompletionStage<HookProgress> askProgressOf(ReplicaId origin, String key) {
+    ReplicaSet set = hosting.parts().replicas().set();
+    ReplicaId runner = set == null ? origin : runnerOf(origin, set);
+    if (logs.containsKey(origin) || runner.equals(hosting.self())) {
+      return CompletableFuture.completedFuture(progressOf(origin, key));
+    }
+    byte[] question = PeerForms.write(new EntityQuestion(origin.toString(), key));
+    return hosting
+        .parts()
+        .peers()
+        .ask(runner.name(), entityTopic(), question, ENTITY_LIMIT)
+        .thenApply(
+            bytes -> {
+              EntityProgress answer = PeerForms.read(bytes, EntityProgress.class);
+              ledger.addTargets(answer.targets());
+              return answer.progress();
+            })
+        .exceptionally(error -> progressOf(origin, key));
+  }
+
+  private CompletionStage<byte[]> answerEntity(byte[] bytes) {
+    EntityQuestion question = PeerForms.read(bytes, EntityQuestion.class);
+    HookProgress progress = progressOf(ReplicaId.parse(question.origin()), question.key());
+    return CompletableFuture.completedFuture(
+        PeerForms.write(new EntityProgress(progress, List.copyOf(ledger.targets()))));
   }
 
   HookLane lane() {

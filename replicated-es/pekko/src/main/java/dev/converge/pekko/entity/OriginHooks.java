@@ -4,7 +4,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.FailingEntities.Retry;
 import dev.converge.pekko.entity.HookQueue.Entry;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.LogRow;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -98,6 +100,7 @@ final class OriginHooks {
   void turn() {
     List<Entry> due;
     List<Retry> retries;
+    List<Retry> deferred;
     synchronized (this) {
       // After a pause, another process may own the journal and call the same hooks.
       if (stopped || !hosting.log().isConfirmed()) {
@@ -114,9 +117,16 @@ final class OriginHooks {
       running += due.size();
       retries = queue.failing().begin(hosting.nanoTime(), calls.shareOf(MAX_RETRIES) - retrying);
       retrying += retries.size();
+      // Deferred calls are no retries, so they may also use the slots that new calls leave free.
+      deferred =
+          queue.failing().beginDeferred(hosting.nanoTime(), calls.shareOf(MAX_CALLS) - running);
+      running += deferred.size();
     }
-    due.forEach(entry -> calls.call(entry).whenComplete((done, error) -> called(entry, error)));
-    retries.forEach(this::retry);
+    for (Entry entry : due) {
+      calls.call(entry, hosting.nanoTime()).whenComplete((done, error) -> called(entry, error));
+    }
+    retries.forEach(retry -> retry(retry, () -> retrying--));
+    deferred.forEach(retry -> retry(retry, () -> running--));
   }
 
   private List<Entry> begin(long held, int most) {
@@ -160,6 +170,10 @@ final class OriginHooks {
       running--;
       if (error == null || hosting.isErased(entry.key())) {
         queue.done(entry.lsn());
+      } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
+        queue.deferred(
+            entry, deferred.reason(), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
+        turnAfter(FailingEntities.FIRST_DEFERRAL_NANOS);
       } else {
         queue.failed(
             entry, describe(error), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
@@ -169,44 +183,52 @@ final class OriginHooks {
     next();
   }
 
-  private void retry(Retry retry) {
+  /** Runs a retry; {@code free} gives back its slot, and is called under the lock. */
+  private void retry(Retry retry, Runnable free) {
     CompletableFuture.supplyAsync(() -> rows.first(retry), hosting.blocking())
         .whenComplete(
             (found, error) -> {
               if (error != null || found.isEmpty()) {
-                retried(retry, null, 0, error);
+                retried(retry, free, null, 0, error);
               } else if (!isDue(found.get().entry())) {
-                postpone(retry);
+                postpone(retry, free);
               } else {
                 Entry entry = found.get().entry();
                 calls
-                    .call(entry)
+                    .call(entry, retry.listedAt())
                     .whenComplete(
-                        (done, why) -> retried(retry, entry, found.get().position(), why));
+                        (done, why) -> retried(retry, free, entry, found.get().position(), why));
               }
             });
   }
 
-  private void postpone(Retry retry) {
+  private void postpone(Retry retry, Runnable free) {
     synchronized (this) {
-      retrying--;
+      free.run();
       queue.failing().postpone(retry, hosting.nanoTime());
     }
     next();
   }
 
   private void retried(
-      Retry retry, @Nullable Entry entry, long position, @Nullable Throwable error) {
+      Retry retry, Runnable free, @Nullable Entry entry, long position, @Nullable Throwable error) {
     synchronized (this) {
-      retrying--;
+      free.run();
       long now = hosting.nanoTime();
       if (error == null) {
         queue.failing().done(retry, entry == null ? retry.last() : entry.lsn(), position, now);
+      } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
+        turnAfter(queue.failing().deferred(retry, deferred.reason(), now));
       } else if (queue.failing().failed(retry, entry, describe(error), now)) {
         warn(retry.key(), entry, error);
       }
     }
     next();
+  }
+
+  /** The tick of a second would be too slow for an entity whose events alternate between lanes. */
+  private void turnAfter(long nanos) {
+    Scheduler.on(hosting.executor()).later(Duration.ofNanos(nanos), this::turn);
   }
 
   private static String describe(Throwable error) {

@@ -1,5 +1,6 @@
 package dev.converge.pekko.peer;
 
+import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
@@ -12,7 +13,9 @@ final class ClockWatch {
 
   private final long limit;
   private final long[] samples = new long[SAMPLES];
+  private final long[] offsets = new long[SAMPLES];
   private int count;
+  private long heard;
   private boolean isOff;
 
   ClockWatch(long limit) {
@@ -35,6 +38,20 @@ final class ClockWatch {
     // Half the limit brings it back, so that it is not said again and again.
     isOff = isTold && Math.abs(now) > (before ? limit / 2 : limit);
     return isOff != before;
+  }
+
+  /** Relates a message sent at {@code theirs} to this node's monotonic clock. */
+  void heard(long theirs, long monotonic) {
+    offsets[(int) (heard++ % SAMPLES)] =
+        Math.max(-(1L << 60), Math.min(1L << 60, theirs)) - monotonic;
+  }
+
+  /**
+   * Returns what to add to the monotonic clock to get the peer's time; empty without samples.
+   * Unlike {@link #skew}, this shows a jump of this node's own wall clock at once.
+   */
+  OptionalLong offset() {
+    return Arrays.stream(offsets, 0, (int) Math.min(heard, SAMPLES)).max();
   }
 
   boolean isOff() {

@@ -331,6 +331,7 @@ final class LinkMachine {
   }
 
   private void clock(Peer peer, Told told) {
+    peer.clock.heard(told.wallMillis(), millis.getAsLong());
     if (peer.clock.sample(told.wallMillis(), wallMillis.getAsLong())) {
       if (peer.clock.isOff()) {
         about(peer, Level.WARN)

@@ -80,6 +80,8 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   private RowTraces rowTraces;
   private volatile boolean closed;
   private volatile Map<String, PeerStatus> status = Map.of();
+  private volatile Map<String, Long> clockOffsets = Map.of();
+  private final LongSupplier monotonicMillis;
 
   /**
    * Creates a link that does nothing until it is {@linkplain #start started}.
@@ -130,6 +132,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       LinkGroup group) {
     LinkSettings settings = group.settingsOfOne(nodeSettings);
     this.log = log;
+    this.monotonicMillis = monotonicMillis;
     this.transport = transport;
     this.membership = membership;
     this.loop = loop;
@@ -185,6 +188,11 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     machine.tick();
     Map<String, PeerStatus> all = new TreeMap<>();
     machine.peers().forEach(peer -> all.put(peer.name, PeerStatus.of(peer)));
+    Map<String, Long> offsets = new TreeMap<>();
+    machine
+        .peers()
+        .forEach(peer -> peer.clock.offset().ifPresent(it -> offsets.put(peer.name, it)));
+    clockOffsets = offsets;
     status = all;
     long now = machine.now();
     share.rebalance(machine, now);
@@ -472,6 +480,17 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     return known == null || known.replica() == null
         ? OptionalLong.empty()
         : OptionalLong.of(known.clockSkewMillis());
+  }
+
+  /**
+   * Estimates a peer's present time, in milliseconds since 1970, without this node's wall clock. It
+   * is low by the transit time of a message. Empty if the peer was never heard.
+   */
+  public OptionalLong timeAt(String peer) {
+    Long offset = clockOffsets.get(peer);
+    return offset == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(offset + monotonicMillis.getAsLong());
   }
 
   /** Returns each peer's status by name, at most one tick old. Unmodifiable. */

@@ -59,6 +59,20 @@ class HookFormatsTest {
   }
 
   @Test
+  void the_targets_of_a_reaction_are_stored_and_adopted_by_peers() {
+    String stored = LEDGER.substring(0, LEDGER.length() - 2) + "6774617267657473816573746f636bff";
+    HookLedger written = new HookLedger(PeerForms.hookReport(HexFormat.of().parseHex(LEDGER)));
+    assertThat(written.targets()).isEmpty();
+    written.addTargets(List.of("stock"));
+    assertThat(HexFormat.of().formatHex(PeerForms.write(written.complete()))).isEqualTo(stored);
+
+    HookLedger peer = ledger(VersionVector.empty());
+    peer.merge(PeerForms.hookReport(HexFormat.of().parseHex(stored)), N1);
+    assertThat(peer.targets()).containsExactly("stock");
+    assertThat(peer.progress(N2)).isEqualTo(PROGRESS);
+  }
+
+  @Test
   void the_progress_of_reactions_in_a_backup_is_restored_next_to_that_of_unnamed_hooks() {
     String lane = "6a66696e616c2f6d61696c";
     String backup =

@@ -68,7 +68,10 @@ public final class AdminApi implements RouteGroup {
     new RegionRoutes(() -> region.map(RegionStates::view)).addTo(router);
     String rulesHash = context.rules().rules().hash();
     new StatusRoutes(this::state, cluster.faults()::cutOff, names, access::warnings, rulesHash)
-        .addTo(router, json -> region.ifPresent(it -> RegionRoutes.addToStatus(json, it.view())));
+        .addTo(
+            router,
+            metrics.stuck()::alarms,
+            json -> region.ifPresent(it -> RegionRoutes.addToStatus(json, it.view())));
     new RelayRoutes(context.system(), context.config(), access, this::httpPeer).addTo(router);
   }
 

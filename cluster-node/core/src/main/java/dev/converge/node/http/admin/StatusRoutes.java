@@ -1,5 +1,6 @@
 package dev.converge.node.http.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.health.Health;
@@ -61,11 +62,16 @@ final class StatusRoutes {
   }
 
   void addTo(Router router) {
-    addTo(router, status -> {});
+    addTo(router, List::of, status -> {});
   }
 
-  /** Adds the route; {@code amend} extends each response. */
-  void addTo(Router router, Consumer<ObjectNode> amend) {
+  /**
+   * Adds the route.
+   *
+   * @param stuck returns the alarms of timers and projections
+   * @param amend extends each response
+   */
+  void addTo(Router router, Supplier<List<JsonNode>> stuck, Consumer<ObjectNode> amend) {
     router.add(
         "GET",
         "/v1/status",
@@ -77,6 +83,9 @@ final class StatusRoutes {
               .thenApply(
                   state -> {
                     ObjectNode status = shown(state, call.who().scopes());
+                    if (call.who().scopes().isAll()) { // An error may name any entity.
+                      status.withArrayProperty("alarms").addAll(stuck.get());
+                    }
                     amend.accept(status);
                     return Answers.json(status);
                   });

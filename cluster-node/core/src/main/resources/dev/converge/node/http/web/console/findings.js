@@ -18,6 +18,9 @@ const ALARMS = {
   parked: ['has events with a newer schema version', 'changing-types.html#events'],
   'journal-growing': ['The journal is growing', 'troubleshooting.html#the-journal-keeps-growing'],
   hook: ['A final-event hook is failing', 'troubleshooting.html#a-hook-fails'],
+  timer: ['has a stuck timer', 'troubleshooting.html#a-timer-is-stuck'],
+  'timers-paused': ['Timers are paused', 'troubleshooting.html#clocks-are-skewed'],
+  projection: ['stops a projection', 'troubleshooting.html#a-projection-is-stuck'],
   'layout-mismatch': ['is refused for its partition layout', 'troubleshooting.html#a-node-does-not-start'],
   'link-contradiction': ['has rows that contradict the log', 'troubleshooting.html#a-link-reports-a-fault'],
   'link-damaged': ['sent a corrupt row', 'troubleshooting.html#a-link-reports-a-fault'],
@@ -70,6 +73,7 @@ function ofAlarm(node, server, { kind, detail, type, id, peer, partition, worker
   if (kind === 'disk-low')
     return warning(`The disk of ${server} is almost full`, detail, 'troubleshooting.html#the-disk-is-full');
   const [what, manual] = ALARMS[kind] ?? [kind, 'monitoring.html#logs'];
+  if (kind === 'projection' && !type) return fault(`A projection is stuck on ${node}`, detail, manual);
   const title = [type, id, peer, what, 'on', node].filter(Boolean).join(' ');
   const finding = kind === 'parked' ? warning(title, `Parked events: ${detail}`, manual) : fault(title, detail, manual);
   return type && id ? { ...finding, subject: { kind: 'entity', type, id } } : finding;
