@@ -5,6 +5,7 @@ import { JobList } from './JobList';
 import { useTeams } from './memberships';
 import { Refusals } from './Refusals';
 import { useRoute } from './route';
+import { SignOut } from './SignOut';
 import { SyncStatus } from './SyncStatus';
 import { Teams } from './Teams';
 import { Avatar, Brand, Empty, Icon } from './ui';
@@ -36,6 +37,7 @@ export function App() {
             <small>Switch demo user</small>
           </span>
         </a>
+        <SignOut />
       </aside>
       <main>
         <div className="banners">

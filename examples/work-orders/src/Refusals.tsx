@@ -2,20 +2,23 @@ import type { Write } from '@converge/edge';
 import { useClient, useQueue } from '@converge/edge/react';
 import { contentOf, refusalOf } from './reasons';
 import { useAttempt } from './Toasts';
+import { useTitles } from './titles';
 import { Icon } from './ui';
 
 /** Lists the writes that a node refused. They stay in the queue, also after a restart, until the user decides. */
 export function Refusals() {
   const refused = useQueue().filter((write) => write.status === 'refused');
-  const byEntity = new Map<string, [Write, ...Write[]]>();
+  const titles = useTitles();
+  const bySubject = new Map<string, [Write, ...Write[]]>();
   for (const write of refused) {
-    const key = `${write.type} ${write.id}`;
-    if (!byEntity.get(key)?.push(write)) byEntity.set(key, [write]);
+    // A job and its note have the same id, and share a banner.
+    const key = `${write.type === 'member' ? 'member' : 'job'} ${write.id}`;
+    if (!bySubject.get(key)?.push(write)) bySubject.set(key, [write]);
   }
-  return [...byEntity].map(([key, writes]) => <Refusal key={key} writes={writes} />);
+  return [...bySubject].map(([key, writes]) => <Refusal key={key} writes={writes} title={titles.get(writes[0].id)} />);
 }
 
-function Refusal({ writes }: { writes: [Write, ...Write[]] }) {
+function Refusal({ writes, title }: { writes: [Write, ...Write[]]; title?: string }) {
   const client = useClient();
   const attempt = useAttempt();
   const [first] = writes;
@@ -23,17 +26,15 @@ function Refusal({ writes }: { writes: [Write, ...Write[]] }) {
     attempt(async () => {
       for (const write of writes) await client[action](write);
     });
-  // The title has left the device with the job, if the user lost access.
-  const job = client.document('job', first.id).view().value.fields.title;
-  const subject = first.type === 'member' ? 'a team' : job ? `“${job}”` : 'a job';
+  const subject = first.type === 'member' ? 'Team change' : (title ?? 'Change to a job');
   return (
     <div className="banner refusal" role="alert">
       <Icon name="alert" />
-      <div>
-        <strong>Your change to {subject} was refused</strong>
-        <p>{refusalOf(first)}</p>
+      <div className="what">
+        <strong>Refused: {subject}</strong>
         <blockquote>{contentOf(writes)}</blockquote>
       </div>
+      <p className="why">{refusalOf(first)}</p>
       <div className="actions">
         <button type="button" onClick={() => settle('retry')}>
           Try again

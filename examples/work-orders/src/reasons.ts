@@ -1,5 +1,5 @@
 // Describes failed writes to users.
-import type { Edit, Write } from '@converge/edge';
+import type { Command, Edit, Write } from '@converge/edge';
 import { nameOf } from './demo';
 import { type Job, STATES } from './documents';
 
@@ -11,7 +11,7 @@ export const reasonOf = ({ errors, message = 'The write failed.' }: Failure) =>
 
 export function refusalOf({ rule, why, errors }: Write) {
   if (rule !== 'not-allowed') return reasonOf({ errors, message: why });
-  return 'You did not have permission when it arrived. A job may have been reassigned, or your team may have changed.';
+  return 'You no longer had permission.';
 }
 
 function describeField([name, value]: [string, unknown]) {
@@ -20,17 +20,20 @@ function describeField([name, value]: [string, unknown]) {
   return `Set ${name} to “${value}”`;
 }
 
-/** Describes what writes to one entity contain, so that the user can pass it on. */
+function describeTyping(commands: Command[]) {
+  const typed = commands.flatMap(({ runs = {} }) => Object.values<{ text?: string }>(runs).map((run) => run.text));
+  return typed.length ? `Add to the note: “${typed.join('')}”` : 'Delete from the note';
+}
+
+/** Describes what writes to one document and its note contain, so that the user can pass it on. */
 export function contentOf(writes: readonly Write[]) {
-  const commands = writes.map((write) => write.command);
-  if (writes[0]?.type === 'text') {
-    const typed = commands.flatMap(({ runs = {} }) => Object.values<{ text?: string }>(runs).map((run) => run.text));
-    return typed.length ? `Add to the note: “${typed.join('')}”` : 'Delete from the note';
-  }
-  const parts = commands.flatMap(({ command, fields = {}, edits = [] }) => {
+  const commandsOf = (isText: boolean) =>
+    writes.filter(({ type }) => (type === 'text') === isText).map((write) => write.command);
+  const parts = commandsOf(false).flatMap(({ command, fields = {}, edits = [] }) => {
     if (command === 'delete') return 'Delete';
     const photos = (edits as Edit[]).map(({ op }) => (op === 'push' ? 'Add a photo' : 'Remove a photo'));
     return [...Object.entries(fields).map(describeField), ...photos];
   });
+  if (commandsOf(true).length) parts.push(describeTyping(commandsOf(true)));
   return parts.join(' · ');
 }

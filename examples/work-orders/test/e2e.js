@@ -32,6 +32,8 @@ async function openApp() {
   page.setDefaultTimeout(LIMIT);
   page.on('pageerror', (error) => errors.push(error));
   await page.goto(APP);
+  // A page that is loading while the service worker activates is never controlled by it.
+  await page.waitForFunction(() => navigator.serviceWorker.controller);
   return page;
 }
 
@@ -130,6 +132,7 @@ test('a reassigned job leaves the device, and the offline change to it is shown 
   assert.ok(!(await isStored(worker, 'Replace the pump seal')), "another worker's job");
   await toggleSync(worker, 'Offline');
   await press(worker, 'Done');
+  await append(worker, 'Filter replaced.');
   await assign(lead, 'Worker 1');
 
   await toggleSync(worker, 'Synced');
@@ -139,13 +142,34 @@ test('a reassigned job leaves the device, and the offline change to it is shown 
   await eventually(() => isStored(worker, title), false);
   assert.equal(await lead.getByRole('button', { pressed: true }).textContent(), 'Open');
 
+  await worker.getByRole('alert').getByText('Add to the note: “Filter replaced.”').waitFor();
+  await worker.setViewportSize(PHONE);
   await worker.reload();
   await refusal.waitFor();
+  assert.deepEqual(await worker.locator('.refusal strong').allTextContents(), [`Refused: ${title}`]);
+  assert.ok(Number((await worker.locator('.refusal').boundingBox())?.height) < PHONE.height / 6);
+  await worker.setViewportSize({ width: 1280, height: 720 });
   await assign(lead, 'Worker 2');
   await cardOf(worker, title).waitFor();
   await press(worker, 'Try again');
   await lead.getByRole('button', { name: 'Done', pressed: true }).waitFor();
   await refusal.waitFor({ state: 'detached' });
+  await eventually(() => worker.evaluate(() => localStorage.length), 0);
+});
+
+test('a sign-out asks before it discards a change, and then leaves no data in any tab', async () => {
+  const worker = await device('Worker 1');
+  const other = await worker.context().newPage();
+  other.setDefaultTimeout(LIMIT);
+  await other.goto(worker.url());
+  await cardOf(other, 'Replace the pump seal').waitFor();
+  await cardOf(worker, 'Replace the pump seal').click();
+  await toggleSync(worker, 'Offline');
+  await press(worker, 'Open');
+  await press(worker, 'Sign out');
+  await press(worker, 'Discard and sign out');
+  for (const page of [worker, other]) await page.getByText('Demo sign-in').waitFor();
+  await eventually(() => worker.evaluate(async () => [await indexedDB.databases(), localStorage.length]), [[], 0]);
 });
 
 test('an invited worker gets a job after accepting, and loses it when removed', async () => {

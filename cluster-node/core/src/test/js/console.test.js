@@ -98,6 +98,11 @@ test('rows that went around a cut link are not behind', () => {
   assert.equal(rowsBehind('b', links), 2);
 });
 
+test('a node that denies its status has responded', () => {
+  const [finding] = findingsOf([{ name: 'a', error: 'forbidden', isDenied: true }], [], 0, Infinity);
+  assert.equal(finding?.title, 'Your role is insufficient to inspect a');
+});
+
 test('faults come before warnings, and name what is wrong where', () => {
   const nodes = [
     node('a', {

@@ -3,9 +3,11 @@ package dev.converge.node;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.node.security.access.Token;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -97,6 +99,36 @@ class ConsoleDocumentsTest {
     page.see("#copies tbody", "title \"<b>Pump 07\" state \"open\" assignee \"u07\"");
     assertThat(page.texts("#copies tbody th")).hasSize(9).noneMatch(name -> name.contains("›"));
     page.checkAccessibility();
+  }
+
+  @Test
+  void aTableShortensRandomIdsLinksToFilesAndStartsOnTheFirstScreenOfAPhone() throws Exception {
+    String id = "3f2a9c1e-7b4d-4e0a-9c55-0d1e2f3a4b5c";
+    String hash = HexFormat.of().formatHex(Token.hash("scan"));
+    node.put(
+        OPERATOR,
+        "report/" + id,
+        "'team':'a','scans':[{'$file':'%s','size':4,'name':'<b>a.txt'}]".formatted(hash));
+    String file = "/v1/entities/report/" + id + "/files/" + hash;
+    node.send(OPERATOR, "PUT", file, "scan", "Upload-Offset", "0");
+
+    ConsolePage page = console("#/data?type=report&prefix=3f");
+    page.see("#list tbody tr", "3f2a9c1e… a <b>a.txt");
+    assertThat(page.each("#list tbody a", "it.title")).first().isEqualTo(id);
+    page.go("#/show?type=report&id=" + id);
+    page.see("#copies a[download]", "<b>a.txt (4 bytes)");
+    assertThat(page.each("#copies a[download]", "it.pathname")).containsExactly(file);
+    assertThat(page.texts("main b")).isEmpty();
+    page.checkAccessibility();
+
+    page.go("#/data?type=job");
+    page.see("#list tbody tr:first-child", "job-00");
+    page.see("#find", "Find by index");
+    assertThat(
+            page.onPhone(
+                "#list tbody tr:first-child",
+                "String(it.getBoundingClientRect().bottom + scrollY < 667)"))
+        .containsExactly("true");
   }
 
   @Test

@@ -170,6 +170,16 @@ final class ConsolePage implements AutoCloseable {
     }
   }
 
+  /** Works like {@link #each} at the width of a phone. */
+  List<String> onPhone(String selector, String expression) throws Exception {
+    emulate(390, "light");
+    try {
+      return each(selector, expression);
+    } finally {
+      emulate(1400, "light");
+    }
+  }
+
   /** Saves a phone and a desk in the directory {@code converge.screenshots}, if that is set. */
   void saveScreenshots(String name) throws Exception {
     String directory = System.getProperty("converge.screenshots");

@@ -26,8 +26,12 @@ final class Demo implements AutoCloseable {
 
   private final DemoServer server;
   private final ConvergeNode node;
+  private final URI console;
+  private final String operatorToken;
 
-  private Demo(DemoServer server, ConvergeNode node) {
+  private Demo(DemoServer server, ConvergeNode node, URI console, String operatorToken) {
+    this.console = console;
+    this.operatorToken = operatorToken;
     this.server = server;
     this.node = node;
   }
@@ -45,7 +49,12 @@ final class Demo implements AutoCloseable {
     DemoServer server = DemoServer.start(port, issuer, nodeUrl);
     Demo demo;
     try {
-      demo = new Demo(server, ConvergeNode.start(config.node(), config.raw()));
+      demo =
+          new Demo(
+              server,
+              ConvergeNode.start(config.node(), config.raw()),
+              nodeUrl,
+              issuer.adminToken());
     } catch (StartupException | RuntimeException e) {
       server.close();
       throw e;
@@ -53,7 +62,7 @@ final class Demo implements AutoCloseable {
     try (ConvergeClient admin =
         ConvergeClient.builder()
             .nodes(List.of(nodeUrl))
-            .token(issuer.adminToken())
+            .token(demo.operatorToken)
             .timeout(LIMIT)
             .build()) {
       SampleData.addIfEmpty(admin, LocalDate.now(ZoneId.systemDefault()));
@@ -92,6 +101,14 @@ final class Demo implements AutoCloseable {
 
   URI url() {
     return server.url();
+  }
+
+  /** Returns the lines that tell a person where to go. */
+  List<String> directions() {
+    return List.of(
+        "Open " + url() + " in two windows, as Lead and as Worker 1.",
+        "The console is at " + console + " and takes this operator token:",
+        operatorToken);
   }
 
   /** Returns a stage that completes when the node has stopped, and fails if the node does. */

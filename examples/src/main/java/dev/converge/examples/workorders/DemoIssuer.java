@@ -31,6 +31,9 @@ final class DemoIssuer {
       Set.of("lead", "lead-2", "worker-1", "worker-2", "worker-3");
   private static final Duration LIFETIME = Duration.ofHours(1);
 
+  /** The printed token cannot be renewed. Every token also ends with the key, at the next start. */
+  private static final Duration OPERATOR_LIFETIME = Duration.ofDays(30);
+
   private final URI url;
   private final ECKey key;
 
@@ -50,21 +53,23 @@ final class DemoIssuer {
 
   /** Returns a token for a demo user. It names no team: membership documents grant those. */
   Optional<String> userToken(String user) {
-    return USERS.contains(user) ? Optional.of(sign(user, List.of("write"))) : Optional.empty();
+    return USERS.contains(user)
+        ? Optional.of(sign(user, List.of("write"), LIFETIME))
+        : Optional.empty();
   }
 
-  /** Returns a token that is exempt from the access rules. It is never served. */
+  /** Returns an operator's token, which is exempt from the access rules. It is never served. */
   String adminToken() {
-    return sign(ADMIN, List.of("write", ADMIN));
+    return sign(ADMIN, List.of("operate", ADMIN), OPERATOR_LIFETIME);
   }
 
-  private String sign(String subject, List<String> roles) {
+  private String sign(String subject, List<String> roles, Duration lifetime) {
     JWTClaimsSet claims =
         new JWTClaimsSet.Builder()
             .issuer(url.toString())
             .audience(AUDIENCE)
             .subject(subject)
-            .expirationTime(Date.from(Instant.now().plus(LIFETIME)))
+            .expirationTime(Date.from(Instant.now().plus(lifetime)))
             .claim(ROLES_CLAIM, roles)
             .build();
     JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build();

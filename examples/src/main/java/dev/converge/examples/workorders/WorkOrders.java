@@ -54,7 +54,7 @@ public final class WorkOrders implements ExampleMain {
     out.flush();
     try (Demo demo = Demo.start(port, data, origins)) {
       Runtime.getRuntime().addShutdownHook(new Thread(demo::close, "stop"));
-      out.println("Open " + demo.url() + " in two windows, as Lead and as Worker 1.");
+      demo.directions().forEach(out::println);
       out.println("This is a demo: anyone on this computer can sign in. Press Ctrl-C to stop.");
       out.flush();
       demo.terminated().toCompletableFuture().get();

@@ -11,6 +11,10 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,6 +71,15 @@ class WorkOrdersTest {
           .hasEntrySatisfying("state", state -> assertThat(state.asText()).isEqualTo("done"));
       assertThat(worker.entities("job").ids("", "", 100).toCompletableFuture().join())
           .containsExactly("job-1", "job-2", "job-5");
+
+      URI console = DemoServer.urlOf(port + 1);
+      assertThat(demo.directions().get(1)).contains(console.toString());
+      HttpRequest status =
+          HttpRequest.newBuilder(console.resolve("/v1/status"))
+              .header("Authorization", "Bearer " + demo.directions().get(2))
+              .build();
+      assertThat(HttpClient.newHttpClient().send(status, BodyHandlers.discarding()).statusCode())
+          .isEqualTo(200);
     }
   }
 

@@ -45,7 +45,10 @@ function Console({ visit }) {
   const signOut = () =>
     run(() => ask('DELETE', '/v1/session').then(() => signals.dispatchEvent(new Event('unauthorized'))));
   const server = cluster.worker ?? cluster.self;
-  const lost = cluster.nodes.find(({ name }) => name === cluster.self)?.error;
+  const own = cluster.nodes.find(({ name }) => name === cluster.self);
+  const lost = own?.isDenied
+    ? `The role or scope of this token is insufficient to inspect ${server}. Sign in with an operator's token.`
+    : own?.error && `${server}, which serves this page, is unavailable. The data shown may be stale. Retrying…`;
   return h(
     ClusterContext.Provider,
     { value: cluster },
@@ -53,9 +56,7 @@ function Console({ visit }) {
     h(
       'main',
       { class: 'page stack', tabIndex: -1, ref: main },
-      problem(
-        lost ? `${server}, which serves this page, is unavailable. The data shown may be stale. Retrying…` : error,
-      ),
+      problem(lost || error),
       !hasExactNumbers &&
         problem('This browser rounds numbers with more than 15 digits. Update it to see exact values.'),
       h(PAGES.get(page) ?? ClusterPage, { params }),

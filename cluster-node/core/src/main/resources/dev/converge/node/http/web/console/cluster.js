@@ -23,8 +23,8 @@ export function useLiveCluster({ session, index, types }) {
   /** @type {Answer<Status>[]} */
   const others = useAnswers(names.map((name) => (name === self || own.error ? '' : at(name, '/status'))));
   const nodes = names.map((name, position) => {
-    const { data, error } = (name === self ? own : others[position]) ?? {};
-    return error ? { name, error } : { name, status: data };
+    const { data, error, isDenied } = (name === self ? own : others[position]) ?? {};
+    return error ? { name, error, isDenied } : { name, status: data };
   });
   const links = linksOf(nodes);
   const now = Date.now();

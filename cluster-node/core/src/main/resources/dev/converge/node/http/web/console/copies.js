@@ -22,9 +22,9 @@ export function useCopies(subject) {
       : subject && pathOf(subject);
   /** @type {Answer<Entity | Keys>[]} */
   const answers = useAnswers(nodes.map(({ name, status }) => (path && status ? at(name, path) : '')));
-  return nodes.map(({ name: node, error: silence }, position) => {
-    const { data, error = silence } = answers[position] ?? {};
-    if (error || !data) return { node, known: false, error };
+  return nodes.map(({ name: node, error: silence, isDenied: isClosed }, position) => {
+    const { data, error = silence, isDenied = isClosed } = answers[position] ?? {};
+    if (error || !data) return { node, known: false, error, isDenied };
     if ('state' in data) return { node, known: true, value: data.state, version: data.version, final: data.final };
     const entry = data.keys.find(({ key }) => key === subject?.id);
     return { node, known: !entry?.problem, error: entry?.problem?.detail, value: entry?.value };
@@ -45,6 +45,7 @@ function verdictOn(copies) {
 
 /** @param {Copy} copy */
 function progressOf(copy) {
+  if (copy.isDenied) return badge('warn', 'no access');
   if (!copy.known) return copy.error ? badge('bad', 'no response') : 'loading…';
   if (!copy.version) return '';
   return eventsIn(copy) === 0
@@ -52,14 +53,14 @@ function progressOf(copy) {
     : `${count(eventsIn(copy), 'event')}, ${copy.final ? 'final' : 'tentative'}`;
 }
 
-/** @param {{copies: Copy[]}} props */
-function Comparison({ copies }) {
+/** @param {{subject: Subject, copies: Copy[]}} props */
+function Comparison({ subject, copies }) {
   const cluster = useCluster();
   const known = copies.filter((copy) => copy.known);
   const values = known.map(({ value }) => value);
   const odd = outliers(values);
   const isAgreed = !odd.includes(true);
-  const { rows, more } = useFields((isAgreed ? values.slice(0, 1) : values).map(contentOf));
+  const { rows, more } = useFields((isAgreed ? values.slice(0, 1) : values).map(contentOf), { subject });
   /** @param {Copy} copy */
   const nodeOf = (copy) =>
     h(
@@ -154,7 +155,7 @@ export function Copies({ subject, copies, title, isReadOnly }) {
     'copies',
     title,
     h('p', { role: 'status', class: 'verdict' }, badge(...verdictOn(copies))),
-    h(Comparison, { copies }),
+    h(Comparison, { subject, copies }),
     mayWrite && !isReadOnly && h(Composer, { subject }),
   );
 }

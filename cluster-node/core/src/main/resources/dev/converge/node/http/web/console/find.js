@@ -28,6 +28,7 @@ export function FindForm({ indexes, params }) {
   const [draft, setDraft] = useState(params);
   // Back and Forward restore the fields, while turning a page keeps what was typed.
   useLayoutEffect(() => setDraft(params), [href('data', { ...params, ...NO_LIST })]);
+  const [isOpen, setOpen] = useState(false);
   const index = indexes.find(({ name }) => name === draft.index) ?? indexes[0];
   if (!index) return null;
 
@@ -52,10 +53,20 @@ export function FindForm({ indexes, params }) {
   return panel(
     'find',
     'Find by index',
-    indexState(index),
+    h(
+      'div',
+      { class: 'row' },
+      indexState(index),
+      // On a phone, the form would push all rows off the first screen.
+      h(
+        'button',
+        { type: 'button', class: 'narrow-only', 'aria-expanded': isOpen, onClick: () => setOpen(!isOpen) },
+        isOpen ? 'Hide' : 'Show',
+      ),
+    ),
     h(
       'form',
-      { class: 'stack tight', onSubmit: submits(search) },
+      { class: isOpen ? 'stack tight' : 'stack tight wide-only', onSubmit: submits(search) },
       h(
         'div',
         { class: 'form-row' },

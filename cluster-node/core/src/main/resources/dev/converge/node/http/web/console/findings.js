@@ -142,9 +142,12 @@ export function* ofFinality(nodes) {
 export function findingsOf(nodes, links, now, laggingSince) {
   const conflicts = Math.max(0, ...nodes.map(({ status }) => status?.conflicts ?? 0));
   const all = [
-    ...nodes.flatMap(({ name, error }) =>
-      error ? [fault(`${name} is not responding`, error, 'console.html#a-node-does-not-respond')] : [],
-    ),
+    ...nodes.flatMap(({ name, error, isDenied }) => {
+      if (!error) return [];
+      return isDenied
+        ? warning(`Your role is insufficient to inspect ${name}`, error, 'console.html#your-role-is-insufficient')
+        : fault(`${name} is not responding`, error, 'console.html#a-node-does-not-respond');
+    }),
     ...nodes.flatMap(({ name, status }) => (status ? [...ofNode(name, status, now)] : [])),
     ...ofConfiguration(nodes),
     ...links.flatMap((link) => [...ofLink(link)]),

@@ -28,5 +28,11 @@ export function duration(millis) {
  */
 export const moment = (date) => (date.toDateString() === new Date().toDateString() ? CLOCK : CALENDAR).format(date);
 
+/**
+ * Cuts each UUID in a text to its first eight digits, which tell it from the others of a page.
+ * @param {string} text
+ */
+export const withShortIds = (text) => text.replace(/\b([0-9a-f]{8})(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/gi, '$1…');
+
 /** @type {(text: string, length: number) => string} */
 export const shortened = (text, length) => (text.length > length ? `${text.slice(0, length)}…` : text);

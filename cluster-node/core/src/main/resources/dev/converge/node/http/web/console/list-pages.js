@@ -4,7 +4,7 @@
 /** @import { Params } from './route.js' */
 /** @import { Answer, Conflicts, Devices, EntityIndex, Ids, Keys, Matches } from './types.js' */
 import { Fragment, h } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { withQuery } from './api.js';
 import { useCluster } from './cluster.js';
 import { deviceList } from './devices.js';
@@ -165,6 +165,12 @@ function EntityLists({ type, params }) {
 export function DataPage({ params }) {
   const { types, self, nodes } = useCluster();
   const counts = useCounts();
+  const tabs = useRef(/** @type {HTMLElement | null} */ (null));
+  // On a phone the types are one line that scrolls, and counts change its width.
+  useLayoutEffect(() => {
+    const current = tabs.current?.querySelector('[aria-current=page]');
+    if (current instanceof HTMLElement) tabs.current?.scrollTo(current.offsetLeft - current.offsetWidth, 0);
+  }, [params.type, Boolean(counts)]);
   /** @param {string | undefined} type */
   const counter = (type) => {
     const total = type ? counts?.get(type) : nodes.find(({ name }) => name === self)?.status?.keys;
@@ -176,7 +182,7 @@ export function DataPage({ params }) {
     pageHead('Data', `The data on ${self}. Open a key or an entity to compare it across nodes.`),
     h(
       'nav',
-      { class: 'tabs', 'aria-label': 'Data types' },
+      { class: 'tabs types', 'aria-label': 'Data types', ref: tabs },
       [undefined, ...types.entities].map((type) =>
         h(
           'a',

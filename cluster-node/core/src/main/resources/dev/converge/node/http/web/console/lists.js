@@ -1,11 +1,12 @@
 // Keys, entities and conflicts as lists, for their own pages and for the search.
 
 /** @import { Cluster, Conflicts, Ids, Keys, Matches } from './types.js' */
-import { Fragment, h } from 'preact';
+import { h } from 'preact';
+import { fileLinks } from './attachments.js';
 import { summaryOf, unquoted } from './documents.js';
 import { cellsOf, columnsOf } from './entity-rows.js';
 import { readable } from './event.js';
-import { list, shortened } from './format.js';
+import { list, shortened, withShortIds } from './format.js';
 import { NodeName, subjectLink, table } from './ui.js';
 
 const MOST_COLUMNS = 6;
@@ -40,30 +41,37 @@ export const idList = (type, { ids }) =>
 function cell(value) {
   if (value === undefined) return null;
   const text = shortened(unquoted(JSON.stringify(value)), LONGEST_CELL);
-  return h('span', { title: text }, text);
+  return h('span', { title: text }, withShortIds(text));
 }
 
 /** @type {(type: string, page: Matches) => import('preact').ComponentChild} */
 export function entityTable(type, { entities, problems = [] }) {
   if (entities.length + problems.length === 0) return null;
   /** @param {string} id */
-  const link = (id) => subjectLink({ kind: 'entity', type, id });
+  const link = (id) => subjectLink({ kind: 'entity', type, id }, withShortIds(id));
   const rows = entities.map(({ id, state }) => ({ id, fields: cellsOf(state) }));
   const names = columnsOf(rows.map(({ fields }) => fields));
   const columns = names.slice(0, MOST_COLUMNS);
   const hidden = names.slice(MOST_COLUMNS);
+  const longestId = Math.max(2, ...rows.map(({ id }) => withShortIds(id).length));
+  const hasTitle = columns.length > 1 && (columns[0] === 'title' || columns[0] === 'name');
   return h(
-    Fragment,
-    null,
+    'div',
+    { class: 'stack', style: { '--id-length': longestId } },
     rows.length > 0 &&
       table(
         ['ID', ...columns.map((name) => (name.trim() ? shortened(name, LONGEST_NAME) : JSON.stringify(name)))],
         // An entity appears once for each matching element of an indexed array.
         rows.map(({ id, fields }, position) => ({
           key: rows.findIndex((row) => row.id === id) === position ? `- ${id}` : `${position} ${id}`,
-          cells: [link(id), ...columns.map((name) => cell(fields.get(name)))],
+          cells: [
+            link(id),
+            ...columns.map(
+              (name) => fileLinks({ kind: 'entity', type, id }, fields.get(name), false) ?? cell(fields.get(name)),
+            ),
+          ],
         })),
-        'entities',
+        hasTitle ? 'entities titled' : 'entities',
       ),
     hidden.length > 0 &&
       h('p', { class: 'muted small' }, `Open an entity to see ${shortened(list(hidden), LONGEST_CELL)}`),

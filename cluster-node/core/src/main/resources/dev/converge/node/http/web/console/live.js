@@ -43,8 +43,8 @@ function poll(read, interval, deliver) {
     const { signal } = request;
     const start = performance.now();
     const answer = await read(signal).then(
-      (data) => ({ data, error: undefined }),
-      (error) => ({ error: messageOf(error) }),
+      (data) => ({ data, error: undefined, isDenied: false }),
+      (error) => ({ error: messageOf(error), isDenied: error?.cause === 403 }),
     );
     if (signal.aborted) return;
     deliver(answer);

@@ -32,7 +32,8 @@ function place(position, total) {
 }
 
 /** @type {(node: ClusterNode, links: Link[]) => [Tone, string]} */
-export function conditionOf({ name, status, error }, links) {
+export function conditionOf({ name, status, error, isDenied }, links) {
+  if (isDenied) return ['warn', 'no access'];
   if (!status) return error ? ['bad', 'no response'] : ['plain', 'unknown'];
   if (status.worker && status.notReady) return ['warn', `${status.worker} not ready`];
   if (status.notReady) return [status.notReady in CAUSES ? 'bad' : 'warn', status.notReady.replace('-', ' ')];

@@ -114,7 +114,14 @@ function RecentWrites() {
 }
 
 export function Overview() {
-  const { mayScan } = useCluster();
+  const { mayScan, nodes, self } = useCluster();
+  if (nodes.some(({ name, isDenied }) => name === self && isDenied))
+    return panel(
+      'counts',
+      `Data on ${self}`,
+      h('a', { href: href('data') }, 'Browse'),
+      empty('This token cannot show counts and recent writes.'),
+    );
   if (mayScan === false) return h(ScanOffer, null);
   return h('div', { class: 'stack' }, h(Counts, null), h(RecentWrites, null));
 }

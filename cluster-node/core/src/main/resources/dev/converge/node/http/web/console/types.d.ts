@@ -9,7 +9,7 @@ declare global {
 
 export type Tone = 'good' | 'warn' | 'bad' | 'info' | 'plain';
 /** The last good answer, and the error if the last request failed. */
-export type Answer<T> = { data?: T; error?: string };
+export type Answer<T> = { data?: T; error?: string; isDenied?: boolean };
 /** An entity, or a key of the store. */
 export type Subject = { kind: 'entity' | 'key'; type: string; id: string };
 export type Version = Record<string, number>;
@@ -183,7 +183,7 @@ export type Region = {
 };
 
 /** A node has neither status nor error until its first answer. */
-export type ClusterNode = { name: string; status?: Status; error?: string };
+export type ClusterNode = { name: string; status?: Status; error?: string; isDenied?: boolean };
 export type Link = {
   a: string;
   b: string;
@@ -230,6 +230,7 @@ export type Cluster = {
 export type Copy = {
   node: string;
   known: boolean;
+  isDenied?: boolean;
   error?: string;
   value?: unknown;
   version?: Version;

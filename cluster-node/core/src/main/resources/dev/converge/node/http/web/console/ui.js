@@ -66,7 +66,8 @@ export const button = (label, available, press, style) =>
 export const manualLink = (section, text) => h('a', { href: `/manual/${section}` }, text);
 
 /** @type {(subject: Subject, text?: string) => ComponentChild} */
-export const subjectLink = (subject, text = subject.id) => h('a', { href: href('show', paramsOf(subject)) }, text);
+export const subjectLink = (subject, text = subject.id) =>
+  h('a', { href: href('show', paramsOf(subject)), title: text === subject.id ? undefined : subject.id }, text);
 
 /** @type {(title: ComponentChildren, lead: ComponentChildren, ...actions: ComponentChild[]) => ComponentChild} */
 export const pageHead = (title, lead, ...actions) =>
