@@ -124,6 +124,11 @@ class DevicesInRegionTest {
     assertThat(verdicts.get(2).errors()).isNotEmpty();
     assertThat(eve.sync()).containsExactly("job|" + own);
     assertThat(eve.heard.toString()).doesNotContain("secret", "others");
+
+    region.run("text", own, SPLICE);
+    eve.awaitKeys("job|" + own, "text|" + own);
+    region.run("job", own, "{'command':'delete'}");
+    eve.awaitKeys("job|" + own);
   }
 
   @Test

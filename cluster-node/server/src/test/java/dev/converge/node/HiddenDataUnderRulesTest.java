@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.edge.client.EdgeDocument;
 import dev.converge.edge.client.Query;
 import dev.converge.edge.client.RefusedException;
 import dev.converge.edge.protocol.Decision;
@@ -229,6 +230,17 @@ class HiddenDataUnderRulesTest {
       await()
           .atMost(RuledNode.LIMIT)
           .until(() -> phone.uploads().toString().contains("file-missing"));
+      phone.dropUpload(phone.uploads().get(0));
+
+      // The content follows the write that takes its author's access.
+      phone.pause();
+      EdgeDocument given = phone.document("job", "given");
+      given.replace(Map.of("team", "copies"));
+      given.attach("photos", PHOTO.getBytes(UTF_8), "image/png");
+      given.set("team", "elsewhere");
+      phone.resume();
+      awaitFile("given");
+      await().atMost(RuledNode.LIMIT).until(() -> phone.uploads().isEmpty());
     }
   }
 
