@@ -339,7 +339,7 @@ class SyncOverHttpTest {
                 phone.item("note", "o1", delete, ""),
                 phone.item("job", "never", delete, "")))
         .extracting(Verdict::rule)
-        .containsExactly(null, "update-wins", "no-effect");
+        .containsExactly(null, "not-loaded", "no-effect");
     EntityState deleted = phone.changes(at, null, 0).items().get(0);
     assertThat(shown(List.of(deleted))).contains("'deleted':true");
 

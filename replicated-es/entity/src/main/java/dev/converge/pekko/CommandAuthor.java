@@ -17,6 +17,16 @@ public interface CommandAuthor<S> {
   S state();
 
   /**
+   * Returns false if the author gave an empty context, as a device does until it has received the
+   * entity. {@link #state} then has only the author's own commands, and does not show that the
+   * entity is new. Refuse a command that needs more with a reason that starts with {@code
+   * "not-loaded: "}; a device can then retry it on the state that it has loaded since.
+   */
+  default boolean hasLoaded() {
+    return true;
+  }
+
+  /**
    * Returns the caller who sent the command; empty for anonymous callers, enrolled devices, timers
    * and reactions. Only {@link ReplicatedEntity#onCommand} is told the caller, so copy into the
    * event whatever the event handler needs. Decisions on conflicts and {@link StaleCommands} bypass

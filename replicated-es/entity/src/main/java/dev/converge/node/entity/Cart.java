@@ -122,6 +122,12 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
     if (noEffect) {
       return Effect.none();
     }
+    if (!author.hasLoaded()
+        && isOutweighed(state, command, item)
+        && !author.state().items().containsKey(item)) {
+      return Effect.refuse(
+          NotLoaded.reason("the cart already has '" + item + "'", "cart", "change the item"));
+    }
     requireRoom(state, item);
     if (command instanceof Added
         && state.items().getOrDefault(item, Map.of()).size() >= MAX_CONTRIBUTIONS) {
@@ -133,6 +139,13 @@ public final class Cart extends ReplicatedEntity<CartEvent, CartEvent, Cart.Stat
               + " additions; set its quantity to merge them into one");
     }
     return Effect.persist(command);
+  }
+
+  /** Returns whether a command removes or sets an item, but keeps contributions it has not seen. */
+  private static boolean isOutweighed(State state, CartEvent command, String item) {
+    return !(command instanceof Added)
+        && state.items().getOrDefault(item, Map.of()).values().stream()
+            .anyMatch(other -> command instanceof Removed || !other.set());
   }
 
   @Override

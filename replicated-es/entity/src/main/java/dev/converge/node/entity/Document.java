@@ -16,6 +16,7 @@ import dev.converge.node.entity.DocumentEvent.Replaced;
 import dev.converge.node.entity.DocumentEvent.Update;
 import dev.converge.node.entity.DocumentEvent.Write;
 import dev.converge.node.entity.DocumentEvent.Written;
+import dev.converge.node.entity.DocumentPolicy.OnCreateCreate;
 import dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
 import dev.converge.pekko.Choice;
@@ -24,6 +25,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.wire.ConfiguredEntity;
+import dev.converge.pekko.wire.DiscardingEntity;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -34,6 +36,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document of named fields. Who wins is up to {@link DocumentRules}; this folds what they let
@@ -49,9 +52,12 @@ import java.util.TreeSet;
  */
 public final class Document
     extends ReplicatedEntity<Document.Command, DocumentEvent, Document.State>
-    implements ConfiguredEntity {
+    implements ConfiguredEntity, DiscardingEntity {
   /** The largest document, in characters, that a command may produce. */
   static final int MAX_CHARACTERS = 1 << 20;
+
+  private static final String EXISTS =
+      NotLoaded.reason("the document already exists", "document", "change it");
 
   private final DocumentPolicy policy;
   private final DocumentPolicy first;
@@ -169,68 +175,129 @@ public final class Document
     }
     policy.sealed().check(command);
     State seen = author.state();
+    boolean isUnseen = seen.status() == Status.ABSENT && state.status() != Status.ABSENT;
+    if (command instanceof Command.Delete) {
+      return delete(state, seen, isUnseen);
+    }
+    if (isUnseen && state.status() == Status.DELETED && (deletionsStand() || firstWins())) {
+      return Effect.refuse(NotLoaded.reason("the document was deleted", "document", "recreate it"));
+    }
+    // After deleting a document without loading it, the author still has not seen its creation.
+    boolean hasDeletedUnseen =
+        !author.hasLoaded()
+            && seen.status() == Status.DELETED
+            && seen.fields().isEmpty()
+            && !state.fields().isEmpty();
+    if ((isUnseen || hasDeletedUnseen) && firstWins()) {
+      return Effect.refuse(EXISTS);
+    }
+    // An author who has not loaded the document means the fields that are here.
+    boolean isBlind = state.status() == Status.LIVE && (isUnseen || !author.hasLoaded());
+    if (command instanceof Command.Replace replace) {
+      return replace(state, seen, replace.fields(), isBlind);
+    }
+    State base = isBlind ? state : seen;
     boolean creates = seen.status() != Status.LIVE;
     boolean isWhole = policy.resolver() == Resolver.LAST_WRITER_WINS;
-    if (command instanceof Command.Delete) {
-      // An author who had not loaded the document saw none, and means the one that is here.
-      boolean isUnseen = seen.status() == Status.ABSENT && state.status() == Status.LIVE;
-      return !creates || isUnseen ? Effect.persist(new Deleted()) : Effect.none();
-    }
-    if (seen.status() == Status.ABSENT && state.status() == Status.DELETED && deletionsStand()) {
-      return Effect.refuse(
-          "not-loaded: the document was deleted, and this write was made without"
-              + " loading it; load the document and repeat the write to recreate it");
-    }
-    if (command instanceof Command.Patch patch) {
-      Map<String, JsonNode> whole = (isWhole ? seen : state).values();
-      patch
-          .fields()
-          .forEach(
-              (name, value) -> {
-                if (value.isNull()) {
-                  whole.remove(name);
-                } else {
-                  whole.put(name, value);
-                }
-              });
-      requireRoom(whole);
-      return Effect.persist(
-          isWhole ? new Written(whole, creates) : new Patched(patch.fields(), creates));
-    }
+    Map<String, JsonNode> whole = (isWhole ? base : state).values();
     if (command instanceof Command.Edit edit) {
-      PathEdits.check(seen.values(), edit.edits());
-      requireRoom(PathEdits.apply((isWhole ? seen : state).values(), edit.edits()));
-      return Effect.persist(edited(seen, edit.edits(), creates));
+      PathEdits.check(base.values(), edit.edits());
+      whole = PathEdits.apply(whole, edit.edits());
+    } else {
+      patch(whole, ((Command.Patch) command).fields());
     }
-    Map<String, JsonNode> fields = ((Command.Replace) command).fields();
+    requireRoom(whole);
+    if (isWhole) {
+      // Creations are merged, which would bring back a field that this write removes.
+      boolean removes = isBlind && !whole.keySet().containsAll(state.fields().keySet());
+      return Effect.persist(new Written(whole, creates && !removes));
+    }
+    return Effect.persist(
+        command instanceof Command.Edit edit
+            ? edited(base, edit.edits(), creates)
+            : new Patched(((Command.Patch) command).fields(), creates));
+  }
+
+  private Effect<DocumentEvent> delete(State state, State seen, boolean isUnseen) {
+    // An author who had not loaded the document saw none, and means the one that is here.
+    if (isUnseen && state.status() == Status.LIVE) {
+      return ordersByArrival() && !deletionsStand()
+          ? Effect.refuse(EXISTS)
+          : Effect.persist(new Deleted());
+    }
+    return seen.status() == Status.LIVE ? Effect.persist(new Deleted()) : Effect.none();
+  }
+
+  private static void patch(Map<String, JsonNode> values, Map<String, JsonNode> fields) {
+    fields.forEach(
+        (name, value) -> {
+          if (value.isNull()) {
+            values.remove(name);
+          } else {
+            values.put(name, value);
+          }
+        });
+  }
+
+  private Effect<DocumentEvent> replace(
+      State state, State seen, Map<String, JsonNode> fields, boolean isBlind) {
     requireRoom(fields);
-    if (policy.resolver() == Resolver.LAST_EDIT_WINS) {
-      // Removals are named, as each of them may lose against a later edit, or win.
-      Set<String> names = new TreeSet<>(seen.values().keySet());
-      names.addAll(fields.keySet());
-      return Effect.persist(assigned(names, fields, creates));
+    boolean creates = seen.status() != Status.LIVE;
+    if (policy.resolver() == Resolver.LAST_WRITER_WINS) {
+      return Effect.persist(new Written(fields, creates));
     }
-    return Effect.persist(isWhole ? new Written(fields, creates) : new Replaced(fields, creates));
+    Set<String> names = new TreeSet<>(seen.values().keySet());
+    names.addAll(fields.keySet());
+    if (isBlind
+        && policy.resolver() != Resolver.MANUAL
+        && !names.containsAll(state.fields().keySet())) {
+      // Unseen fields remain. Only for a Written does the resolver tell the author of that merge.
+      if (policy.resolver() == Resolver.LAST_EDIT_WINS || seen.status() != Status.ABSENT) {
+        return Effect.refuse(EXISTS);
+      }
+      Map<String, JsonNode> both = state.values();
+      both.putAll(fields);
+      return Effect.persist(new Written(both, true));
+    }
+    // Under last-edit-wins removals are named, as each may lose against a later edit, or win.
+    return Effect.persist(
+        policy.resolver() == Resolver.LAST_EDIT_WINS
+            ? assigned(names, fields, creates)
+            : new Replaced(fields, creates));
+  }
+
+  /** Returns whether neither a person nor the time of an edit decides conflicts. */
+  private boolean ordersByArrival() {
+    return policy.resolver() == Resolver.FIELD_MERGE
+        || policy.resolver() == Resolver.LAST_WRITER_WINS;
   }
 
   /** Returns whether every write that has not seen a deletion is discarded. */
   private boolean deletionsStand() {
-    return policy.onDeleteUpdate() == OnDeleteUpdate.DELETE_WINS
-        && (policy.resolver() == Resolver.FIELD_MERGE
-            || policy.resolver() == Resolver.LAST_WRITER_WINS);
+    return policy.onDeleteUpdate() == OnDeleteUpdate.DELETE_WINS && ordersByArrival();
   }
 
-  private DocumentEvent edited(State seen, List<PathEdit> edits, boolean creates) {
-    return switch (policy.resolver()) {
-      case FIELD_MERGE, LAST_EDIT_WINS -> new Edited(edits, creates);
-      case LAST_WRITER_WINS -> new Written(PathEdits.apply(seen.values(), edits), creates);
-      // A chosen side is written once more, which must not repeat an increment.
-      case MANUAL ->
-          assigned(
-              listOf(edits.stream().map(PathEdit::field).distinct()),
-              PathEdits.apply(seen.values(), edits),
-              creates);
-    };
+  /** Returns whether every write that has not seen the creation is discarded. */
+  private boolean firstWins() {
+    return policy.onCreateCreate() == OnCreateCreate.FIRST_WINS
+        && policy.resolver() != Resolver.MANUAL;
+  }
+
+  @Override
+  public @Nullable String unloadedRefusal(Object event, boolean isFirst) {
+    // A later update may have lost to the deletion of a document that its author created.
+    boolean creates = event instanceof Update update && update.creates();
+    return ordersByArrival() && (isFirst || creates) ? EXISTS : null;
+  }
+
+  private DocumentEvent edited(State base, List<PathEdit> edits, boolean creates) {
+    // A side that a person chooses is written once more, which must not repeat an increment.
+    return policy.resolver() == Resolver.MANUAL
+        ? assigned(
+            listOf(edits.stream().map(PathEdit::field).distinct()),
+            PathEdits.apply(base.values(), edits),
+            creates)
+        : new Edited(edits, creates);
   }
 
   private static Edited assigned(

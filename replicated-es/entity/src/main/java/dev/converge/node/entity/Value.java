@@ -14,6 +14,7 @@ import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.ReplicatedEntity;
 import java.math.BigInteger;
@@ -108,6 +109,27 @@ public final class Value extends ReplicatedEntity<ValueOperation, ValueOperation
     return characters > Document.MAX_CHARACTERS && !operation.removes()
         ? Effect.refuse("a value is limited to " + Document.MAX_CHARACTERS + " characters")
         : Effect.persist(operation);
+  }
+
+  @Override
+  public Effect<ValueOperation> onCommand(
+      State state, ValueOperation operation, CommandAuthor<State> author) {
+    return !author.hasLoaded()
+            && state.takes(operation)
+            && isOutweighed(state, operation)
+            && author.state().at(operation.key()).isEmpty()
+        ? Effect.refuse(NotLoaded.reason("the value already exists", "value", "change it"))
+        : onCommand(state, operation);
+  }
+
+  /** Returns whether an operation has no effect unless its author has seen the opposite one. */
+  private static boolean isOutweighed(State state, ValueOperation operation) {
+    return switch (operation.type()) {
+      case "orset", "ewflag" -> operation.removes() && state.has(operation.key());
+      case "rwset", "dwflag" ->
+          !operation.removes() && state.at(operation.key()).stream().anyMatch(Tag::removes);
+      default -> false;
+    };
   }
 
   @Override

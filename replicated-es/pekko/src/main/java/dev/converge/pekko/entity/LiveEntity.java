@@ -39,6 +39,7 @@ import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
+import dev.converge.pekko.wire.DiscardingEntity;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -192,10 +193,19 @@ final class LiveEntity<C, E, S> {
         }
 
         @Override
+        public boolean hasLoaded() {
+          return Request.this.hasLoaded();
+        }
+
+        @Override
         public Optional<CommandUser> user() {
           return caller();
         }
       };
+    }
+
+    boolean hasLoaded() {
+      return seen == null || !seen.isEmpty();
     }
 
     private Optional<CommandUser> caller() {
@@ -384,12 +394,30 @@ final class LiveEntity<C, E, S> {
       isSpoiled = true;
       throw notStored("folding", Objects.requireNonNullElse(e.getCause(), e));
     }
+    if (context != null && !written.isEmpty() && (context.isEmpty() || !request.hasLoaded())) {
+      requireNotDiscarded(written.get(0), context.isEmpty());
+    }
     if (check != null && stored != null && !records.isEmpty()) {
       isSpoiled = true;
       check.resolved(decided.state());
       isSpoiled = false;
     }
     return decided;
+  }
+
+  /** Refuses a write that has lost only because its author had not loaded the entity. */
+  private void requireNotDiscarded(Dot written, boolean isFirst) {
+    Folded<E> folded = event(written).orElse(null);
+    String refusal =
+        folded != null
+                && folded.decision() instanceof Decision.Discard
+                && entity instanceof DiscardingEntity discarding
+            ? discarding.unloadedRefusal(folded.event().payload(), isFirst)
+            : null;
+    if (refusal != null) {
+      isSpoiled = true;
+      throw new CommandRefusedException(refusal);
+    }
   }
 
   @SuppressWarnings("unchecked") // the typed reference that sent the request supplied the guard

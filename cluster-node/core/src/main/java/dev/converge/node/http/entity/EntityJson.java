@@ -45,6 +45,9 @@ public final class EntityJson {
       // The response is rendered after the commit, so the client must not repeat the command.
       throw answer.written().isEmpty() ? e : Problem.of(e).with("stands", BooleanNode.TRUE);
     }
+    if (answer.lost() != null) {
+      node.put("lost", answer.lost());
+    }
     return withVersion(node, answer);
   }
 

@@ -1,0 +1,19 @@
+package dev.converge.node.entity;
+
+/**
+ * The refusal of a write whose author has not loaded the entity. A node cannot tell such an author
+ * from one who found no entity, so it refuses where the difference would decide the outcome.
+ */
+final class NotLoaded {
+  private NotLoaded() {}
+
+  /** Returns the reason. Gateways report its first word as the rule. */
+  static String reason(String fact, String entity, String purpose) {
+    return "not-loaded: "
+        + fact
+        + ", and this write was made without loading it; load the "
+        + entity
+        + " and repeat the write to "
+        + purpose;
+  }
+}
