@@ -273,6 +273,20 @@ class SyncUnderRulesTest {
   }
 
   @Test
+  void aStrangerWhoRepeatsAWriteDoesNotLearnThatItWasApplied() throws Exception {
+    RuledDevice una = memberWithJob("una");
+    WriteItem stored = una.patch("job", "una", "'title':'done'");
+    assertThat(una.write(stored).get(0).is()).isEqualTo(Is.APPLIED);
+    WriteItem unsent = una.patch("job", "una", "'title':'done'");
+
+    RuledDevice stranger = new RuledDevice("una-phone", at(0, "vic"), "job");
+    stranger.hello();
+    List<Verdict> verdicts = stranger.write(stored, unsent);
+    assertThat(verdicts).extracting(Verdict::rule).containsOnly("not-allowed");
+    assertThat(verdicts.get(0).why()).isEqualTo(verdicts.get(1).why());
+  }
+
+  @Test
   void anOfflineEditOfAReassignedJobIsRefused() throws Exception {
     RuledDevice jon = memberWithJob("jon");
     WriteItem offline = jon.patch("job", "jon", "'title':'done'");

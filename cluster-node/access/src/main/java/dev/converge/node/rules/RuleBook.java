@@ -218,7 +218,6 @@ final class RuleBook {
 
   /** The same for every cause, so that it does not tell whether the entity exists. */
   static AccessDeniedException denied(String type, String id) {
-    return new AccessDeniedException(
-        "no access rule allows this write to %s '%s'".formatted(type, id));
+    return AccessDeniedException.ofWrite(type, id);
   }
 }

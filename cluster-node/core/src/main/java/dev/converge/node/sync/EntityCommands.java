@@ -38,7 +38,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +68,8 @@ final class EntityCommands implements Commands {
   @Override
   public <C, E, S> Command parse(HostedType<C, E, S> type, WriteItem item, @Nullable User user) {
     BiFunction<EntityRef<C, E, S>, RunOptions, CompletionStage<EntityAnswer<S>>> write;
+    // An entity evaluates a precondition only for a write that it has not stored before.
+    AtomicBoolean isNew = new AtomicBoolean();
     if (Decision.is(item.command())) {
       Dot conflict = conflicts.event(Decision.conflict(item.command()));
       write =
@@ -77,7 +81,14 @@ final class EntityCommands implements Commands {
                               conflict, choice(type, item.command(), open, conflict), options));
     } else {
       C command = DeviceCommands.parse(type, item);
-      write = (ref, options) -> ref.run(command, options);
+      Predicate<EntityAnswer<S>> noteAsNew =
+          state -> {
+            isNew.set(true);
+            return true;
+          };
+      write =
+          (ref, options) ->
+              user == null ? ref.run(command, options) : ref.runIf(noteAsNew, command, options);
     }
     return options -> {
       HostedPartition partition = node.hosting(item.id()).orElse(null);
@@ -86,8 +97,14 @@ final class EntityCommands implements Commands {
       }
       EntityRef<C, E, S> entity = node.rules().guard(type, item.id(), user, partition::entity);
       long finalTo = partition.finalTo();
+      isNew.set(false);
       return write
           .apply(entity, options)
+          .thenCompose(
+              answer ->
+                  user == null || isNew.get()
+                      ? completedFuture(answer)
+                      : ifVisible(partition, item, user, options, answer))
           .thenCompose(answer -> stands(type.type(), entity, item, answer))
           .thenCompose(verdict -> masked(verdict, item, user))
           .thenApply(Optional::of)
@@ -97,6 +114,32 @@ final class EntityCommands implements Commands {
                       ? Optional.empty()
                       : Optional.of(failed(partition, item, Failures.cause(error), finalTo)));
     };
+  }
+
+  /**
+   * Passes on the outcome of a stored write only to its author and to the entity's readers. Others
+   * get the same refusal as for a name that is not stored.
+   */
+  private <S> CompletionStage<EntityAnswer<S>> ifVisible(
+      HostedPartition partition,
+      WriteItem item,
+      User user,
+      RunOptions options,
+      EntityAnswer<S> answer) {
+    if (answer.written().isEmpty()) {
+      return completedFuture(answer);
+    }
+    return mayRead(item, user)
+        .exceptionally(error -> false) // the write is stored, so its author must not be refused
+        .thenCompose(
+            may -> may ? completedFuture(true) : isOwn(partition, answer, options.author()))
+        .thenApply(
+            isVisible -> {
+              if (!isVisible) {
+                throw AccessDeniedException.ofWrite(item.type(), item.id());
+              }
+              return answer;
+            });
   }
 
   /** Returns no conflicts to a user who may not read them, as errors in a choice describe them. */

@@ -10,4 +10,10 @@ public final class AccessDeniedException extends CommandRefusedException {
   public AccessDeniedException(String reason) {
     super(reason);
   }
+
+  /** Returns the refusal of a write. It does not reveal whether the entity exists. */
+  public static AccessDeniedException ofWrite(String type, String id) {
+    return new AccessDeniedException(
+        "no access rule allows this write to %s '%s'".formatted(type, id));
+  }
 }
