@@ -6,7 +6,7 @@ import { editsBy } from './edits.js';
 import { demand, failure, guarded } from './errors.js';
 import { presence } from './frames.js';
 import { plain, stringify, utf8 } from './json.js';
-import { keyOf } from './queue.js';
+import { keyOf, lacksVerdict } from './queue.js';
 import { checkRange, neighbours, piecesOf, positionAfter, splice } from './sequences.js';
 import { randomName } from './tab.js';
 import { covers } from './tokens.js';
@@ -58,13 +58,25 @@ export class Entity {
   }
 
   /**
+   * Returns a handle to the same entity whose writes depend on an earlier one. They are sent only after a node has
+   * accepted that write, and are refused with the rule `needs` if it is refused.
+   * @param {Write} write @returns {this}
+   */
+  after(write) {
+    demand(write?.seq, 'after needs a stored write; await the call that made it');
+    const needs = { type: write.type, id: write.id, seq: write.seq };
+    return Object.assign(Object.create(Object.getPrototypeOf(this)), this, { name: { ...this.name, needs } });
+  }
+
+  /**
    * Performs a strong read from a majority of nodes, or a causal read of a state that covers the session token `after`.
-   * Rejects if the consistency level cannot be met.
+   * First sends the device's earlier writes that can affect the result. Rejects if the consistency level cannot be met.
    * @param {{ after?: string }} options @returns {Promise<T>}
    */
   async read({ after } = {}) {
     const { isLoaded, seen, value } = this.view();
     if (after && isLoaded && covers(seen, after)) return value;
+    await sendEarlier(this.tab, this.name);
     const answer = await this.tab.call('read', this.name, after ? 'causal' : 'strong', after);
     const erased = answer.item?.erased === undefined ? undefined : { code: 'erased', detail: 'the entity was erased' };
     const problem = answer.problem ?? answer.item.problem ?? erased;
@@ -102,6 +114,17 @@ export class Entity {
     };
     return { update, leave };
   }
+}
+
+/** Syncs if a read would overtake a write to its entity or, under access rules, any write. @param {Tab} tab @param {Named} entity */
+async function sendEarlier(tab, entity) {
+  const { mirror } = tab;
+  await Promise.allSettled([tab.writer.saved]);
+  const { seq, progress } = mirror;
+  if (!(progress.access ? mirror.queue.all() : mirror.queue.of(entity)).some(lacksVerdict)) return;
+  const { code, error } = await tab.call('sync');
+  if (code && mirror.queue.find(entity, (write) => write.seq <= seq && lacksVerdict(write)))
+    throw failure(code, `cannot read ${entity.id}: ${error}`);
 }
 
 /** @template {JsonObject} [F=JsonObject] @extends {Entity<DocumentState<F>>} */

@@ -8,7 +8,7 @@ import { deviceName, filter } from './frames.js';
 import { isEqual, isObject, plain, stringify } from './json.js';
 import { moment } from './leader.js';
 import { includes, planOf } from './query.js';
-import { lacksVerdict, newWrite } from './queue.js';
+import { isOnTop, lacksVerdict, newWrite } from './queue.js';
 import { isSameList, Snapshots } from './snapshots.js';
 import { Store } from './store.js';
 import { randomName, Tab, tabs } from './tab.js';
@@ -279,9 +279,21 @@ export class EdgeClient {
     });
   }
 
-  /** Retries a failed write. @param {Write} write */
-  async retry(write) {
-    await this.#call('settle', write.seq, true);
+  /**
+   * Retries a failed write. If it was held with a creation that the application has since made anew, a copy is queued
+   * behind that one instead.
+   * @param {Write} write
+   */
+  async retry({ seq }) {
+    const { mirror, writer } = this.#tab;
+    await Promise.allSettled([writer.saved]);
+    const held = mirror.queue.get(seq);
+    const isReplaced =
+      held?.rule === 'needs' &&
+      held.creation &&
+      mirror.queue.find(held, (it) => it.seq > seq && isOnTop(it) && !!it.creation && it.creation !== held.creation);
+    if (isReplaced) await writer.write(held, held.command);
+    await this.#call('settle', seq, !isReplaced);
   }
 
   /**

@@ -39,7 +39,7 @@ export class Leader {
     this.#onFailure = onFailure;
     this.#seq = contents.head.seq;
     this.#machine = new Machine(
-      { ...tab.self, joinPatches: tab.options.joinPatches },
+      { ...tab.self, joinPatches: tab.options.joinPatches, hasToken: !!tab.options.token },
       tab.settings,
       contents,
       moment(),

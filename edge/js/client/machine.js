@@ -5,6 +5,7 @@ import { isGoverned, MAX_HOLDS, review, takeAccess } from './groups.js';
 import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
 import { joinedPatch } from './joins.js';
 import { byType, isDenied, Ledger, MAX_IDS } from './ledger.js';
+import { awaitedBy, mayMerge } from './order.js';
 import { FIRST_PIECE, takeHave } from './parts.js';
 import { hasFailed, isDone, keyOf, lacksVerdict, runOf, UNSENT } from './queue.js';
 import { backoffOf } from './settings.js';
@@ -100,7 +101,7 @@ export class Machine {
       const command = guarded(
         () => joinedPatch(joinPatches, last, write) ?? models.get(write.type)?.coalesce?.(last.command, write.command),
       );
-      if (command) {
+      if (command && mayMerge(this, last, write)) {
         ledger.update(last, null);
         ledger.update(write, { command });
       }
@@ -126,7 +127,9 @@ export class Machine {
     const write = ledger.queue.get(seq);
     if (!write || session?.flying.has(write) || !(hasFailed(write) || (write.rule === 'schema' && !isRetry))) return;
     // With its old context such a write would be held again.
-    const isOutdated = /^(stale-context|not-loaded|rolled-back)$/.test(write.rule ?? '');
+    const isOutdated =
+      /^(stale-context|not-loaded|rolled-back)$/.test(write.rule ?? '') || (write.rule === 'needs' && write.creation);
+    for (const other of isRetry ? [] : ledger.queue.open()) awaitedBy(this, other, write);
     const { seen } = (isOutdated && ledger.states.get(keyOf(write))) || write;
     ledger.update(
       write,

@@ -1,4 +1,4 @@
-/** @import { Command, Moment, Named, Session, Write } from './types.js' */
+/** @import { Moment, Named, Session, Write } from './types.js' */
 import { covers } from './tokens.js';
 
 /** @satisfies {Partial<Write>} */
@@ -33,7 +33,7 @@ export const isDone = (write) => hasFailed(write) || (write.status === 'safe' &&
 /** Tells whether a write may have an event that a token does not cover. @param {Write} write @param {string} token */
 export const isBeyond = (write, token) => lacksVerdict(write) || (!!write.place && !covers(token, write.place));
 
-/** @param {Named & { name: string, command: Command, seen: string, version: number }} made @param {Moment} now @returns {Write} */
+/** @param {Named & Pick<Write, 'name' | 'command' | 'seen' | 'version'>} made @param {Moment} now @returns {Write} */
 export const newWrite = (made, now) => ({
   ...made,
   seq: 0,
@@ -81,6 +81,11 @@ export class Queue {
   /** @param {Named} entity */
   of(entity) {
     return [...(this.#byEntity.get(keyOf(entity))?.values() ?? [])];
+  }
+
+  /** Returns the first write to an entity that passes a test. @param {Named} entity @param {(write: Write) => boolean} test */
+  find(entity, test) {
+    for (const write of this.#byEntity.get(keyOf(entity))?.values() ?? []) if (test(write)) return write;
   }
 
   all() {

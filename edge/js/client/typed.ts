@@ -43,7 +43,8 @@ export type TypedFilter<Documents> =
     }[keyof Documents];
 
 export interface TypedDocument<F>
-  extends Omit<SharedDocument<F & JsonObject>, 'view' | 'watch' | 'patch' | 'replace' | 'edit' | 'update'> {
+  extends Omit<SharedDocument<F & JsonObject>, 'after' | 'view' | 'watch' | 'patch' | 'replace' | 'edit' | 'update'> {
+  after(write: Write): TypedDocument<F>;
   view(): DocumentView<F>;
   watch(listener: (view: DocumentView<F>) => void): () => void;
   patch(fields: { [N in keyof F]?: Frozen<F[N]> | null }): Promise<Write>;

@@ -277,6 +277,10 @@ export interface Write extends Named {
   errors?: { path: string; message: string }[];
   /** The id of the write's unresolved conflict. */
   conflict?: string;
+  /** The write that was given to `after`. */
+  needs?: Named & { seq: number };
+  /** Shared by a write that creates a document and by those that build on it, which are refused if it is. */
+  creation?: string;
 }
 
 export interface Confirmed extends Named {
@@ -400,6 +404,8 @@ export interface Identity {
   models: Map<string, Model>;
   keepUsed?: boolean;
   joinPatches?: Options['joinPatches'];
+  /** Only a device with a token can be subject to access rules. */
+  hasToken?: boolean;
   nextName(): string;
 }
 

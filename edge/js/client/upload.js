@@ -2,8 +2,9 @@
 /** @import { Session, Write } from './types.js' */
 import { offers, versionProblem } from './handshake.js';
 import { stringify } from './json.js';
+import { awaitedBy, Waiting } from './order.js';
 import { LARGE_COMMAND, sendPiece } from './parts.js';
-import { isBeyond, keyOf, numberOf, runOf } from './queue.js';
+import { hasFailed, isBeyond, numberOf, runOf } from './queue.js';
 import { covers } from './tokens.js';
 
 /** The time within which a batch has to become events. */
@@ -20,7 +21,7 @@ function lengthOf(machine, write) {
 }
 
 /**
- * Picks the next writes, and a large one that needs its pieces first. Those to one entity keep their order.
+ * Picks the next writes, and a large one that needs its pieces first.
  * @param {Machine} machine @param {Session} session @param {(write: Write) => boolean} isDue
  */
 function pick(machine, session, isDue) {
@@ -31,13 +32,15 @@ function pick(machine, session, isDue) {
   let large;
   /** @type {Write[]} */
   const batch = [];
-  const waiting = new Set();
+  const waiting = new Waiting(session);
   for (const write of ledger.queue.open()) {
-    if (write.seq > machine.horizon || verified.has(write) || waiting.has(keyOf(write)) || !isDue(write)) continue;
+    if (write.seq > machine.horizon || verified.has(write) || !isDue(write)) continue;
+    const cause = awaitedBy(machine, write);
+    if (hasFailed(write)) continue;
     const why = versionProblem(session, write);
     if (why && why !== write.why) ledger.update(write, { rule: 'schema', why });
-    if (why || Math.max(write.notBefore, slow?.until ?? 0) > now.steady) {
-      waiting.add(keyOf(write));
+    if (why || cause || waiting.has(write) || Math.max(write.notBefore, slow?.until ?? 0) > now.steady) {
+      waiting.add(write, cause);
       continue;
     }
     const length = lengthOf(machine, write);
@@ -46,7 +49,7 @@ function pick(machine, session, isDue) {
     else if (!(upload?.write === write && upload.isWhole)) {
       // Later ones wait for the next round, or a stream of them would never let this one end.
       if (write.seq <= machine.goal) large ??= write;
-      waiting.add(keyOf(write));
+      waiting.add(write);
       continue;
     }
     if (batch.length >= most || (batch.length && (left < 0 || suspects.has(write)))) break;

@@ -1,9 +1,10 @@
 /** @import { Tab } from './tab.js' */
-/** @import { Change, Command, Json, Model, Named, Write } from './types.js' */
+/** @import { Change, Command, Json, Model, Named, View, Write } from './types.js' */
 import { demand, storageFailure } from './errors.js';
 import { plain, stringify, utf8 } from './json.js';
 import { moment } from './leader.js';
-import { newWrite } from './queue.js';
+import { isOnTop, keyOf, newWrite } from './queue.js';
+import { NOTHING } from './tokens.js';
 
 /** Until a node has told its limit, commands are split at the default one, and refused only above a generous one. */
 const DEFAULT_LIMIT = 256 << 10;
@@ -29,6 +30,8 @@ export class Writer {
   #added = [];
   /** @type {[string, Json][]} */
   #files = [];
+  /** @type {Map<string, Write>} the last write to each entity, until it is stored */
+  #unsaved = new Map();
   #tab;
 
   /** @param {Tab} tab */
@@ -38,16 +41,17 @@ export class Writer {
 
   /**
    * Shows a write at once and resolves when it is stored, in one transaction with the rows of its files.
-   * @param {Named} entity @param {Command} given @param {Change['files']} [files]
+   * @param {Named & Pick<Write, 'needs'>} entity @param {Command} given @param {Change['files']} [files]
    */
-  write({ type, id }, given, files) {
+  write({ type, id, needs }, given, files) {
     const { closed, mirror, self } = this.#tab;
     const entity = { type, id };
     closed.signal.throwIfAborted();
     demand(!/^\.\.?$|\ufffd/.test(id), "cannot write to an id that is '.' or '..' or has U+FFFD");
     const command = plain(given, 16); // leaves levels for the frames around it
     const model = mirror.model(type);
-    const made = { ...entity, seen: mirror.view(entity).seen, version: model.version ?? 1 };
+    const view = mirror.view(entity);
+    const made = { ...entity, seen: view.seen, version: model.version ?? 1, ...(needs && { needs }) };
     const writes = fitted(entity, command, model, mirror.progress.largest).map((part) =>
       newWrite({ ...made, name: self.nextName(), command: part }, moment()),
     );
@@ -57,13 +61,28 @@ export class Writer {
       if (error instanceof Error && !('code' in error)) Reflect.set(error, 'code', 'command');
       throw error;
     }
+    const last = /** @type {Write} */ (writes.at(-1));
+    const creation = this.#tab.options.documents?.includes(type) && this.#creationOf(last, view);
+    if (creation) last.creation = creation;
+    this.#unsaved.set(keyOf(entity), last);
     if (!this.#added.length) this.saved = this.saved.catch(() => {}).then(() => this.#save());
     this.#files.push(...(files ?? []));
-    const stored = this.saved.then(() => /** @type {Write} */ (writes.at(-1)));
+    const stored = this.saved.then(() => last);
     // A controlled input of React loses its caret unless it learns of its own write within the event.
     if (this.#added.push(...writes) <= EAGER_WRITES) this.#tab.emitChanges();
     this.#tab.emit('staged', entity);
     return stored;
+  }
+
+  /** Names the creation that a write to a document is, or builds on. @param {Write} write @param {View} view before it */
+  #creationOf(write, { pending, seen, value }) {
+    const { command } = write.command;
+    const last = pending
+      ? (this.#unsaved.get(keyOf(write)) ?? this.#tab.mirror.queue.of(write).findLast(isOnTop))
+      : undefined;
+    const isMissing = value.deleted || (seen === NOTHING && !last?.creation);
+    if (isMissing) return command !== 'delete' && write.name;
+    return last?.creation && (command === 'replace' ? write.name : last.creation);
   }
 
   async #save() {
@@ -73,6 +92,8 @@ export class Writer {
     } catch (error) {
       for (const write of added) this.#tab.mirror.unstage(write);
       throw storageFailure(error);
+    } finally {
+      for (const write of added) if (this.#unsaved.get(keyOf(write)) === write) this.#unsaved.delete(keyOf(write));
     }
   }
 }

@@ -125,6 +125,19 @@ final class RuledNode implements AutoCloseable {
     return node.partitions().layout().partitionOf(id);
   }
 
+  String url() {
+    return "http://127.0.0.1:" + port;
+  }
+
+  /** Returns the token of a user who may write. */
+  String writer(String user) {
+    try {
+      return issuer.token(user, "write");
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   /** Makes a user a member of a team, and returns the user's token. */
   String member(String user, String team, String role) throws Exception {
     put(OPERATOR, "member/" + user, "'user':'%s','team':'%s'".formatted(user, team));

@@ -130,6 +130,8 @@ final class Handshakes {
     Set<String> can = new HashSet<>(CAN);
     if (who.user().isPresent()) {
       can.add(Capabilities.GROUPS);
+      can.add(Capabilities.GRANTS);
+      node.rules().grantingTypes().forEach(type -> can.add(Capabilities.grants(type)));
     }
     if (!who.isAnybody()) {
       can.add(Capabilities.SUBJECTS);

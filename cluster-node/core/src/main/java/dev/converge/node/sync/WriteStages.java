@@ -26,14 +26,19 @@ final class WriteStages {
       String decider = Keys.key(deciding, item.id());
       // The guard of such a write first reads another entity, so a later write could overtake it.
       boolean follows = !deciding.equals(item.type());
-      if (hasGranted || followed.contains(decider) || (follows && deciders.contains(decider))) {
+      // An earlier write that has to be sent again must not find the groups changed.
+      boolean grants = rules.grantingTypes().contains(item.type());
+      if (hasGranted
+          || grants
+          || followed.contains(decider)
+          || (follows && deciders.contains(decider))) {
         stages.add(new ArrayList<>());
         deciders.clear();
         followed.clear();
       }
       stages.get(stages.size() - 1).add(item);
       (follows ? followed : deciders).add(decider);
-      hasGranted = rules.grantingTypes().contains(item.type());
+      hasGranted = grants;
     }
     return stages;
   }

@@ -10,7 +10,7 @@ class ClientBundleTest {
   @Test
   void theEntryContainsItsStaticImportsAndLoadsRecoveryOnDemand() {
     assertThat(served("index.js"))
-        .contains("EdgeClient", "import(\"./recovery.js\")")
+        .contains("EdgeClient", "import(`./recovery.js`)")
         .doesNotContain("from\"./");
   }
 

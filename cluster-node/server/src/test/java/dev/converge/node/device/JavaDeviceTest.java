@@ -206,6 +206,7 @@ class JavaDeviceTest {
   void a_write_beyond_the_limit_is_refused_without_being_sent() throws Exception {
     try (ThinLink link = new ThinLink(gateway.port);
         EdgeClient phone = offline(gateway.device("heavy").gateway(link.url()))) {
+      phone.document("note", "heavy").replace(Map.of());
       Written large =
           phone
               .document("note", "heavy")

@@ -110,7 +110,14 @@ public final class EdgeClient implements AutoCloseable {
     this.loop = new Loop(config, types, self, store, transport, supplied, this::hear);
     Shown shown = new Shown(loop);
     this.reads = new Reads(loop, shown, types, config.levels(), callbacks);
-    this.writes = new Writes(loop, types, shown, reads, callbacks);
+    this.writes =
+        new Writes(
+            loop,
+            types,
+            shown,
+            reads,
+            callbacks,
+            config.credential() != null || config.supplier() != null);
     this.subscriptions = new Subscriptions(loop, types);
     this.queries = new Queries(loop, types, reads, listeners);
     this.attachments =

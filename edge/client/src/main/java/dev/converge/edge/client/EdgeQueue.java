@@ -80,11 +80,15 @@ public final class EdgeQueue {
   /**
    * Retries a {@linkplain #refused failed} write. A write that was refused with the rule {@code
    * stale-context} or {@code not-loaded} is resent as if it were based on the device's current
-   * state.
+   * state. One that was refused with its document's creation ({@code needs}) stays refused until
+   * that is retried, edited or dropped; behind an edited creation, it gets a new number.
    */
   public void again(long number) {
-    client.writes.requireNotErased(left(number).entity());
-    loop.request(new Input.Again(number), null);
+    Queued write = left(number);
+    client.writes.requireNotErased(write.entity());
+    if (!client.writes.moveBehindCreation(write)) {
+      loop.request(new Input.Again(number), null);
+    }
   }
 
   /** Replaces a {@linkplain #refused failed} write with a new command. */

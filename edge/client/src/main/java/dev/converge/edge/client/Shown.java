@@ -57,6 +57,9 @@ final class Shown {
 
     final List<String> problems = new ArrayList<>();
 
+    /** The write on top that gave a new document its first fields, or 0. */
+    private long creation;
+
     private One(
         @Nullable Known known, @Nullable EntityState confirmed, EngineView<?, ?, ?>.Stack stack) {
       this.known = known;
@@ -64,8 +67,24 @@ final class Shown {
       this.stack = stack;
     }
 
+    /** Returns the creation on which a further command builds, or 0. */
+    long creationUnder(JsonNode command) {
+      return stack.lacksDocument() || is(command, "replace") ? 0 : creation;
+    }
+
+    private boolean creates(JsonNode command) {
+      return stack.lacksDocument()
+          ? !is(command, "delete")
+          : creation != 0 && is(command, "replace");
+    }
+
+    private static boolean is(JsonNode command, String name) {
+      return command.path("command").asText().equals(name);
+    }
+
     private void add(long seq, JsonNode command) {
       writes.add(seq);
+      creation = creates(command) ? seq : creation;
       String problem;
       try {
         problem = stack.add(command);
@@ -187,6 +206,7 @@ final class Shown {
    */
   long add(EntityName name, EngineView<?, ?, ?> type, JsonNode command, LongSupplier store) {
     One one = of(name, type);
+    boolean creates = one.creates(command);
     String refusal = one.stack.add(command);
     if (refusal != null) {
       throw new RefusedException(RefusedException.COMMAND, refusal);
@@ -196,6 +216,7 @@ final class Shown {
     long seq = store.getAsLong();
     if (seq == next) {
       one.writes.add(seq);
+      one.creation = creates ? seq : one.creation;
       one.stamp = loop.state().queue().stamp(name);
       kept.put(name, one);
     }

@@ -30,8 +30,16 @@ final class Writes {
   private final Reads reads;
   private final Callbacks callbacks;
   private final Validation validation;
+  private final boolean hasToken;
 
-  Writes(Loop loop, DeviceTypes types, Shown shown, Reads reads, Callbacks callbacks) {
+  Writes(
+      Loop loop,
+      DeviceTypes types,
+      Shown shown,
+      Reads reads,
+      Callbacks callbacks,
+      boolean hasToken) {
+    this.hasToken = hasToken;
     this.loop = loop;
     this.types = types;
     this.shown = shown;
@@ -68,11 +76,48 @@ final class Writes {
                 + " or increase converge.edge.max-write on the nodes");
       }
       validation.check(name, command);
-      long seq = shown.add(name, type, command, () -> store(name, handling, command));
+      long seq = add(name, type, handling, command);
       return new Written(
           seq,
           reads.view(name),
           verdicts.computeIfAbsent(seq, number -> new CompletableFuture<>()));
+    }
+  }
+
+  private long add(EntityName name, EngineView<?, ?, ?> type, Handling handling, JsonNode command) {
+    Handling onCreation = onCreation(handling, shown.of(name, type).creationUnder(command));
+    return shown.add(name, type, command, () -> store(name, handling, onCreation, command));
+  }
+
+  /** Makes a write depend on its document's creation, without which it would store a fragment. */
+  private Handling onCreation(Handling handling, long seq) {
+    Queued creation = loop.state().queue().get(seq);
+    Queued needed = loop.state().queue().get(handling.needs());
+    boolean isFree =
+        needed == null
+            || needed.place() != null
+            || (creation != null && creation.handling().needs() == needed.seq());
+    return creation != null && creation.place() == null && isFree
+        ? new Handling(handling.priority(), handling.coalesces(), seq)
+        : handling;
+  }
+
+  /**
+   * Moves a write that was held with a creation behind the write that has replaced that creation.
+   * Returns false if there is none.
+   */
+  boolean moveBehindCreation(Queued held) {
+    synchronized (loop) {
+      EntityName name = held.entity();
+      EngineView<?, ?, ?> type = types.get(name.type());
+      JsonNode command = loop.command(held.seq());
+      if (!RefusedException.NEEDS.equals(held.rule())
+          || shown.of(name, type).creationUnder(command) < held.seq()) {
+        return false;
+      }
+      add(name, type, new Handling(held.handling().priority(), false, 0), command);
+      loop.take(new Input.Drop(held.seq()));
+      return true;
     }
   }
 
@@ -84,12 +129,13 @@ final class Writes {
   }
 
   /** Stores a command, and returns the number of the write that holds it. */
-  private long store(EntityName name, Handling handling, JsonNode command) {
+  private long store(EntityName name, Handling given, Handling handling, JsonNode command) {
     DeviceState state = loop.state();
     Coalescer coalescer = types.policy(name.type()).coalescer();
     Queued last = state.coalescible(name, handling);
+    last = last == null ? state.coalescible(name, given) : last;
     JsonNode merged =
-        last == null || coalescer == null
+        last == null || coalescer == null || wouldReorder(state, last)
             ? null
             : coalescer.merge(loop.command(last.seq()), command);
     if (last != null && merged != null && Commands.fits(name, merged, splitLimit())) {
@@ -99,6 +145,12 @@ final class Writes {
     int schema = types.get(name.type()).schema();
     loop.request(new Input.Command(name, schema, command.toString().length(), handling), command);
     return state.nextSeq();
+  }
+
+  /** Returns whether merging into a write would pass others, whose order access rules may see. */
+  private boolean wouldReorder(DeviceState state, Queued last) {
+    boolean mayHaveRules = state.facts().access() != null || (state.lastSync() == 0 && hasToken);
+    return mayHaveRules && last.seq() != state.nextSeq() - 1;
   }
 
   /** Returns the size beyond which the device does not let a write grow where it has the choice. */

@@ -80,6 +80,7 @@ class EdgeClientTest {
                     : applied(item));
     try (EdgeClient phone = open(gateway)) {
       EdgeDocument note = phone.document("note", "n1");
+      note.replace(Map.of());
       Written first = note.patch(Map.of("title", "rude"));
       Written second = note.patch(Map.of("body", "kind"));
       sync(phone);

@@ -43,6 +43,12 @@ public final class Capabilities {
    */
   public static final String GROUPS = "groups";
 
+  /**
+   * Access rules apply, and the gateway names each type that grants groups as {@code grants:TYPE}.
+   * Without this, a device must assume that every type does.
+   */
+  public static final String GRANTS = "grants";
+
   /** The gateway's node stores attachments. */
   public static final String FILES = "files";
 
@@ -56,4 +62,9 @@ public final class Capabilities {
   public static final String SUBPROTOCOL = "converge-sync.1";
 
   private Capabilities() {}
+
+  /** Returns the capability that names a type as one that {@linkplain #GRANTS grants groups}. */
+  public static String grants(String type) {
+    return GRANTS + ':' + type;
+  }
 }

@@ -1,22 +1,52 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.pekko.SessionToken;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Writes that stand or fall with an earlier one: see {@link Handling#needs}. */
 final class Dependencies {
+  static final String RULE = "needs";
+
   private Dependencies() {}
 
   /** Returns the write whose verdict this one waits for, or null. */
   static @Nullable Queued awaited(Turn turn, Queued write) {
+    if (write.handling().needs() == 0 || write.lastTry() != 0) {
+      return null;
+    }
     Queued needed = turn.queue.get(write.handling().needs());
-    return needed == null || write.lastTry() != 0
-        ? null
-        : switch (needed.status()) {
-          case PENDING, SENDING, ASKED -> needed;
-          case APPLIED, SAFE, REFUSED -> null;
+    if (isUndecided(needed)) {
+      return needed;
+    }
+    Queued creation = creation(turn, write);
+    return isUndecided(creation) ? creation : null;
+  }
+
+  private static boolean isUndecided(@Nullable Queued write) {
+    return write != null
+        && switch (write.status()) {
+          case PENDING, SENDING, ASKED -> true;
+          case APPLIED, SAFE, REFUSED -> false;
         };
+  }
+
+  /**
+   * Returns the creation of a write's entity if the write cannot name it, because it already names
+   * a write to another entity.
+   */
+  private static @Nullable Queued creation(Turn turn, Queued write) {
+    Queued needed = turn.queue.get(write.handling().needs());
+    Queued first = turn.queue.first(write.entity());
+    return first != null
+            && needed != null
+            && !needed.entity().equals(write.entity())
+            && first.handling().needs() != write.handling().needs()
+            && first.seen().equals(SessionToken.EMPTY)
+            && write.seen().equals(SessionToken.EMPTY)
+        ? first
+        : null;
   }
 
   /** Refuses the writes that need one of these, directly or not. They were never sent. */
@@ -28,13 +58,18 @@ final class Dependencies {
     turn.queue.forEachOpen(
         (seq, write) -> {
           long needs = write.handling().needs();
-          if (needs != 0 && write.lastTry() == 0 && all.contains(needs)) {
+          if (needs == 0 || write.lastTry() != 0) {
+            return;
+          }
+          Queued creation = creation(turn, write);
+          long cause = all.contains(needs) || creation == null ? needs : creation.seq();
+          if (all.contains(cause)) {
             all.add(seq);
             turn.put(
                 write.left(
                     Status.REFUSED,
-                    "needs",
-                    "the write depends on write " + needs + ", which was refused or dropped"));
+                    RULE,
+                    "the write depends on write " + cause + ", which was refused or dropped"));
           }
         });
   }

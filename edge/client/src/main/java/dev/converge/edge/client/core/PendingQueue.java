@@ -104,6 +104,11 @@ public final class PendingQueue {
     return byEntity.get(entity);
   }
 
+  @Nullable Queued first(EntityName entity) {
+    PersistentLongMap<Queued> same = byEntity.get(entity);
+    return same == null ? null : same.get(same.firstKey());
+  }
+
   @Nullable Queued last(EntityName entity) {
     PersistentLongMap<Queued> same = byEntity.get(entity);
     return same == null ? null : same.get(same.lastKey());

@@ -3,19 +3,24 @@ package dev.converge.edge.client.core;
 import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what the gateway lacks. Writes to one entity go in their order, and wait for each other;
  * those to others pass them. A batch has the writes of one priority with what they depend on,
- * entity by entity: so they share commits and need to name few others.
+ * entity by entity: so they share commits and need to name few others. Under access rules, {@link
+ * Related} writes keep their order across entities too.
  */
 final class Planner {
   private final Turn turn;
@@ -112,23 +117,65 @@ final class Planner {
 
   private List<Queued> plan(Priority lowest) {
     for (Priority priority : EnumSet.range(Priority.CRITICAL, lowest)) {
-      turn.queue.forEachOpen(
-          (seq, write) -> {
-            if (!isFull
-                && write.handling().priority() == priority
-                && isToGo.test(write)
-                && isNew(write)) {
-              Queued next = lastLike(write);
-              while (next != null && isNew(next)) {
-                next = takeUpTo(next);
-              }
-            }
-          });
+      if (Groups.govern(turn)) {
+        takeInOrder(priority);
+      } else {
+        takeByEntity(priority);
+      }
       if (!batch.isEmpty()) {
         break;
       }
     }
     return new ArrayList<>(batch.values());
+  }
+
+  private void takeByEntity(Priority priority) {
+    turn.queue.forEachOpen(
+        (seq, write) -> {
+          if (!isFull
+              && write.handling().priority() == priority
+              && isToGo.test(write)
+              && isNew(write)) {
+            Queued next = lastLike(write);
+            while (next != null && isNew(next)) {
+              next = takeUpTo(next);
+            }
+          }
+        });
+  }
+
+  private void takeInOrder(Priority priority) {
+    Related waiting = new Related(turn);
+    for (Queued write : withPredecessors(priority)) {
+      if (waiting.includes(write) || mustWait(write)) {
+        waiting.addWaiting(write);
+      } else {
+        take(write);
+      }
+      if (isFull) {
+        return;
+      }
+    }
+  }
+
+  /** Returns the writes of a priority, and the earlier ones that they must not overtake. */
+  private Deque<Queued> withPredecessors(Priority priority) {
+    Deque<Queued> writes = new ArrayDeque<>();
+    Related later = new Related(turn);
+    Set<Long> needed = new HashSet<>();
+    List<Queued> open = turn.queue.open();
+    for (int i = open.size() - 1; i >= 0; i--) {
+      Queued write = open.get(i);
+      if (isToGo.test(write)
+          && (write.handling().priority() == priority
+              || later.includes(write)
+              || needed.contains(write.seq()))) {
+        writes.addFirst(write);
+        later.add(write);
+        needed.add(write.handling().needs());
+      }
+    }
+    return writes;
   }
 
   private boolean isNew(Queued write) {
@@ -154,23 +201,33 @@ final class Planner {
       if (write.seq() > last.seq() || !isToGo.test(write) || batch.containsKey(write.seq())) {
         continue;
       }
-      Queued needed = Dependencies.awaited(turn, write);
-      if (needed != null
-          || write.notBefore() > turn.now.steady()
-          || !isRead(write, session)
-          || isHeld.test(write)) {
-        return needed;
+      if (mustWait(write)) {
+        return Dependencies.awaited(turn, write);
       }
-      boolean goesAlone = Uploads.isLarge(turn, session, write);
-      isFull |= !batch.isEmpty() && (goesAlone || size + write.size() > room);
+      take(write);
       if (isFull) {
         return null;
       }
+    }
+    return null;
+  }
+
+  private boolean mustWait(Queued write) {
+    return Dependencies.awaited(turn, write) != null
+        || write.notBefore() > turn.now.steady()
+        || !isRead(write, session)
+        || isHeld.test(write);
+  }
+
+  /** Adds a write to the batch if there is room for it. */
+  private void take(Queued write) {
+    boolean goesAlone = Uploads.isLarge(turn, session, write);
+    isFull |= !batch.isEmpty() && (goesAlone || size + write.size() > room);
+    if (!isFull) {
       size += write.size();
       batch.put(write.seq(), write);
       isFull = goesAlone || batch.size() >= most;
     }
-    return null;
   }
 
   /** Returns whether the gateway reads the version of the type that the write was made for. */

@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
+import dev.converge.pekko.SessionToken;
 import java.util.Objects;
 import java.util.Set;
 
@@ -19,7 +20,7 @@ final class Requests {
             turn.nextSeq++,
             new WriteName(turn.self.run(), turn.nextNumber++),
             name,
-            known == null ? dev.converge.pekko.SessionToken.EMPTY : known.seen(),
+            known == null ? SessionToken.EMPTY : known.seen(),
             command.schema(),
             command.size(),
             command.handling(),
@@ -86,6 +87,12 @@ final class Requests {
         turn.put(write.status() == Status.REFUSED ? retried(turn, write) : write.again());
         // The present session has given it a verdict, and would not send it a second time.
         turn.session = turn.session == null ? null : turn.session.unverified(write.seq());
+        Queued needed = turn.queue.get(write.handling().needs());
+        if (needed != null
+            && needed.status() == Status.REFUSED
+            && needed.entity().equals(write.entity())) {
+          Dependencies.refuseWith(turn, Set.of(needed.seq())); // it would create a fragment
+        }
         soon(turn);
       }
     }
@@ -95,7 +102,10 @@ final class Requests {
     Known known = turn.entities.get(refused.entity());
     // With its old context it would be refused again.
     boolean needsContext =
-        Verdict.STALE_CONTEXT.equals(refused.rule()) || Verdict.NOT_LOADED.equals(refused.rule());
+        Verdict.STALE_CONTEXT.equals(refused.rule())
+            || Verdict.NOT_LOADED.equals(refused.rule())
+            || (Dependencies.RULE.equals(refused.rule())
+                && refused.seen().equals(SessionToken.EMPTY));
     Queued write = known != null && needsContext ? refused.madeFrom(known.seen()) : refused;
     return write.renamed(new WriteName(turn.self.run(), turn.nextNumber++));
   }

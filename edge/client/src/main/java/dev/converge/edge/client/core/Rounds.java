@@ -2,9 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentSet;
 import dev.converge.edge.protocol.Capabilities;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A sync from its first write to its last state. */
@@ -155,17 +153,19 @@ final class Rounds {
     long now = turn.now.steady();
     turn.due = now + turn.settings.every();
     Session session = turn.session;
-    Set<EntityName> waiting = new HashSet<>();
+    Related waiting = new Related(turn);
     turn.queue.forEachOpen(
         (seq, write) -> {
           long notBefore = Math.max(write.notBefore(), turn.pacing.notBefore());
           if (notBefore > now) {
             turn.due = Math.min(turn.due, notBefore);
-            waiting.add(write.entity());
+            waiting.addWaiting(write);
           } else if (Dependencies.awaited(turn, write) != null
               || (write.place() == null && session != null && !Planner.isRead(write, session))) {
-            waiting.add(write.entity());
-          } else if (write.place() == null && !waiting.contains(write.entity())) {
+            waiting.addWaiting(write);
+          } else if (write.place() == null && waiting.includes(write)) {
+            waiting.addWaiting(write);
+          } else if (write.place() == null) {
             turn.due = Math.min(turn.due, Math.max(now, dueOf(turn, write)));
           }
         });

@@ -16,6 +16,7 @@ import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.engine.sync.SyncLimits;
+import dev.converge.node.entity.Document;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.SequenceType;
@@ -145,6 +146,13 @@ public final class EngineView<C, E, S> {
     /** Returns whether an older version of the type wrote the confirmed state. */
     public boolean isOutdated() {
       return isOutdated;
+    }
+
+    /** Returns whether the entity is a document that is absent or deleted. */
+    public boolean lacksDocument() {
+      return isDocument()
+          && replica.state() instanceof Document.State document
+          && document.status() != Document.Status.LIVE;
     }
 
     /** Returns the state as HTTP shows it. */

@@ -1,0 +1,69 @@
+package dev.converge.edge.client.core;
+
+import dev.converge.edge.protocol.Capabilities;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A set of writes, which tells whether another write has to keep its order with one of them. Writes
+ * to one entity always do. Under access rules, so do writes with the same id, which {@code like}
+ * may connect, and a write that grants groups keeps its order with all others. Not thread-safe.
+ */
+final class Related {
+  private final Turn turn;
+
+  /** Null unless access rules apply. */
+  private final @Nullable Session governed;
+
+  /** The entities whose writes concern no other entity. */
+  private final Set<EntityName> isolated = new HashSet<>();
+
+  private final Set<String> ids = new HashSet<>();
+  private boolean hasGrant;
+
+  Related(Turn turn) {
+    this.turn = turn;
+    this.governed = Groups.govern(turn) ? turn.session : null;
+  }
+
+  boolean includes(Queued write) {
+    return isolated.contains(write.entity())
+        || hasGrant
+        || ids.contains(write.entity().id())
+        || (!ids.isEmpty() && grants(write));
+  }
+
+  void add(Queued write) {
+    if (governed == null) {
+      isolated.add(write.entity());
+    } else {
+      ids.add(write.entity().id());
+      hasGrant |= grants(write);
+    }
+  }
+
+  /**
+   * Adds a write that cannot be sent now. One that waits for an upgrade or for the application may
+   * do so for days, and therefore holds up only its own entity.
+   */
+  void addWaiting(Queued write) {
+    Queued needed = Dependencies.awaited(turn, write);
+    if (governed == null
+        || isolated.contains(write.entity())
+        || !governed.welcome().types().containsKey(write.entity().type())
+        || !Planner.isRead(write, governed)
+        || (needed != null
+            && (needed.status() == Status.ASKED || isolated.contains(needed.entity())))) {
+      isolated.add(write.entity());
+    } else {
+      add(write);
+    }
+  }
+
+  private boolean grants(Queued write) {
+    return governed != null
+        && (!governed.can(Capabilities.GRANTS)
+            || governed.can(Capabilities.grants(write.entity().type())));
+  }
+}
