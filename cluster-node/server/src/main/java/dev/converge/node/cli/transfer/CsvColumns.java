@@ -116,16 +116,28 @@ record CsvColumns(Column id, List<Column> fields, List<Integer> unnamed, int wid
               + " To use one, pass --rename COLUMN=FIELD.");
     }
     announceNesting(columns, type, notices);
+    used.stream()
+        .filter(one -> isPath(one, options, type) && !isNested(one, used, options, type))
+        .findFirst()
+        .ifPresent(
+            one ->
+                notices.accept(
+                    ("The column " + quoted(one.name()) + " is not nested, because its parent is a")
+                        + " column too. To nest it, pass --ignore or --rename for the parent."));
     return columns;
   }
 
-  /** A quoted or renamed column is exact, and so is one whose parent is a column too. */
-  private static boolean isNested(
-      Heading heading, List<Heading> used, ImportOptions options, TargetType type) {
+  /** A quoted or renamed column is exact. */
+  private static boolean isPath(Heading heading, ImportOptions options, TargetType type) {
     return type.takesAnyField()
         && PATH.matcher(heading.name()).matches()
         && !heading.isQuoted()
-        && renamed(heading, options) == null
+        && renamed(heading, options) == null;
+  }
+
+  private static boolean isNested(
+      Heading heading, List<Heading> used, ImportOptions options, TargetType type) {
+    return isPath(heading, options, type)
         && used.stream().noneMatch(other -> heading.name().startsWith(name(other, options) + "."));
   }
 

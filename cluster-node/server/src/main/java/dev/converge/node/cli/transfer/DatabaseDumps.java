@@ -31,7 +31,9 @@ final class DatabaseDumps {
     if (row.has("key") && row.path("id").equals(row.path("key")) && row.path("value").has("rev")) {
       if (!(row.path("doc") instanceof ObjectNode document)) {
         throw new InvalidRowException(
-            "the row of CouchDB has no document; request _all_docs?include_docs=true");
+            row.has("doc")
+                ? "the document is deleted in CouchDB; remove the row"
+                : "the row of CouchDB has no document; request _all_docs?include_docs=true");
       }
       document.remove("_rev");
       return document;

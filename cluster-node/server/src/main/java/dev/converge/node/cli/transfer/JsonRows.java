@@ -5,10 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a JSON Lines file. Values are imported exactly, except as {@link DatabaseDumps} says.
@@ -19,8 +22,11 @@ final class JsonRows implements RowSource {
   private final TargetType type;
   private final Consumer<String> notices;
 
-  /** The file is read twice, but each line is reported once. */
-  private long reportedLine;
+  /** The file is read twice, and many rows can have the same cause. */
+  private final Set<String> given = new HashSet<>();
+
+  /** Of the rows that have an {@code _id}, the field that the first one takes its id from. */
+  private @Nullable String firstIdField;
 
   JsonRows(InputFile file, ImportOptions options, TargetType type, Consumer<String> notices) {
     if (Stream.of(options.numbers, options.booleans, options.jsonValues, options.texts)
@@ -43,7 +49,10 @@ final class JsonRows implements RowSource {
       for (long line = 1; ; line++) {
         limit.startRow(line);
         String raw = reader.readLine();
-        if (raw == null) {
+        if (raw == null && isInDump) {
+          throw new TransferException(
+              file.path() + " ends before CouchDB's list of rows does. Download it again.");
+        } else if (raw == null) {
           return;
         }
         String text = Cells.strip(raw);
@@ -56,10 +65,7 @@ final class JsonRows implements RowSource {
           text = text.substring(0, text.length() - 1);
         }
         if (DatabaseDumps.isDesignDocument(text)) {
-          if (line > reportedLine) {
-            reportedLine = line;
-            notices.accept("Ignoring the CouchDB design document on line " + line + ".");
-          }
+          notice("Ignoring CouchDB's design documents, whose ids start with _design/.");
           continue;
         }
         if (text.equals("{")) {
@@ -85,6 +91,12 @@ final class JsonRows implements RowSource {
     // The id of a CouchDB row is its document's _id, even if that has a field named id.
     String idField = object != row && options.id.equals("id") ? "_id" : idField(object);
     JsonNode id = object.path(idField);
+    if (object.has("_id")) {
+      requireSameIdField(idField, origin);
+    }
+    if (object != row && object.has("_attachments")) {
+      notice("Attachments are not imported; the field _attachments only describes them.");
+    }
     JsonNode state = object.path("state");
     if (object.size() == 2 && state instanceof ObjectNode fields && type.isExportedState(fields)) {
       if (type.isDocument() && fields.path("fields") instanceof ObjectNode own) {
@@ -93,10 +105,29 @@ final class JsonRows implements RowSource {
       }
       return new Row(Cells.id(id), selected(fields), true);
     }
+    if (object.size() == 2 && state.isObject() && type.isDocument()) {
+      notice(
+          "Rows with only an id and a state become documents with the field 'state'. If the file is the export of another type, import it into that type.");
+    }
     if (!options.keepId) {
       object.remove(idField);
     }
     return new Row(Cells.id(id), selected(object), false);
+  }
+
+  private void requireSameIdField(String field, Origin origin) {
+    firstIdField = firstIdField == null ? field : firstIdField;
+    if (!field.equals(firstIdField)) {
+      throw new TransferException(
+          "Line %d has its id in '%s', but earlier lines have it in '%s'. Pass --id _id."
+              .formatted(origin.line(), field, firstIdField));
+    }
+  }
+
+  private void notice(String text) {
+    if (given.add(text)) {
+      notices.accept(text);
+    }
   }
 
   private static ObjectNode object(Origin origin) throws InvalidRowException {

@@ -200,6 +200,8 @@ class SavedFilesTest {
         .contains(json("{'No.':'1','a':'2','a.b':'3','address':{'city':'Bern','zip':'3000'}}"));
     assertThat(Fixtures.read(NOTE, file, "--rename", "address.zip=address.zip").steps().get(0))
         .contains(json("'address':{'city':'Bern'},'address.zip':'3000'"));
+    assertThat(Fixtures.read(NOTE, file).notices())
+        .anyMatch(notice -> notice.contains("'a.b' is not nested"));
     assertThatThrownBy(() -> Fixtures.read(NOTE, file, "--command", "patch"))
         .hasMessageContainingAll("'address.city'", "--command replace", "--rename");
   }
@@ -224,7 +226,7 @@ class SavedFilesTest {
         .containsExactly(
             json("a {'command':'replace','fields':{'id':7}}"),
             json("b {'command':'replace','fields':{'id':7}}"));
-    assertThat(read.notices()).singleElement().asString().contains("design document on line 2");
+    assertThat(read.notices()).singleElement().asString().contains("design documents");
     assertThat(
             Fixtures.read(NOTE, jsonLines(start, row.replaceFirst(",'doc.*", "}"), "]}")).steps())
         .singleElement()
@@ -232,6 +234,24 @@ class SavedFilesTest {
         .contains("include_docs=true");
     assertThatThrownBy(() -> Fixtures.read(NOTE, jsonLines(start + row + "]}")))
         .hasMessageContaining("jq -c '.rows[]'");
+    assertThatThrownBy(() -> Fixtures.read(NOTE, jsonLines(start, row + ",", row)))
+        .hasMessageContaining("ends before");
+  }
+
+  @Test
+  void the_id_never_comes_from_different_fields() throws IOException {
+    Path file = jsonLines("{'_id':'a'}", "{'_id':'b','id':'legacy'}");
+    assertThatThrownBy(() -> Fixtures.read(NOTE, file))
+        .hasMessageContainingAll("Line 2", "--id _id");
+    assertThat(Fixtures.read(NOTE, file, "--id", "_id").steps()).hasSize(2);
+  }
+
+  @Test
+  void the_export_of_another_type_causes_a_notice() throws IOException {
+    assertThat(Fixtures.read(NOTE, jsonLines("{'id':'a','state':{'text':'x'}}")).notices())
+        .singleElement()
+        .asString()
+        .contains("another type");
   }
 
   @Test
