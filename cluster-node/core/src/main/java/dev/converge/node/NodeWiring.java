@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.node.cluster.ReleaseWatch;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.backup.NodeBackup;
@@ -224,6 +225,7 @@ final class NodeWiring {
     readings = FileWiring.startReadings(base);
     // The wall clock may have been set back since the last run.
     partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
+    partitions.onOpen(ReleaseWatch::start);
     parts.add("partitions", partitions::stop);
     partitions.start(
         new HostContext(

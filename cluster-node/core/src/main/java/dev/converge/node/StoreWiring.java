@@ -38,6 +38,11 @@ final class StoreWiring {
             NodeStorage.expiry(config));
     node.parts().add("store", store::close);
     store.retiredWhere(members::isRetired);
+    store.olderMembersFrom(
+        () ->
+            node.partitions().open().stream()
+                .flatMap(partition -> partition.replicas().olderMembers().stream())
+                .toList());
     store.connect(node.connections().channel(Channels.STORE), members::names);
     store.ended().thenAccept(node.ended()::complete);
     return store;

@@ -83,16 +83,26 @@ final class WorkerWiring implements Hosting {
     actorJournal = provider.actorJournal(RegionDatabases.first(setup.config()));
     leases = new PartitionLeases(settings.worker(), layout, time, ended);
     parts.add("leases", leases::close);
+    RegionDatabases.placement(setup.config()).forEach(this::watch);
   }
 
   /** Creates the partitions, each of which takes its lease before its journal is opened. */
+  /** The first server is watched by the worker's registration. */
+  private void watch(DatabaseAddress server) {
+    if (!server.url().equals(RegionDatabases.first(setup.config()).url())) {
+      leases.watch(server);
+    }
+  }
+
   LocalPartitions createPartitions(
       Function<PartitionId, ReplicaHome> journals,
       JournalGroup group,
       CompletableFuture<Void> over) {
     Function<PartitionId, ReplicaHome> leased =
         id -> {
-          leases.acquire(id.number(), RegionDatabases.serverOf(setup.config(), id, group));
+          DatabaseAddress server = RegionDatabases.serverOf(setup.config(), id, group);
+          watch(server); // the partition may have moved to a new one
+          leases.acquire(id.number(), server);
           return journals.apply(id);
         };
     partitions = new WorkerPartitions(settings.worker(), layout, leased, leases, over, ended);
@@ -105,7 +115,7 @@ final class WorkerWiring implements Hosting {
     RegionMember created =
         provider.create(
             new RegionProvider.Parts(
-                settings, layout, first, leases.at(first), this, scheduler, time, ended));
+                settings, layout, first, leases.at(first), leases::reached, this, scheduler, time, ended));
     member = created;
     partitions().belongTo(created);
     partitions()

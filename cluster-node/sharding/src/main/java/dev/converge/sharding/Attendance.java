@@ -1,5 +1,8 @@
 package dev.converge.sharding;
 
+import java.util.function.BooleanSupplier;
+import java.util.Set;
+import java.util.Optional;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
@@ -24,6 +27,10 @@ import org.slf4j.LoggerFactory;
 final class Attendance {
   private static final Logger LOG = LoggerFactory.getLogger(Attendance.class);
   private static final String FOUNDING = "founding";
+
+  /** The fact that lists the servers after the first which respond to a worker. */
+  static final String SERVERS = "servers/1";
+
   private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration RENEWAL = Duration.ofSeconds(1);
   private static final Duration JOIN_WARNING = Duration.ofSeconds(30);
@@ -52,6 +59,12 @@ final class Attendance {
   private final Lasting unjoined = new Lasting(JOIN_WARNING);
   private final Lasting apart;
   private final Lasting alone;
+  private final Lasting cutOff;
+  private final BooleanSupplier hasUnserved;
+
+  /** The servers that this worker must reach before it joins again. */
+  private Set<String> awaitedServers = Set.of();
+
   private final Seeds seeds;
   private Leases.@Nullable Held founding;
   private boolean isRegisteredAsMember;
@@ -59,13 +72,15 @@ final class Attendance {
   private boolean hasLostSeat;
 
   /** Starts the first actor system and registers the worker. Blocks. */
-  Attendance(RegionProvider.Parts parts, Supplier<ClusterSeat> seats) throws StartupException {
+  Attendance(RegionProvider.Parts parts, BooleanSupplier hasUnserved, Supplier<ClusterSeat> seats) throws StartupException {
+    this.hasUnserved = hasUnserved;
     this.parts = parts;
     this.clock = parts.scheduler();
     this.time = parts.time();
     this.lease = time.timeout(LeaseTable.DURATION);
     this.apart = new Lasting(time.timeout(SECOND_CLUSTER));
     this.alone = new Lasting(time.timeout(ALONE_WITHOUT_DATABASE));
+    this.cutOff = new Lasting(time.timeout(ALONE_WITHOUT_DATABASE));
     this.seeds = new Seeds(time);
     this.worker = parts.settings().worker();
     this.seats = seats;
@@ -146,6 +161,33 @@ final class Attendance {
           parts.first());
       seat.handOver();
       seat.leave();
+    } else {
+      leaveIfCutOff(isMember);
+    }
+  }
+
+  /**
+   * Gives up all partitions if some cannot be served, and another worker reaches every server that
+   * this one does and more. Pekko's allocation cannot keep single partitions off a worker.
+   */
+  private void leaveIfCutOff(boolean isMember) {
+    Set<String> own = parts.otherServers().get();
+    Optional<Set<String>> more =
+        !isMember || !hasUnserved.getAsBoolean()
+            ? Optional.empty()
+            : seat.directory
+                .factsOfOthers(SERVERS)
+                .map(fact -> fact.isEmpty() ? Set.<String>of() : Set.of(fact.split(" ")))
+                .filter(theirs -> theirs.containsAll(own) && theirs.size() > own.size())
+                .findFirst();
+    if (cutOff.hasLasted(more.isPresent(), clock.nanoTime())) {
+      LOG.warn(
+          "{} is leaving the region until it reaches all of its database servers again, as other"
+              + " workers do",
+          worker);
+      awaitedServers = more.orElseThrow();
+      seat.handOver();
+      seat.leave();
     }
   }
 
@@ -182,10 +224,14 @@ final class Attendance {
     long now = clock.nanoTime();
     if (isMember) {
       releaseFounding(); // only now that the row shows the cluster
-    } else if (!isLeaving && !hasLostSeat) {
+    } else if (!isLeaving && !hasLostSeat && awaitedServers.isEmpty()) {
       join(members);
     }
-    if (unjoined.hasLasted(!isMember, now) && !hasWarned) {
+    // Without other members, some partitions are better than none.
+    if (members.isEmpty() || parts.otherServers().get().containsAll(awaitedServers)) {
+      awaitedServers = Set.of();
+    }
+    if (unjoined.hasLasted(!isMember && awaitedServers.isEmpty(), now) && !hasWarned) {
       hasWarned = true;
       LOG.warn(
           "{} has not joined its region yet; check that it and {} reach each other. Workers on different hosts require TLS",

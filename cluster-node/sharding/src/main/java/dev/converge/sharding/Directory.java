@@ -142,6 +142,16 @@ final class Directory {
     return members(cluster.state()).anyMatch(member -> member.address().toString().equals(address));
   }
 
+  /** Returns a fact of each other member that is up, reachable and has the first database. */
+  Stream<String> factsOfOthers(String name) {
+    return reachable()
+        .filter(it -> it.status().equals(MemberStatus.up()))
+        .filter(it -> !it.address().equals(cluster.selfAddress()))
+        .map(this::reportOf)
+        .filter(Report::hasDatabase)
+        .flatMap(report -> Stream.ofNullable(report.facts().get(name)));
+  }
+
   private Stream<Member> reachable() {
     CurrentClusterState state = cluster.state();
     return members(state).filter(member -> !state.getUnreachable().contains(member));

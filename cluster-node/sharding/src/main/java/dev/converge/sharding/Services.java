@@ -111,6 +111,11 @@ final class Services {
     return stays.containsKey(partition) && hosting.isServing(partition);
   }
 
+  /** Returns whether a partition is assigned to this worker and not served by it. */
+  boolean hasUnserved() {
+    return stays.keySet().stream().anyMatch(partition -> !hosting.isServing(partition));
+  }
+
   /** See {@link Region#hold}. */
   Optional<Hold> hold(int partition) {
     Stay stay = stays.get(partition);

@@ -73,6 +73,7 @@ final class ShardedRegion implements RegionMember {
             () -> seat().filter(it -> !lacksDatabase()).map(it -> it.exchange),
             parts.scheduler(),
             Runtime.getRuntime().maxMemory() / 8);
+    suppliers.put(Attendance.SERVERS, () -> String.join(" ", parts.otherServers().get()));
     timer = new ThreadScheduler("converge-region-reports", 1, parts.ended());
   }
 
@@ -90,7 +91,7 @@ final class ShardedRegion implements RegionMember {
     // The name keeps a worker out of another region's cluster.
     String system = "converge-" + name().replace('.', '_');
     try {
-      attendance = new Attendance(parts, () -> ClusterSeat.start(system, setup, ends, program));
+      attendance = new Attendance(parts, services::hasUnserved, () -> ClusterSeat.start(system, setup, ends, program));
     } catch (StartupException e) {
       throw e;
     } catch (Exception e) { // Scala throws checked exceptions without declaring them

@@ -42,6 +42,10 @@ public final class Leases implements AutoCloseable {
   private final Duration duration;
   private final long validNanos;
   private volatile boolean isClosed;
+  private volatile boolean isWatched;
+
+  /** When the last renewal or probe that succeeded began. */
+  private volatile long reachedAt;
 
   // Guarded by this.
   private final Map<String, Held> held = new HashMap<>();
@@ -142,6 +146,34 @@ public final class Leases implements AutoCloseable {
     }
   }
 
+  /** Probes the server from now on, also while this worker holds no lease there. */
+  void watch() {
+    if (!isWatched) {
+      reachedAt = scheduler.nanoTime();
+      isWatched = true;
+    }
+  }
+
+  /** Returns whether the server is watched, and has responded within the duration of a lease. */
+  boolean isReached() {
+    return isWatched && scheduler.nanoTime() - reachedAt < duration.toNanos();
+  }
+
+  private void probe() {
+    long askedAt = scheduler.nanoTime();
+    try {
+      connection.use(
+          it -> {
+            try (Statement statement = it.createStatement()) {
+              return statement.execute("SELECT 1");
+            }
+          });
+      reachedAt = askedAt;
+    } catch (SQLException e) {
+      LOG.debug("cannot reach {}", server, e);
+    }
+  }
+
   private void renew() {
     renewAll().forEach(lease -> lease.lost.complete(null));
   }
@@ -149,6 +181,9 @@ public final class Leases implements AutoCloseable {
   /** Returns the leases that were lost. */
   private synchronized List<Held> renewAll() {
     if (held.isEmpty() || isClosed) {
+      if (isWatched && !isClosed) {
+        probe();
+      }
       return List.of();
     }
     long askedAt = scheduler.nanoTime();
@@ -159,6 +194,7 @@ public final class Leases implements AutoCloseable {
       failed(e);
       return List.of();
     }
+    reachedAt = askedAt;
     if (isFailing) {
       LOG.info("renewing leases at {} again", server);
       isFailing = false;

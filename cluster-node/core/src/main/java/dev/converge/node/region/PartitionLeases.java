@@ -1,5 +1,7 @@
 package dev.converge.node.region;
 
+import java.util.TreeSet;
+import java.util.Set;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.FencedException;
@@ -67,6 +69,23 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
   }
 
   /** Starts one for each server, so that a stalled server does not delay the leases on others. */
+  /** Includes a server in {@link #reached}. */
+  public void watch(DatabaseAddress server) {
+    at(server).watch();
+  }
+
+  /** Returns the watched servers that respond, each as a hash, because a URL may hold a secret. */
+  public Set<String> reached() {
+    Set<String> hashes = new TreeSet<>();
+    servers.forEach(
+        (url, leases) -> {
+          if (leases.isReached()) {
+            hashes.add(Integer.toHexString(url.hashCode()));
+          }
+        });
+    return hashes;
+  }
+
   private Scheduler newThread() {
     ThreadScheduler thread = new ThreadScheduler("converge-leases", 1, ended);
     threads.add(thread);

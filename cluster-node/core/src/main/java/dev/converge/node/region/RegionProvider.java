@@ -1,5 +1,7 @@
 package dev.converge.node.region;
 
+import java.util.function.Supplier;
+import java.util.Set;
 import com.typesafe.config.Config;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.config.TimeFactor;
@@ -48,6 +50,7 @@ public interface RegionProvider {
    *
    * @param first the database that has the region's own tables
    * @param leases the worker's leases in that database
+   * @param otherServers identifies the other database servers that respond to this worker
    * @param scheduler tells the time, runs handlers and completes calls
    * @param ended is completed when the worker cannot continue
    */
@@ -56,6 +59,7 @@ public interface RegionProvider {
       PartitionLayout layout,
       DatabaseAddress first,
       Leases leases,
+      Supplier<Set<String>> otherServers,
       Hosting hosting,
       Scheduler scheduler,
       TimeFactor time,

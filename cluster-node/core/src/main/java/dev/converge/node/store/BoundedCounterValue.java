@@ -211,8 +211,8 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
    * {@link QuorumNotReachedException} that is not {@linkplain QuorumNotReachedException#stands
    * committed}. It is safe to retry.
    *
-   * <p><b>Upgrade all members first;</b> this is not checked. A member whose release does not
-   * support takeovers acknowledges the claim but ignores it, and can spend the same rights.
+   * <p>A member of release 2 or older would ignore the takeover and could spend the same rights. A
+   * node therefore refuses it while it knows of such a member; a worker does not check this.
    *
    * <p>Otherwise, rights can be spent twice only if the retired node made decrements that no member
    * had received at the time of the takeover, and only up to the amount of those decrements.

@@ -62,6 +62,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private final StoreLoop loop;
   private volatile Supplier<Set<String>> replicas = Set::of;
   private volatile Predicate<String> isRetired = name -> false;
+  private volatile Supplier<List<String>> olderMembers = List::of;
   private @Nullable ActorRef actor;
   private @Nullable AttachedTransport attached;
 
@@ -231,6 +232,11 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     local.contact().membership(isRetired, this::otherMembers);
   }
 
+  /** Sets the supplier of the members whose release would ignore a takeover of rights. */
+  public void olderMembersFrom(Supplier<List<String>> members) {
+    this.olderMembers = members;
+  }
+
   /**
    * Also replicates through {@code system}, with nodes to which there is no direct connection. The
    * system's configuration must include {@code converge-store.conf}, and name its data center after
@@ -317,8 +323,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return attempt(
         () -> {
           if (mutation instanceof Takeover<V> takeover) {
-            return new TakeoverAttempt(takeover.from(), isRetired)
-                .run(this, key, takeover, consistency);
+            TakeoverAttempt attempt = new TakeoverAttempt(takeover.from(), isRetired);
+            attempt.requireSupport(olderMembers.get());
+            return attempt.run(this, key, takeover, consistency);
           }
           int required = required(consistency);
           LocalBucket.Step step = apply(key, mutation, required > 1);

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import java.util.List;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.type.RightsLedger;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       member's claim.
  * </ol>
  *
- * <p>All members must run a version that knows claims, which is not checked here.
+ * <p>All members must run a release that knows claims; see {@link #requireSupport}.
  *
  * <p>A claim that a crash leaves behind lasts until the takeover is repeated at that node.
  */
@@ -41,6 +42,16 @@ final class TakeoverAttempt {
   TakeoverAttempt(ReplicaId from, Predicate<String> isRetired) {
     this.from = from;
     this.isRetired = isRetired;
+  }
+
+  /** Refuses if there are members that would acknowledge the claim and ignore it. */
+  void requireSupport(List<String> olderMembers) {
+    if (!olderMembers.isEmpty()) {
+      throw refused(
+          "release 2 or older, which would ignore the takeover, runs on "
+              + String.join(", ", olderMembers)
+              + "; upgrade all members first");
+    }
   }
 
   /** Runs all steps; the last one is written at the level {@code consistency}. */

@@ -415,6 +415,11 @@ public final class ClockedCluster implements AutoCloseable {
     }
   }
 
+  /** Stops waiting for earlier writes, whose log positions a retirement may have cut off. */
+  public void forgetAcknowledgements() {
+    acknowledged = SessionToken.EMPTY;
+  }
+
   /** Waits until every running node has every acknowledged write. */
   public void replicate() {
     for (int node : running()) {

@@ -88,7 +88,7 @@ public final class TimerRepeats<S, E> {
       HybridTimestamp latest,
       Instant now) {
     Timer<S, E> timer =
-        timers.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+        timers.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow(IllegalStateException::new);
     Optional<Instant> due = timer.due().apply(state);
     HybridTimestamp time = latest.max(new HybridTimestamp(Math.max(0, now.toEpochMilli()), 0));
     Trial trial = new Trial(state, self, CausalContext.of(version), time);
@@ -141,7 +141,7 @@ public final class TimerRepeats<S, E> {
     }
 
     void fire(Timer<S, E> timer) {
-      OriginId request = request(timer.name(), timer.due().apply(state).orElseThrow(), 1);
+      OriginId request = request(timer.name(), timer.due().apply(state).orElseThrow(IllegalStateException::new), 1);
       fired.add(request);
       for (E payload : timer.events().apply(state)) {
         Dot dot = context.next(self);

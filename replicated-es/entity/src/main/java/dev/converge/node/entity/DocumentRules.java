@@ -2,6 +2,11 @@ package dev.converge.node.entity;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
+import java.util.function.Predicate;
+import java.util.TreeMap;
+import dev.converge.pekko.wire.RecoveringResolver;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.crdt.clock.Dot;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
@@ -31,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * deletes against updates, then creations against each other, then writes by the resolver. Nothing
  * here depends on the present configuration, so a change to it leaves final decisions as they are.
  */
-final class DocumentRules implements ConflictResolver<Document.State, DocumentEvent> {
+final class DocumentRules implements ConflictResolver<Document.State, DocumentEvent>, RecoveringResolver<Document.State, DocumentEvent> {
   private static final Set<String> WHOLE = Set.of("document");
   static final String DELETE = "delete";
   static final String WRITE = "write";
@@ -85,6 +90,39 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
     return event instanceof Decided decided
         ? Optional.of(Decisions.resolution(decided.conflict(), decided.sides()))
         : Optional.empty();
+  }
+
+  @Override
+  public Set<Dot> writers(Document.State state) {
+    Set<Dot> dots = new HashSet<>();
+    state.fields().values().forEach(field -> dots.add(field.dot()));
+    return dots;
+  }
+
+  @Override
+  public boolean overwrites(DocumentEvent event) {
+    return effect(event) instanceof Write;
+  }
+
+  @Override
+  public DocumentEvent recovered(
+      Document.State state, ReplicatedEvent<DocumentEvent> event, Predicate<Dot> isLater) {
+    Integer named = event.fields().settings();
+    Resolver resolver = (named == null ? first : DocumentPolicy.of(named)).resolver();
+    if (!(event.payload() instanceof Write write)
+        || (resolver != Resolver.LAST_WRITER_WINS && resolver != Resolver.FIELD_MERGE)
+        || writers(state).stream().noneMatch(isLater)) {
+      return event.payload();
+    }
+    // An empty patch keeps the request id, so that a retry of the write is still deduplicated.
+    if (write instanceof DocumentEvent.Written) {
+      return new DocumentEvent.Patched(Map.of(), write.creates());
+    }
+    Map<String, JsonNode> left = new TreeMap<>(write.fields());
+    state.fields().forEach((name, field) -> left.computeIfPresent(name, (key, value) -> isLater.test(field.dot()) ? null : value));
+    return write instanceof DocumentEvent.Replaced
+        ? new DocumentEvent.Replaced(left, write.creates())
+        : new DocumentEvent.Patched(left, write.creates());
   }
 
   @Override

@@ -117,7 +117,7 @@ final class Batch<C, E, S> {
       Choice<C> choice = (Choice<C>) decide.choice();
       write(decide, () -> live.decide(decide.conflict(), choice, decide.request()));
     } else if (work instanceof EntityMsg.Bring bring) {
-      write(bring, () -> live.bring(bring.former(), bring.name(), bring.seen()));
+      write(bring, () -> live.bring(bring.former(), bring.name(), bring.seen(), bring.notLater()));
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
     } else {

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import java.util.Set;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
@@ -72,6 +73,7 @@ public sealed interface EntityMsg {
       EventRecord former,
       OriginId name,
       CausalContext seen,
+      Set<Dot> notLater,
       CompletableFuture<EntityAnswer<Object>> answer,
       AtomicBoolean fenced)
       implements Write {

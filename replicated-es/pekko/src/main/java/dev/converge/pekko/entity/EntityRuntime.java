@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import java.util.Objects;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -351,9 +352,15 @@ public final class EntityRuntime implements EntityHost {
     if (Erased.isRecord(former)) {
       return erase(key, Erasure.of(former).reason()).thenApply(EventRecord::dot);
     }
-    CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
-    give(key, new EntityMsg.Bring(former, name, seen, answer, new AtomicBoolean()));
-    return answer
+    EntityType<?, ?, ?> type = Objects.requireNonNull(types.get(Keys.typeOf(key)));
+    return RecoveredWrites.notLater(this, type, key, former, seen)
+        .thenCompose(
+            notLater -> {
+              CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
+              give(key, new EntityMsg.Bring(former, name, seen, notLater, answer, new AtomicBoolean()));
+              return answer;
+            })
+        .toCompletableFuture()
         .orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .thenApply(brought -> brought.written().get(0));
   }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.wire.RecoveringResolver;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -256,15 +257,16 @@ final class LiveEntity<C, E, S> {
    * Writes an event of a former incarnation as an own one, unless its name counts already. What
    * follows from it was decided long ago, so nothing is decided anew.
    *
+   * @param notLater see {@link RecoveredWrites#notLater}
    * @throws UnreadableException if its payload cannot be read
    * @throws TailWantedException as in {@link #run}
    */
-  Decided<S> bring(EventRecord former, OriginId name, CausalContext seen) {
+  Decided<S> bring(EventRecord former, OriginId name, CausalContext seen, Set<Dot> notLater) {
     Optional<Dot> counted = replica().find(name);
     if (counted.isPresent()) {
       return brought(counted.get(), List.of());
     }
-    E event = decoded(former);
+    E event = RecoveredWrites.payload(this, former.event(decoded(former)), seen, notLater);
     List<EventRecord> records = mint(List.of(event), name, former.fields(), seen, null, null, null);
     return brought(records.get(0).dot(), records);
   }
@@ -823,6 +825,18 @@ final class LiveEntity<C, E, S> {
               kind.type().name(), id, escalation, replica().sides(escalation.id()), token));
     }
     return open;
+  }
+
+  /** Returns the entity's resolver if it adjusts recovered writes. */
+  @SuppressWarnings("unchecked") // it resolves this entity's events
+  @Nullable RecoveringResolver<S, E> recovering() {
+    return entity.conflicts() instanceof RecoveringResolver<?, ?> resolver
+        ? (RecoveringResolver<S, E>) resolver
+        : null;
+  }
+
+  String shown() {
+    return kind.type().name() + "/" + id;
   }
 
   ReplicaId self() {

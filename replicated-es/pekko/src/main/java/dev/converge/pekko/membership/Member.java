@@ -549,6 +549,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       waits +=
           "; it cannot continue without them until all members are upgraded and"
               + " write format version 2";
+      List<String> older = Succession.olderMembers(shell, epochs.set());
+      waits += older.isEmpty() ? "" : "; release 2 or older runs on " + String.join(", ", older);
     }
     return accepts ? null : waits.isEmpty() ? "this replica is starting" : waits;
   }

@@ -32,6 +32,9 @@ final class MembershipContext {
   /** Whether the host would restart for a {@link Succession}. Set from any thread. */
   volatile boolean maySucceed = true;
 
+  /** The nodes that were last seen running release 2 or older. Set from any thread. */
+  volatile Set<String> olderNodes = Set.of();
+
   private final Scheduler loop;
   private final Executor blocking;
   private final List<Runnable> endings = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import java.util.Set;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
@@ -161,6 +162,33 @@ public final class Replicas implements ReplicaState {
    */
   public void keepIncarnation() {
     shell.maySucceed = false;
+  }
+
+  /**
+   * Asks whether a peer runs release 2 or older, which share a format version with release 3 but
+   * know neither successors nor takeovers of rights. Fails if the peer gives no clear response.
+   */
+  public CompletionStage<Boolean> isOlderRelease(String peer, Duration limit) {
+    return shell
+        .link
+        .ask(peer, Succession.TOPIC, new byte[0], limit)
+        .thenApply(held -> false)
+        .exceptionallyCompose(
+            error ->
+                String.valueOf(error.getMessage()).contains(Succession.UNKNOWN_TO_OLDER_RELEASES)
+                    ? CompletableFuture.completedFuture(true)
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  /** Sets the nodes that were last seen running {@linkplain #isOlderRelease an older release}. */
+  public void setOlderNodes(Set<String> names) {
+    shell.olderNodes = Set.copyOf(names);
+  }
+
+  /** Returns the sorted names of the members among the {@linkplain #setOlderNodes older nodes}. */
+  public List<String> olderMembers() {
+    ReplicaSet set = set();
+    return set == null ? List.of() : Succession.olderMembers(shell, set);
   }
 
   @Override

@@ -32,7 +32,10 @@ final class Succession {
   /** Only active members answer, and only versions that count a superseded member correctly. */
   static final String TOPIC = "sponsor";
 
-  /** The {@link Level} that excludes release 1. Release 2 has it too; see docs/upgrade.md. */
+  /** How releases 1 and 2 refuse a request on the {@link #TOPIC}. */
+  static final String UNKNOWN_TO_OLDER_RELEASES = "nobody answers questions about '" + TOPIC + "'";
+
+  /** The {@link Level} that excludes release 1. Release 2 has it too. */
   private static final int LEVEL = 2;
 
   private static final int FORM = 1;
@@ -92,9 +95,16 @@ final class Succession {
     this.successor = successor;
   }
 
-  /** Returns whether no member, reachable or not, runs release 1. */
+  /** Returns whether no member, reachable or not, is known to run a release before 3. */
   boolean isSupported() {
-    return level.getAsInt() >= LEVEL;
+    return level.getAsInt() >= LEVEL && olderMembers(shell, epochs.set()).isEmpty();
+  }
+
+  static List<String> olderMembers(MembershipContext shell, ReplicaSet set) {
+    Set<String> older = shell.olderNodes;
+    return older.isEmpty()
+        ? List.of()
+        : set.voters().stream().map(ReplicaId::name).filter(older::contains).sorted().toList();
   }
 
   /** Returns whether a successor is chosen, and so may still end this incarnation. */

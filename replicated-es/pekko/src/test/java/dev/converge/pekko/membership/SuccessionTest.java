@@ -98,6 +98,18 @@ class SuccessionTest {
   }
 
   @Test
+  void noSuccessorIsChosenWhileTheAbsentMemberIsKnownToRunRelease2() {
+    rebootWhileOneIsDown();
+    replicas(b).setOlderNodes(Set.of("c"));
+    pass(20_000);
+    assertThat(set(a).members()).contains(former).hasSize(3);
+    assertThat(replicas(b).refusesWrites()).contains("release 2 or older runs on c");
+
+    c.start();
+    assertConverged("first");
+  }
+
+  @Test
   void aRowThatOnlyTheAbsentNodeKeptIsStoredOnceWhenThatNodeReturns() {
     world.cut(a, b);
     world.cut(a, c);

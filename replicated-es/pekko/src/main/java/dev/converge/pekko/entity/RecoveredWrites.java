@@ -1,0 +1,103 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.RecoveringResolver;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies a {@link RecoveringResolver} to the writes of a former incarnation. */
+final class RecoveredWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveredWrites.class);
+
+  private RecoveredWrites() {}
+
+  private record Writers<E>(@Nullable RecoveringResolver<?, E> resolver, List<Dot> unseen) {}
+
+  /**
+   * Returns the writers of an entity's state that do not supersede a recovered event, although it
+   * had not seen them. They may have left memory, so this cannot be decided inside the entity. A
+   * writer that arrives meanwhile counts as later.
+   */
+  static <E> CompletionStage<Set<Dot>> notLater(
+      EntityRuntime hosting,
+      EntityType<?, E, ?> type,
+      String key,
+      EventRecord former,
+      CausalContext seen) {
+    CompletableFuture<Writers<E>> found = new CompletableFuture<>();
+    hosting.give(key, new EntityMsg.Look<>(live -> RecoveredWrites.<Object, E>writers(live, seen), found));
+    return found.thenCompose(writers -> notLater(hosting, type, key, former, writers));
+  }
+
+  @SuppressWarnings("unchecked") // the entity is of that type
+  private static <S, E> Writers<E> writers(LiveEntity<?, ?, ?> any, CausalContext seen) {
+    LiveEntity<?, E, S> live = (LiveEntity<?, E, S>) any;
+    RecoveringResolver<S, E> resolver = live.recovering();
+    return new Writers<>(
+        resolver,
+        resolver == null
+            ? List.of()
+            : resolver.writers(live.state()).stream().filter(isUnseen(live, seen)).toList());
+  }
+
+  private static <E> CompletionStage<Set<Dot>> notLater(
+      EntityRuntime hosting,
+      EntityType<?, E, ?> type,
+      String key,
+      EventRecord former,
+      Writers<E> writers) {
+    RecoveringResolver<?, E> resolver = writers.resolver();
+    if (resolver == null || writers.unseen().isEmpty()) {
+      return CompletableFuture.completedFuture(Set.of());
+    }
+    return new Outcomes(hosting)
+        .of(type, key, writers.unseen())
+        .thenApply(
+            found -> {
+              Set<Dot> dots = new HashSet<>(writers.unseen());
+              for (Folded<E> writer : found.outcomes().values()) {
+                if (writer.event().time().compareTo(former.time()) > 0
+                    && writer.effect().filter(resolver::overwrites).isPresent()) {
+                  dots.remove(writer.dot());
+                }
+              }
+              return dots;
+            });
+  }
+
+  /** Excludes this incarnation's events, which may be recovered ones with new times themselves. */
+  private static Predicate<Dot> isUnseen(LiveEntity<?, ?, ?> live, CausalContext seen) {
+    return dot -> !seen.contains(dot) && !dot.replica().equals(live.self());
+  }
+
+  /** Returns the payload with which an event comes back. */
+  static <S, E> E payload(
+      LiveEntity<?, E, S> live, ReplicatedEvent<E> former, CausalContext seen, Set<Dot> notLater) {
+    RecoveringResolver<S, E> resolver = live.recovering();
+    if (resolver == null) {
+      return former.payload();
+    }
+    E payload =
+        resolver.recovered(
+            live.state(), former, isUnseen(live, seen).and(dot -> !notLater.contains(dot)));
+    if (!payload.equals(former.payload())) {
+      LOG.info(
+          "event {} of {} is recovered without the values that later writes have replaced",
+          former.dot(),
+          live.shown());
+    }
+    return payload;
+  }
+}
