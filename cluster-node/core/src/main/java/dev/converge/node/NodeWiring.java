@@ -1,11 +1,11 @@
 package dev.converge.node;
 
-import dev.converge.node.cluster.ReleaseWatch;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.LinkAddresses;
+import dev.converge.node.cluster.ReleaseWatch;
 import dev.converge.node.cluster.ReplicaCalls;
 import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.InvalidConfigException;

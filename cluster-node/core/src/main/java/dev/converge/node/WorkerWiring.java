@@ -115,7 +115,15 @@ final class WorkerWiring implements Hosting {
     RegionMember created =
         provider.create(
             new RegionProvider.Parts(
-                settings, layout, first, leases.at(first), leases::reached, this, scheduler, time, ended));
+                settings,
+                layout,
+                first,
+                leases.at(first),
+                leases::reached,
+                this,
+                scheduler,
+                time,
+                ended));
     member = created;
     partitions().belongTo(created);
     partitions()

@@ -24,7 +24,9 @@ class RecoveredWritesTest {
       new Deployment(Resolver.LAST_WRITER_WINS, node -> node);
 
   private static void patch(ClockedCluster cluster, int node, String entity, String fields) {
-    cluster.write(node, entity, json("{'command':'patch','fields':{%s}}".formatted(fields))).expect(200);
+    cluster
+        .write(node, entity, json("{'command':'patch','fields':{%s}}".formatted(fields)))
+        .expect(200);
   }
 
   private static void assertFields(ClockedCluster cluster, String entity, String fields) {

@@ -1,8 +1,5 @@
 package dev.converge.sharding;
 
-import java.util.function.BooleanSupplier;
-import java.util.Set;
-import java.util.Optional;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.LeaseTable;
@@ -13,8 +10,11 @@ import dev.converge.pekko.threads.ThreadScheduler;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +72,8 @@ final class Attendance {
   private boolean hasLostSeat;
 
   /** Starts the first actor system and registers the worker. Blocks. */
-  Attendance(RegionProvider.Parts parts, BooleanSupplier hasUnserved, Supplier<ClusterSeat> seats) throws StartupException {
+  Attendance(RegionProvider.Parts parts, BooleanSupplier hasUnserved, Supplier<ClusterSeat> seats)
+      throws StartupException {
     this.hasUnserved = hasUnserved;
     this.parts = parts;
     this.clock = parts.scheduler();

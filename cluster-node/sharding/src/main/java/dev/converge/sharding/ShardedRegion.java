@@ -91,7 +91,9 @@ final class ShardedRegion implements RegionMember {
     // The name keeps a worker out of another region's cluster.
     String system = "converge-" + name().replace('.', '_');
     try {
-      attendance = new Attendance(parts, services::hasUnserved, () -> ClusterSeat.start(system, setup, ends, program));
+      attendance =
+          new Attendance(
+              parts, services::hasUnserved, () -> ClusterSeat.start(system, setup, ends, program));
     } catch (StartupException e) {
       throw e;
     } catch (Exception e) { // Scala throws checked exceptions without declaring them

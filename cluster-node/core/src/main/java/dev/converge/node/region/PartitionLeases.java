@@ -1,7 +1,5 @@
 package dev.converge.node.region;
 
-import java.util.TreeSet;
-import java.util.Set;
 import dev.converge.node.config.TimeFactor;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.FencedException;
@@ -16,6 +14,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

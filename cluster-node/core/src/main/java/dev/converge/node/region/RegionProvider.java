@@ -1,7 +1,5 @@
 package dev.converge.node.region;
 
-import java.util.function.Supplier;
-import java.util.Set;
 import com.typesafe.config.Config;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.config.TimeFactor;
@@ -11,7 +9,9 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Scheduler;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The service that {@code converge-sharding} provides, so that the core does not depend on Cluster

@@ -1,12 +1,12 @@
 package dev.converge.node.store;
 
-import java.util.List;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.type.RightsLedger;
 import dev.converge.pekko.threads.Failures;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;

@@ -1,6 +1,7 @@
 package dev.converge.node.timer;
 
 import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.replica.TimerRepeats;
@@ -101,10 +102,9 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
     }
     ReplicatedEntity<C, E, S> entity = type.factory().apply(entry.id());
     long deadline = TimerRules.deadline(due, finalMillis, entity.rememberRequestsMillis());
+    HybridTimestamp time = read.time().max(new HybridTimestamp(Math.max(0, now.toEpochMilli()), 0));
     Predicate<EntityAnswer<S>> endsDueTime =
-        at ->
-            repeats(entity)
-                .endsDueTime(timer.name(), at.state(), self, at.version(), read.time(), now);
+        at -> repeats(entity).endsDueTime(timer.name(), at.state(), self, at.version(), time, now);
     return run(ref, due, 1, deadline, present -> true)
         .thenCompose(
             first ->
@@ -138,8 +138,8 @@ record Firing<C, E, S>(EntityType<C, E, S> type, EntityTimer<C, S> timer, IndexD
             });
   }
 
-  private TimerRepeats<S, E> repeats(ReplicatedEntity<C, E, S> entity) {
-    List<TimerRepeats.Timer<S, E>> all = new ArrayList<>();
+  private TimerRepeats<S, E, Instant> repeats(ReplicatedEntity<C, E, S> entity) {
+    List<TimerRepeats.Timer<S, E, Instant>> all = new ArrayList<>();
     for (EntityTimer<C, S> one : type.timers()) {
       all.add(
           new TimerRepeats.Timer<>(

@@ -10,7 +10,6 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.EventContext;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the state type
  * @param <E> the event type
+ * @param <T> the type of due times, whose string form is part of a request id
  */
-public final class TimerRepeats<S, E> {
+public final class TimerRepeats<S, E, T extends Comparable<T>> {
   /** The most firings of a trial, and so the longest cycle that it finds. */
   private static final int MAX_TRIAL_FIRINGS = 32;
 
   private final EntityModel<S, E> model;
-  private final List<Timer<S, E>> timers;
+  private final List<Timer<S, E, T>> timers;
 
   /**
    * A timer of the entity.
@@ -44,12 +44,13 @@ public final class TimerRepeats<S, E> {
    * @param events returns the events of its command in a state; none if that is rejected
    * @param <S> the state type
    * @param <E> the event type
+   * @param <T> the type of due times
    */
-  public record Timer<S, E>(
-      String name, Function<S, Optional<Instant>> due, Function<S, List<E>> events) {}
+  public record Timer<S, E, T>(
+      String name, Function<S, Optional<T>> due, Function<S, List<E>> events) {}
 
   /** Creates the rule for an entity with these timers. */
-  public TimerRepeats(EntityModel<S, E> model, List<Timer<S, E>> timers) {
+  public TimerRepeats(EntityModel<S, E> model, List<Timer<S, E, T>> timers) {
     this.model = model;
     this.timers = List.copyOf(timers);
   }
@@ -60,13 +61,13 @@ public final class TimerRepeats<S, E> {
    *
    * @param round the number of the firing among those for this due time, from 1
    */
-  public static OriginId request(String timer, Instant due, long round) {
+  public static OriginId request(String timer, Comparable<?> due, long round) {
     return new OriginId("timer/" + timer + "/" + due + (round == 1 ? "" : "/" + round));
   }
 
   /** Returns whether an event is a firing for this due time that had seen all other events. */
   public static boolean sawAll(
-      ReplicatedEvent<?> event, String timer, Instant due, VersionVector version) {
+      ReplicatedEvent<?> event, String timer, Comparable<?> due, VersionVector version) {
     OriginId origin = event.originId();
     String first = request(timer, due, 1).value();
     return origin != null
@@ -78,25 +79,22 @@ public final class TimerRepeats<S, E> {
    * Returns whether firing a due timer would clear or move its due time, and the entity's other due
    * timers would not bring that time back. Runs the handlers on a copy, and stores nothing.
    *
-   * @param latest the time of the entity's newest event
+   * @param time the present by the node's hybrid clock, which the trial's events follow
    */
   public boolean endsDueTime(
-      String name,
-      S state,
-      ReplicaId self,
-      VersionVector version,
-      HybridTimestamp latest,
-      Instant now) {
-    Timer<S, E> timer =
-        timers.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow(IllegalStateException::new);
-    Optional<Instant> due = timer.due().apply(state);
-    HybridTimestamp time = latest.max(new HybridTimestamp(Math.max(0, now.toEpochMilli()), 0));
+      String name, S state, ReplicaId self, VersionVector version, HybridTimestamp time, T now) {
+    Timer<S, E, T> timer =
+        timers.stream()
+            .filter(one -> one.name().equals(name))
+            .findFirst()
+            .orElseThrow(IllegalStateException::new);
+    Optional<T> due = timer.due().apply(state);
     Trial trial = new Trial(state, self, CausalContext.of(version), time);
     trial.fire(timer);
     boolean isEnded = !timer.due().apply(trial.state).equals(due);
     for (int firings = 1; isEnded && firings < MAX_TRIAL_FIRINGS; firings++) {
       try {
-        Timer<S, E> next = trial.next(now);
+        Timer<S, E, T> next = trial.next(now);
         if (next == null) {
           break;
         }
@@ -125,13 +123,13 @@ public final class TimerRepeats<S, E> {
     }
 
     /** Returns the earliest due timer that the trial has not fired for its present due time. */
-    @Nullable Timer<S, E> next(Instant now) {
-      Timer<S, E> first = null;
-      Instant earliest = Instant.MAX;
-      for (Timer<S, E> timer : timers) {
-        Instant due = timer.due().apply(state).orElse(Instant.MAX);
-        if (!due.isAfter(now)
-            && due.isBefore(earliest)
+    @Nullable Timer<S, E, T> next(T now) {
+      Timer<S, E, T> first = null;
+      T earliest = now;
+      for (Timer<S, E, T> timer : timers) {
+        T due = timer.due().apply(state).orElse(null);
+        if (due != null
+            && (first == null ? due.compareTo(now) <= 0 : due.compareTo(earliest) < 0)
             && !fired.contains(request(timer.name(), due, 1))) {
           first = timer;
           earliest = due;
@@ -140,8 +138,10 @@ public final class TimerRepeats<S, E> {
       return first;
     }
 
-    void fire(Timer<S, E> timer) {
-      OriginId request = request(timer.name(), timer.due().apply(state).orElseThrow(IllegalStateException::new), 1);
+    void fire(Timer<S, E, T> timer) {
+      OriginId request =
+          request(
+              timer.name(), timer.due().apply(state).orElseThrow(IllegalStateException::new), 1);
       fired.add(request);
       for (E payload : timer.events().apply(state)) {
         Dot dot = context.next(self);

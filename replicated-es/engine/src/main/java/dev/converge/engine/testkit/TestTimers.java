@@ -1,5 +1,6 @@
 package dev.converge.engine.testkit;
 
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -87,20 +88,21 @@ final class TestTimers<S, E, C> {
     if (TimerRepeats.sawAll(last, name, firing.due(), replica.vector())) {
       return false;
     }
-    List<TimerRepeats.Timer<S, E>> all = new ArrayList<>();
+    List<TimerRepeats.Timer<S, E, Instant>> all = new ArrayList<>();
     for (Timer<S, C> timer : timers.values()) {
       all.add(
           new TimerRepeats.Timer<>(
               timer.name(), timer.due(), state -> replica.decide(state, timer.command()).events()));
     }
+    long millis = Math.max(0, kitMillis.getAsLong() + replica.aheadMillis());
     return new TimerRepeats<>(replica.model(), all)
         .endsDueTime(
             name,
             replica.state(),
             ReplicaId.of(replica.name()),
             replica.vector(),
-            replica.latestTime(),
-            Instant.ofEpochMilli(kitMillis.getAsLong() + replica.aheadMillis()));
+            replica.latestTime().max(new HybridTimestamp(millis, 0)),
+            Instant.ofEpochMilli(millis));
   }
 
   private @Nullable Firing<S, E, C> first(Instant end, List<TestReplica<S, E, C>> replicas) {

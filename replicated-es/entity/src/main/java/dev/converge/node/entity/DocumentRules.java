@@ -2,17 +2,14 @@ package dev.converge.node.entity;
 
 import static dev.converge.crdt.platform.Backports.listOf;
 
-import java.util.function.Predicate;
-import java.util.TreeMap;
-import dev.converge.pekko.wire.RecoveringResolver;
-import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.crdt.clock.Dot;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolution;
 import dev.converge.engine.conflict.Rival;
+import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.node.entity.DocumentEvent.Dated;
 import dev.converge.node.entity.DocumentEvent.Decided;
 import dev.converge.node.entity.DocumentEvent.Edited;
@@ -22,6 +19,7 @@ import dev.converge.node.entity.DocumentEvent.Written;
 import dev.converge.node.entity.DocumentPolicy.OnCreateCreate;
 import dev.converge.node.entity.DocumentPolicy.OnDeleteUpdate;
 import dev.converge.node.entity.DocumentPolicy.Resolver;
+import dev.converge.pekko.wire.RecoveringResolver;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -29,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
  * deletes against updates, then creations against each other, then writes by the resolver. Nothing
  * here depends on the present configuration, so a change to it leaves final decisions as they are.
  */
-final class DocumentRules implements ConflictResolver<Document.State, DocumentEvent>, RecoveringResolver<Document.State, DocumentEvent> {
+final class DocumentRules
+    implements ConflictResolver<Document.State, DocumentEvent>,
+        RecoveringResolver<Document.State, DocumentEvent> {
   private static final Set<String> WHOLE = Set.of("document");
   static final String DELETE = "delete";
   static final String WRITE = "write";
@@ -119,7 +121,12 @@ final class DocumentRules implements ConflictResolver<Document.State, DocumentEv
       return new DocumentEvent.Patched(Map.of(), write.creates());
     }
     Map<String, JsonNode> left = new TreeMap<>(write.fields());
-    state.fields().forEach((name, field) -> left.computeIfPresent(name, (key, value) -> isLater.test(field.dot()) ? null : value));
+    state
+        .fields()
+        .forEach(
+            (name, field) ->
+                left.computeIfPresent(
+                    name, (key, value) -> isLater.test(field.dot()) ? null : value));
     return write instanceof DocumentEvent.Replaced
         ? new DocumentEvent.Replaced(left, write.creates())
         : new DocumentEvent.Patched(left, write.creates());

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import java.util.Objects;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -35,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -357,7 +357,9 @@ public final class EntityRuntime implements EntityHost {
         .thenCompose(
             notLater -> {
               CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
-              give(key, new EntityMsg.Bring(former, name, seen, notLater, answer, new AtomicBoolean()));
+              give(
+                  key,
+                  new EntityMsg.Bring(former, name, seen, notLater, answer, new AtomicBoolean()));
               return answer;
             })
         .toCompletableFuture()

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.wire.RecoveringResolver;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -44,6 +43,7 @@ import dev.converge.pekko.wire.DiscardingEntity;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
+import dev.converge.pekko.wire.RecoveringResolver;
 import io.opentelemetry.api.trace.Span;
 import java.util.ArrayList;
 import java.util.List;

@@ -37,7 +37,8 @@ final class RecoveredWrites {
       EventRecord former,
       CausalContext seen) {
     CompletableFuture<Writers<E>> found = new CompletableFuture<>();
-    hosting.give(key, new EntityMsg.Look<>(live -> RecoveredWrites.<Object, E>writers(live, seen), found));
+    hosting.give(
+        key, new EntityMsg.Look<>(live -> RecoveredWrites.<Object, E>writers(live, seen), found));
     return found.thenCompose(writers -> notLater(hosting, type, key, former, writers));
   }
 
