@@ -72,6 +72,7 @@ class JdbcProjectionsTest {
   private static final EntityType<Add, Add, Long> RARE = EntityType.of("rare", Sum::new);
   private static final EntityType<Add, Add, Long> LONG_IDS = EntityType.of("long", Sum::new);
   private static final EntityType<Add, Add, Long> STUCK = EntityType.of("stuck", Sum::new);
+  private static final EntityType<Add, Add, Long> OUTAGE = EntityType.of("outage", Sum::new);
   private static final AtomicInteger RUNNERS = new AtomicInteger();
 
   @TempDir static Path directory;
@@ -89,6 +90,7 @@ class JdbcProjectionsTest {
             .host(SHARED)
             .host(RARE)
             .host(STUCK)
+            .host(OUTAGE)
             .host(LONG_IDS)
             .withoutHttp()
             .start();
@@ -252,6 +254,32 @@ class JdbcProjectionsTest {
     eventually(() -> assertThat(applied("stuck")).containsExactly("a is 1", "b + 2 = 2"));
     eventually(() -> assertThat(alarms("stuck")).isEmpty());
     eventually(() -> assertThat(gauge("converge_projection_lag_seconds", "stuck")).isZero());
+  }
+
+  @Test
+  void aProjectionWithoutItsDatabaseIsFailingUntilThatIsBack() {
+    AtomicBoolean isDown = new AtomicBoolean();
+    Behavior<Void> runner =
+        JdbcProjections.behavior(
+            node.system(),
+            "outage",
+            ConvergeSource.of(node.entities(), OUTAGE),
+            () -> {
+              if (isDown.get()) {
+                throw new SQLException("connection refused");
+              }
+              return connect();
+            },
+            (connection, change) -> insert(connection, "outage", change));
+    addBefore(OUTAGE, "a", 1);
+    node.system().systemActorOf(runner, "outage", Props.empty());
+    eventually(() -> assertThat(applied("outage")).containsExactly("a is 1"));
+
+    isDown.set(true);
+    add(OUTAGE, "a", 1);
+    eventually(() -> assertThat(gauge("converge_projection_failing", "outage")).isEqualTo(1));
+    isDown.set(false);
+    eventually(() -> assertThat(gauge("converge_projection_failing", "outage")).isZero());
   }
 
   /** Returns the alarms that the node's status would show for a type. */
