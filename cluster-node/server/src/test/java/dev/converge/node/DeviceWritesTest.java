@@ -357,6 +357,9 @@ class DeviceWritesTest {
       device.sync();
       assertThat(verdicts(device, invalid, moved))
           .containsExactly("refused invalid", "refused needs");
+      device.retry(moved);
+      device.sync();
+      assertThat(verdicts(device, moved)).containsOnly("refused needs");
 
       device.pause();
       int corrected = card(device, "a", "'title':'seven','cost':5");

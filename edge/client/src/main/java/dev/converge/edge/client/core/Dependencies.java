@@ -49,6 +49,16 @@ final class Dependencies {
         : null;
   }
 
+  /** Refuses a retried write again while its entity's creation is refused. */
+  static void refuseWithCreation(Turn turn, Queued write) {
+    Queued needed = turn.queue.get(write.handling().needs());
+    Queued creation =
+        needed != null && needed.entity().equals(write.entity()) ? needed : creation(turn, write);
+    if (creation != null && creation.status() == Status.REFUSED) {
+      refuseWith(turn, Set.of(creation.seq()));
+    }
+  }
+
   /** Refuses the writes that need one of these, directly or not. They were never sent. */
   static void refuseWith(Turn turn, Set<Long> failed) {
     if (failed.isEmpty()) {

@@ -87,12 +87,7 @@ final class Requests {
         turn.put(write.status() == Status.REFUSED ? retried(turn, write) : write.again());
         // The present session has given it a verdict, and would not send it a second time.
         turn.session = turn.session == null ? null : turn.session.unverified(write.seq());
-        Queued needed = turn.queue.get(write.handling().needs());
-        if (needed != null
-            && needed.status() == Status.REFUSED
-            && needed.entity().equals(write.entity())) {
-          Dependencies.refuseWith(turn, Set.of(needed.seq())); // it would create a fragment
-        }
+        Dependencies.refuseWithCreation(turn, write);
         soon(turn);
       }
     }
