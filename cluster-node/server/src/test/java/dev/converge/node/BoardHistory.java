@@ -35,14 +35,17 @@ import org.awaitility.core.ThrowingRunnable;
  */
 final class BoardHistory implements AutoCloseable {
   private static final int ROUNDS = 24;
+  private static final List<String> ALL_TYPES = List.of("board", "seat", "card", "text");
   private static final String LARGE = "x".repeat(20_000);
 
   private final BoardModel model = new BoardModel();
   private final List<User> users = new ArrayList<>();
+  private final List<User> everyDevice = new ArrayList<>();
   private final List<String> boards = new ArrayList<>();
   private final List<String> cards = new ArrayList<>();
   private final Set<Name> names = new HashSet<>();
   private final RuledNode node;
+  private final TestDevices devices;
   private final Random random;
   private final String prefix;
   private int counter;
@@ -72,23 +75,31 @@ final class BoardHistory implements AutoCloseable {
     this.node = node;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.prefix = "s" + seed + "-";
+    this.devices = devices;
     for (int i = 0; i < 3; i++) {
-      String id = prefix + "u" + i;
-      Language language = (seed + i) % 2 == 0 ? Language.JAVA : Language.JAVASCRIPT;
-      TestDevice device = devices.open(language, node.writer(id), BoardModel.TYPES);
-      users.add(new User(id, device, new ArrayList<>()));
-      List<String> wanted =
-          List.of("board", "seat", "card", "text").stream()
-              .filter(type -> random.nextInt(3) > 0)
-              .toList();
-      wanted.forEach(type -> device.want(type, prefix));
-      steps.add(id + " uses " + language + " and subscribes to " + wanted);
+      users.add(withNewDevice(prefix + "u" + i));
     }
+  }
+
+  private User withNewDevice(String id) {
+    Language language = any(List.of(Language.values()));
+    TestDevice device = devices.open(language, node.writer(id), BoardModel.TYPES);
+    User user = new User(id, device, new ArrayList<>());
+    everyDevice.add(user);
+    List<String> wanted = ALL_TYPES.stream().filter(type -> random.nextBoolean()).toList();
+    wanted.forEach(type -> device.want(type, prefix));
+    steps.add(id + " opens a device in " + language + " and subscribes to " + wanted);
+    return user;
   }
 
   void run() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
-      User user = any(users);
+      int turn = random.nextInt(users.size());
+      if (round > 3 && random.nextInt(7) == 0) {
+        // It has loaded nothing. The old one keeps its unsent writes until the end.
+        users.set(turn, withNewDevice(users.get(turn).id()));
+      }
+      User user = users.get(turn);
       boolean isOnline = random.nextInt(3) == 0;
       if (isOnline) {
         sync(user);
@@ -104,12 +115,12 @@ final class BoardHistory implements AutoCloseable {
       }
       user.device().pause();
     }
-    for (User user : users) {
-      List.of("board", "seat", "card", "text").forEach(type -> user.device().want(type, prefix));
+    for (User user : everyDevice) {
+      ALL_TYPES.forEach(type -> user.device().want(type, prefix));
       sync(user);
     }
     checkNode();
-    for (User user : users) {
+    for (User user : everyDevice) {
       user.device().sync();
       eventually(() -> checkDevice(user));
     }
@@ -383,6 +394,6 @@ final class BoardHistory implements AutoCloseable {
 
   @Override
   public void close() {
-    users.forEach(user -> user.device().close());
+    everyDevice.forEach(user -> user.device().close());
   }
 }
