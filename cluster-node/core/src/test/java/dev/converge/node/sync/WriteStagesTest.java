@@ -22,7 +22,17 @@ class WriteStagesTest {
 
   private static WriteItem item(String type) {
     return new WriteItem(
-        new WriteName("r", 1), type, "id", Json.object(), "", List.of(), 0, WriteItem.Corrected.STEADY, 1, 0, "");
+        new WriteName("r", 1),
+        type,
+        "id",
+        Json.object(),
+        "",
+        List.of(),
+        0,
+        WriteItem.Corrected.STEADY,
+        1,
+        0,
+        "");
   }
 
   @Test
