@@ -315,7 +315,7 @@ final class BoardHistory implements AutoCloseable {
             || write.seen().path("fields").has("board");
     return isConcurrent
         && sawDocument
-        && verdict.rule().matches("delete-wins|first-wins|no-effect|not-allowed");
+        && verdict.rule().matches("delete-wins|first-wins|concurrent|no-effect|not-allowed");
   }
 
   private static void require(boolean condition, String fault) {

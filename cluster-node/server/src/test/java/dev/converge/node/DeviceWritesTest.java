@@ -396,6 +396,21 @@ class DeviceWritesTest {
     }
   }
 
+  @Test
+  void anAuthorWhoMayNoLongerReadIsToldThatAWriteHasLost() throws Exception {
+    try (TestDevice device = user(Language.JAVA)) {
+      board(device, "");
+      device.sync();
+      device.pause();
+      node.post(OPERATOR, "/v1/entities/board/" + me, DELETE);
+      device.write("board", me, DELETE);
+      int again = board(device, "again");
+      device.sync();
+      assertThat(atNode("board", me).path("deleted").asBoolean()).isTrue();
+      assertThat(verdicts(device, again)).containsExactly("concurrent");
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   void aReadIncludesTheEarlierWritesOfItsDevice(Language language) {

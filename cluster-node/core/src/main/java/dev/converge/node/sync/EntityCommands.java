@@ -56,6 +56,7 @@ final class EntityCommands implements Commands {
   private static final Dot NO_EVENT = Dot.of(ReplicaId.of("_"), Long.MAX_VALUE);
 
   private static final long SOON = 1_000;
+  private static final String LOST = "a concurrent write discarded or changed this one";
 
   private final NodeSide node;
   private final Conflicts conflicts;
@@ -158,7 +159,8 @@ final class EntityCommands implements Commands {
     if (user == null || place == null || verdict.why() == null) {
       return completedFuture(verdict);
     }
-    Verdict plain = Verdict.applied(item.name(), place);
+    // The author must still learn that the write has lost, though not to what.
+    Verdict plain = applied(item, place, verdict.rule() == null ? null : LOST);
     return mayRead(item, user).handle((may, error) -> error == null && may ? verdict : plain);
   }
 
