@@ -86,7 +86,6 @@ final class WorkerWiring implements Hosting {
     RegionDatabases.placement(setup.config()).forEach(this::watch);
   }
 
-  /** Creates the partitions, each of which takes its lease before its journal is opened. */
   /** The first server is watched by the worker's registration. */
   private void watch(DatabaseAddress server) {
     if (!server.url().equals(RegionDatabases.first(setup.config()).url())) {
@@ -94,6 +93,7 @@ final class WorkerWiring implements Hosting {
     }
   }
 
+  /** Creates the partitions, each of which takes its lease before its journal is opened. */
   LocalPartitions createPartitions(
       Function<PartitionId, ReplicaHome> journals,
       JournalGroup group,

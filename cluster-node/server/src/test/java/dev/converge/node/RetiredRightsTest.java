@@ -2,6 +2,7 @@ package dev.converge.node;
 
 import static dev.converge.node.lifecycle.ClockedCluster.await;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.DatabaseConfig;
@@ -54,6 +55,10 @@ class RetiredRightsTest {
             assertThat(stock(cluster, 0, "own", TAKE_OVER).body().toString())
                 .contains("would ignore the takeover, runs on node-2");
     await("the refusal").untilAsserted(isRefused::run);
+    var journal = NodeInternals.partitions(cluster.node(0)).get(0).database();
+    await("the stored format")
+        .untilAsserted(
+            () -> assertThat(journal.state("older-nodes")).contains("node-2".getBytes(UTF_8)));
 
     cluster.node(1).faults().cut(Set.of("node-1"));
     cluster.stop(0);

@@ -18,6 +18,7 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -103,6 +104,9 @@ class EntityTroubleTest {
     assertThat(report.repaired()).singleElement().asString().contains("row 2").contains("n2");
     assertThat(append(again, "a", "three")).containsExactly("one", "two", "three");
     assertThat(again.entities.status().damaged()).isEmpty();
+
+    assertThat(again.database.state("recent-repairs"))
+        .contains(HexFormat.of().parseHex("01076e6f7465737c61"));
 
     // An index that had not followed the repair before a crash still learns of it.
     again.close();

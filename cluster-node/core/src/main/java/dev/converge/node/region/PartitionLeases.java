@@ -68,7 +68,6 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
         server.url(), url -> new Leases(server, owner, time, newThread()));
   }
 
-  /** Starts one for each server, so that a stalled server does not delay the leases on others. */
   /** Includes a server in {@link #reached}. */
   public void watch(DatabaseAddress server) {
     at(server).watch();
@@ -86,6 +85,7 @@ public final class PartitionLeases implements JournalLease, AutoCloseable {
     return hashes;
   }
 
+  /** Starts one for each server, so that a stalled server does not delay the leases on others. */
   private Scheduler newThread() {
     ThreadScheduler thread = new ThreadScheduler("converge-leases", 1, ended);
     threads.add(thread);

@@ -130,7 +130,10 @@ final class RegionReads {
   private static CompletionStage<StoreCalls.Response> serveRetired(
       StoreShare share, BinaryReader in) {
     LocalBucket bucket = share.store.local().bucket(Buckets.of(in.readString()));
-    Set<String> names = new TreeSet<>(Set.of(in.readString()));
+    String region = in.readString();
+    // Only a takeover asks, and only the host knows the members' releases.
+    TakeoverAttempt.requireSupport(region, share.olderMembers());
+    Set<String> names = new TreeSet<>(Set.of(region));
     DotRuns.of(Buckets.context(bucket.state()))
         .forEachRun((replica, first, last) -> names.add(replica.name()));
     names.removeIf(name -> !share.store.isRetired(name));

@@ -323,9 +323,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return attempt(
         () -> {
           if (mutation instanceof Takeover<V> takeover) {
-            TakeoverAttempt attempt = new TakeoverAttempt(takeover.from(), isRetired);
-            attempt.requireSupport(olderMembers.get());
-            return attempt.run(this, key, takeover, consistency);
+            TakeoverAttempt.requireSupport(takeover.from().name(), olderMembers.get());
+            return new TakeoverAttempt(takeover.from(), isRetired)
+                .run(this, key, takeover, consistency);
           }
           int required = required(consistency);
           LocalBucket.Step step = apply(key, mutation, required > 1);

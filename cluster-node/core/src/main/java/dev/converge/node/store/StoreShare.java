@@ -97,6 +97,11 @@ final class StoreShare {
     }
   }
 
+  /** Returns the members whose release would ignore a takeover of rights. */
+  List<String> olderMembers() {
+    return partition.replicas().olderMembers();
+  }
+
   /** The writer's life can continue, so the requests of its earlier hosts need other numbers. */
   private record Resources(
       BucketRange buckets, WorkerThreads threads, BooleanSupplier heap, long firstRequest)

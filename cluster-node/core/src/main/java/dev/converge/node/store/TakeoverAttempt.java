@@ -45,9 +45,10 @@ final class TakeoverAttempt {
   }
 
   /** Refuses if there are members that would acknowledge the claim and ignore it. */
-  void requireSupport(List<String> olderMembers) {
+  static void requireSupport(String from, List<String> olderMembers) {
     if (!olderMembers.isEmpty()) {
       throw refused(
+          from,
           "release 2 or older, which would ignore the takeover, runs on "
               + String.join(", ", olderMembers)
               + "; upgrade all members first");
@@ -143,6 +144,10 @@ final class TakeoverAttempt {
   }
 
   private NoRightsException refused(String why) {
+    return refused(from.toString(), why);
+  }
+
+  private static NoRightsException refused(String from, String why) {
     return new NoRightsException("the rights of node " + from + " cannot be taken over: " + why);
   }
 }

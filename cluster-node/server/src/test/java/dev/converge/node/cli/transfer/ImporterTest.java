@@ -209,6 +209,10 @@ class ImporterTest {
     assertThat(file.read()).isEqualTo(progress);
     file.write(progress);
     assertThat(file.path()).hasContent(fixture);
+    String counts = json(",'rows':{'created':1,'changed':2,'unchanged':3,'skipped':4}}");
+    Files.writeString(file.path(), fixture.replace("}", counts));
+    assertThat(file.read())
+        .isEqualTo(new Progress("f", 3, 2, 90, "c", true, new RowCounts(1, 2, 3, 4)));
     Files.writeString(file.path(), fixture.replace(":1,", ":2,"));
     assertThatThrownBy(file::read).hasMessageContaining("not a progress file of this release");
   }
