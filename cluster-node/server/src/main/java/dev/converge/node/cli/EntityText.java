@@ -63,7 +63,7 @@ final class EntityText {
       cells.add(name(entry, "type"));
       cells.add(name(entry, "id"));
     }
-    cells.add(entry.hasNonNull("dot") ? dot(entry.path("dot")) : "-");
+    cells.add(entry.at("/dot/seq").asLong() > 0 ? dot(entry.path("dot")) : "-");
     cells.add(name(entry, "decision"));
     if (entry.hasNonNull("event")) {
       cells.add(TerminalText.json(entry.path("event")));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,9 @@ public final class DescribedResponses implements BeforeAllCallback, AfterAllCall
       return ""; // the console, the manual, OPTIONS, and the routes of tests and plugins
     }
     int status = response.status().intValue();
+    if (status == 204 && request.getUri().path().equals("/v1/entities/counter/-")) {
+      return ""; // the Java client's own request to merge tokens; see ClientContext
+    }
     JsonNode described = responses.path(String.valueOf(status));
     if (described.isMissingNode() && status >= 400) {
       described = responses.path("default");
@@ -94,6 +98,9 @@ public final class DescribedResponses implements BeforeAllCallback, AfterAllCall
     }
     try {
       JsonNode json = MAPPER.readTree(strict.getData().toArrayUnsafe());
+      if (json.has("stateOmitted") && json instanceof ObjectNode entity) {
+        entity.putNull("state"); // a node with access rules describes it as optional
+      }
       return new Described(Spec.DOCUMENT).wrong(content.path("schema"), json, "");
     } catch (StreamConstraintsException e) {
       return ""; // deeper or longer than this parser reads

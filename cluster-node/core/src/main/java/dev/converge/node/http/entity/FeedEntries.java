@@ -104,6 +104,8 @@ final class FeedEntries {
   private ObjectNode firstState(FirstStates.Entry one) {
     ObjectNode node = named(one.cursor(), one.entity()).put("time", one.time().toString());
     node.putNull("event").put("hasEffect", false);
+    // Clients that were generated from the OpenAPI file require a dot in every entry.
+    node.putObject("dot").put("replica", "").put("seq", 0);
     Object state = one.state();
     if (state == null) {
       return node.put("decision", "unreadable").put("reason", String.valueOf(one.unreadable()));

@@ -190,7 +190,7 @@ class FeedRoutesTest implements FeedHost {
     assertThat(states.body().at("/events/0"))
         .hasToString(
             "{\"cursor\":\"s1.a\",\"type\":\"counter\",\"id\":\"a\",\"time\":\"900.0\","
-                + "\"event\":null,\"hasEffect\":false,\"state\":{\"value\":10},"
+                + "\"event\":null,\"hasEffect\":false,\"dot\":{\"replica\":\"\",\"seq\":0},\"state\":{\"value\":10},"
                 + "\"version\":{\"node-1\":4},\"decision\":\"state\",\"reason\":null}");
     assertThat(states.body().at("/events/1/decision").asText()).isEqualTo("unreadable");
     assertThat(states.body().at("/events/1/reason").asText()).isEqualTo("onEvent threw");
