@@ -126,10 +126,13 @@ class RegionNemesisTest {
 
   private static void assertServesNothing(String worker, String prefix) {
     regions().group.await(worker + " is not ready", LIMIT, () -> !isReady(worker));
-    assertThat(
-            counters(prefix).parallelStream()
-                .map(it -> regions().http(worker).get(it + "?timeout=500ms").status()))
-        .containsOnly(503);
+    assertThat(readStatuses(worker, prefix)).containsOnly(503);
+  }
+
+  private static List<Integer> readStatuses(String worker, String prefix) {
+    return counters(prefix).parallelStream()
+        .map(it -> regions().http(worker).get(it + "?timeout=500ms").status())
+        .toList();
   }
 
   @Test
@@ -138,8 +141,14 @@ class RegionNemesisTest {
 
     regions().setDatabaseReachable("eu-1", false);
     try {
-      // It is still a member of the cluster, and could forward requests.
-      assertServesNothing("eu-1", "database");
+      // A failed commit ends its readiness at once, but it may serve reads until its leases expire.
+      // After that it is still a member of the cluster, and could forward requests.
+      regions()
+          .group
+          .await(
+              "eu-1 refuses reads",
+              LIMIT,
+              () -> readStatuses("eu-1", "database").stream().allMatch(status -> status == 503));
       raise("eu-2", "database", 2);
       assertServesNothing("eu-1", "database");
     } finally {
