@@ -41,16 +41,20 @@ class ReplayCommandTest {
 
   @Test
   void theFirstFormEndsTheSame() throws IOException {
-    assertThat(replay(text -> text, "field-merge")).as("%s", out).isZero();
-    assertThat(out.toString())
-        .contains("5 replayed with the same outcome", "4 end in the same state");
+    assertOnlyTheCorrectedWriteDiffers(replay(text -> text, "field-merge"));
   }
 
   @Test
   void version2TakesTheGatewaysReplicaFromEachEntity() throws IOException {
-    assertThat(replay(ReplayCommandTest::asVersion2, "field-merge")).as("%s", out).isZero();
+    assertOnlyTheCorrectedWriteDiffers(replay(ReplayCommandTest::asVersion2, "field-merge"));
+  }
+
+  /** The recording node let a blind increment turn the string "many" into 1, which is refused. */
+  private void assertOnlyTheCorrectedWriteDiffers(int exitCode) {
     assertThat(out.toString())
-        .contains("5 replayed with the same outcome", "4 end in the same state");
+        .contains("4 replayed with the same outcome", "4 end in the same state")
+        .contains("5 to note/late", "replayed  refused", "Differences: 1.");
+    assertThat(exitCode).isEqualTo(1);
   }
 
   private static String asVersion2(String recording) {
