@@ -77,7 +77,7 @@ class ReplayCommandTest {
       delimiter = '|',
       textBlock =
           """
-      "c":\\{"command":"replace" | "c":{"command":"patch" | differs   the write ~van-1.
+      "c":\\{"command":"replace" | "c":{"command":"patch" | 2 to note/tour
       "is":"applied","place":"[^"]*" | "is":"refused","rule":"command" | recorded  refused
       "is":"refused" | "is":"applied","place":"AQA" | not in the journal
       \\{"end".* | '' | is truncated after line
