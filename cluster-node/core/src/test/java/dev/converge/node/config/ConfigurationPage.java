@@ -95,6 +95,9 @@ final class ConfigurationPage {
           Map.entry("access.NAME.create", "The condition for creating an entity."),
           Map.entry("access.NAME.update", "The condition for changing an entity."),
           Map.entry("access.NAME.delete", "The condition for deleting a document."),
+          Map.entry(
+              "access.NAME.recreate",
+              "The condition for recreating a deleted document, in addition to `create`. Default: `delete`."),
           Map.entry("access.NAME.history", "The condition for reading an entity's history."),
           Map.entry("access.NAME.like", "The type whose entity of the same id decides instead."),
           Map.entry("documents.NAME.schema", "The [JSON Schema](schemas.md) of the fields."),
