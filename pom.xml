@@ -46,6 +46,8 @@
     <!-- Fixed, so that the same sources give the same jars. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- Off in the two largest modules, which read no such names, to keep the core within its 50 MB. -->
+    <parameter.names>true</parameter.names>
     <debug.tables>lines,source</debug.tables>
     <!-- The first test tier; the profiles selected-tests, ci and full widen it. See CONTRIBUTING.md. -->
     <tests.excluded>integration,full</tests.excluded>
@@ -496,7 +498,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
         <configuration>
-          <parameters>true</parameters>
+          <parameters>${parameter.names}</parameters>
           <!-- Local variable tables would take the core over its 50 MB. To debug: -Ddebug.tables=lines,source,vars -->
           <debuglevel>${debug.tables}</debuglevel>
           <showWarnings>true</showWarnings>

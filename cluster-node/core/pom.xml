@@ -11,6 +11,9 @@
   <artifactId>converge-node-core</artifactId>
   <name>Converge: node-core</name>
   <description>An embeddable Converge node: CRDT store, replicated entities and HTTP API, without a logging back end.</description>
+  <properties>
+    <parameter.names>false</parameter.names>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
@@ -241,6 +244,22 @@
           <include>client/*.js</include>
           <include>notes/*</include>
         </includes>
+        <!-- The bundle has modules of these names, so their sources are never served. -->
+        <excludes>
+          <exclude>client/files*.js</exclude>
+          <exclude>client/increments.js</exclude>
+          <exclude>client/index*.js</exclude>
+          <exclude>client/keyring.js</exclude>
+          <exclude>client/lazy*.js</exclude>
+          <exclude>client/memory*.js</exclude>
+          <exclude>client/recovery.js</exclude>
+          <exclude>client/renewal.js</exclude>
+          <exclude>client/schemas.js</exclude>
+          <exclude>client/sealed.js</exclude>
+          <exclude>client/search.js</exclude>
+          <exclude>client/splices.js</exclude>
+          <exclude>client/textarea.js</exclude>
+        </excludes>
       </resource>
     </resources>
     <plugins>

@@ -11,6 +11,7 @@
   <name>Converge: pekko</name>
   <description>Runs replicated entities as actors on Pekko Persistence.</description>
   <properties>
+    <parameter.names>false</parameter.names>
     <!-- Pekko's test kit for journals is a ScalaTest suite; it is run as it is, and nothing else is written so. -->
     <banned.exception>org.scalatest:*:*:*:test</banned.exception>
   </properties>
