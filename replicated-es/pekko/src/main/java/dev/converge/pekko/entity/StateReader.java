@@ -64,8 +64,8 @@ public final class StateReader {
   }
 
   /**
-   * Adds an observer, which is offered the states of these types. It is told of the latest repairs
-   * at once, since its predecessor may have crashed before it handled them. Blocks.
+   * Adds an observer, which receives the states of these types. It is notified of recent repairs
+   * immediately, because the node may have crashed before they were handled. Blocks.
    */
   public void observe(Set<String> types, Observer observer) {
     observations.add(new Observation(Set.copyOf(types), observer));
