@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.node.region.Hosting;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Handler;
 import dev.converge.pekko.region.Region.Hold;
 import dev.converge.pekko.region.Region.Request;
-import dev.converge.pekko.region.Region.Service;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.sharding.Message.Outcome;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class Services {
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(2);
 
   private final Hosting hosting;
-  private final Map<String, Service> handlers = new ConcurrentHashMap<>();
+  private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
   private final Map<Integer, Stay> stays = new ConcurrentHashMap<>();
 
   /** How a call has ended; the bytes of a failure are its message. */
@@ -65,7 +65,7 @@ final class Services {
     this.hosting = hosting;
   }
 
-  void serve(String service, Service handler) {
+  void serve(String service, Handler handler) {
     handlers.put(service, handler);
   }
 
@@ -154,7 +154,7 @@ final class Services {
     if (partition >= 0 && !(isPoll ? watch(partition, result) : holdFor(partition, result))) {
       return CompletableFuture.completedFuture(Result.NOT_HERE);
     }
-    Service handler = handlers.get(service);
+    Handler handler = handlers.get(service);
     if (handler == null) {
       String cause =
           "the worker has no service "

@@ -7,9 +7,9 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.region.RegionMember;
 import dev.converge.node.region.RegionProvider;
 import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.region.Region.Handler;
 import dev.converge.pekko.region.Region.Hold;
 import dev.converge.pekko.region.Region.Request;
-import dev.converge.pekko.region.Region.Service;
 import dev.converge.pekko.region.Region.WorkerState;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.sharding.Message.Outcome;
@@ -196,7 +196,7 @@ final class ShardedRegion implements RegionMember {
   }
 
   @Override
-  public void serve(String service, Service handler) {
+  public void serve(String service, Handler handler) {
     services.serve(service, handler);
   }
 

@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * caller's limits, but only this one knows its own backlog, so admission control runs again.
  * Thread-safe.
  */
-final class ForwardedRequests implements Region.Service {
+final class ForwardedRequests implements Region.Handler {
   private final Forwarding.Worker worker;
   private final Map<String, Router.Route> routes;
   private final AdmissionControl admission;

@@ -47,7 +47,7 @@ class ForwardingTest {
   private static final ByteString PIECE = ByteString.fromArray(new byte[128 << 10]);
   private static final int MOST_BODIES = 256;
 
-  private final Map<String, Region.Service> services = new HashMap<>();
+  private final Map<String, Region.Handler> services = new HashMap<>();
   private final Queue<CompletionStage<byte[]>> responses = new ArrayDeque<>();
   private final List<Delivery> deliveries = new ArrayList<>();
   private final Region region =
@@ -70,7 +70,7 @@ class ForwardingTest {
     return switch (method) {
       case "worker" -> "eu-1";
       case "hold" -> Optional.empty();
-      case "serve" -> services.put((String) arguments[0], (Region.Service) arguments[1]);
+      case "serve" -> services.put((String) arguments[0], (Region.Handler) arguments[1]);
       case "call" -> {
         deliveries.add((Delivery) arguments[3]);
         yield responses.remove();

@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * A worker's access to the rest of its region. All traffic between workers is a call: a request to
- * a named service, and one response. Thread-safe; nothing blocks.
+ * a named service, and one response. This is the transport; declare a call as a {@code Service} of
+ * {@code pekko.remote}. Thread-safe; nothing blocks.
  *
  * <p>For Converge's own modules; not part of the API.
  */
@@ -48,7 +49,7 @@ public interface Region {
    * @param service ends in its format version, such as {@code list/1}, because workers of different
    *     releases meet in a rolling upgrade
    */
-  void serve(String service, Service handler);
+  void serve(String service, Handler handler);
 
   /**
    * Delays the handover of a partition that is open here until the hold is closed, by two seconds
@@ -78,7 +79,7 @@ public interface Region {
 
   /** The handler of a service. It runs on a dispatcher and must not block. */
   @FunctionalInterface
-  interface Service {
+  interface Handler {
     /**
      * Returns the response. Encode expected errors in it: of an exception, callers get only the
      * message. A {@code PartitionUnavailableException} for the called partition means that nothing

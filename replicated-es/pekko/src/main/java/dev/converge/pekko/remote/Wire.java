@@ -1,7 +1,10 @@
 package dev.converge.pekko.remote;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -15,10 +18,12 @@ import dev.converge.pekko.WriteLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,6 +42,31 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
       new Wire<>(BinaryWriter::writeZigZag, BinaryReader::readZigZag);
 
   public static final Wire<Integer> INT = LONG.as(Math::toIntExact, Integer::longValue);
+
+  /** A number that is not negative, without the sign bit of {@link #LONG}. */
+  public static final Wire<Long> NATURAL =
+      new Wire<>(BinaryWriter::writeVarint, BinaryReader::readNatural);
+
+  /** Like {@link #NATURAL}. */
+  public static final Wire<Integer> COUNT =
+      new Wire<>((out, count) -> out.writeVarint(count), in -> in.readInt(Integer.MAX_VALUE));
+
+  public static final Wire<Long> FIXED64 =
+      new Wire<>(BinaryWriter::writeLong, BinaryReader::readLong);
+
+  public static final Wire<Integer> FIXED32 =
+      new Wire<>(BinaryWriter::writeFixed32, BinaryReader::readFixed32);
+
+  public static final Wire<Empty> EMPTY = constant(Empty.VALUE);
+
+  /** The rest of a message, without a length. */
+  public static final Wire<byte[]> REST =
+      new Wire<>(
+          (out, bytes) -> out.writeRaw(bytes, 0, bytes.length), in -> in.readRaw(in.remaining()));
+
+  /** The rest of a message, as UTF-8. */
+  public static final Wire<String> REST_STRING =
+      REST.as(bytes -> new String(bytes, UTF_8), string -> string.getBytes(UTF_8));
 
   public static final Wire<String> STRING =
       new Wire<>(BinaryWriter::writeString, BinaryReader::readString);
@@ -77,6 +107,91 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
   public static final Wire<RunOptions> OPTIONS = new Wire<>(Wire::writeOptions, Wire::readOptions);
 
   public static final Wire<ReadLevel> READ_LEVEL = new Wire<>(Wire::writeRead, Wire::readLevel);
+
+  /** The format of one component of a record; see {@link #of}. */
+  public record Component(String name, Wire<?> wire) {}
+
+  /** The format of one subtype, after its tag; see {@link #oneOf}. */
+  public record Case<T>(int tag, Class<T> type, Wire<T> wire) {}
+
+  /**
+   * Derives the format of a record: its components in the order of their declaration. Strings,
+   * bytes, {@link #BOOLEAN}, {@link #INT}, {@link #LONG}, durations, the clock types, tokens,
+   * options and read levels have defaults, as do lists, sets, maps and optionals of them. Deriving
+   * uses reflection, so keep the result.
+   *
+   * @param given the formats of the other components, and of nullable ones; see {@link #at}
+   * @throws IllegalArgumentException if a component has no format
+   */
+  public static <R extends Record> Wire<R> of(Class<R> type, Component... given) {
+    RecordWire<R> derived = new RecordWire<>(type, given);
+    return new Wire<>(derived::write, derived::read);
+  }
+
+  /** Returns the format of a value that takes no bytes. */
+  public static <T> Wire<T> constant(T value) {
+    return new Wire<>((out, same) -> {}, in -> value);
+  }
+
+  /** Returns the format of a sealed type: a byte that selects the case, and then its value. */
+  public static <T> Wire<T> oneOf(List<Case<? extends T>> cases) {
+    return new Wire<>(
+        (out, value) ->
+            writeCase(
+                out,
+                cases.stream().filter(it -> it.type().isInstance(value)).findFirst().orElseThrow(),
+                value),
+        in -> {
+          int tag = in.readByte();
+          for (Case<? extends T> each : cases) {
+            if (each.tag() == tag) {
+              return each.wire().read(in);
+            }
+          }
+          throw in.malformed("unknown tag " + tag);
+        });
+  }
+
+  private static <T> void writeCase(BinaryWriter out, Case<T> chosen, Object value) {
+    chosen.wire().write(out.writeByte(chosen.tag()), chosen.type().cast(value));
+  }
+
+  /** Returns a reader of a message between workers. */
+  public static BinaryReader reader(byte[] bytes) {
+    return new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+  }
+
+  /** Assigns this format to a record's component. */
+  public Component at(String component) {
+    return new Component(component, this);
+  }
+
+  /** Assigns this format to a nullable component, which a flag then precedes. */
+  public Component nullableAt(String component) {
+    return new Component(component, new Wire<T>(this::writeNullable, this::readNullable));
+  }
+
+  public Case<T> tagged(int tag, Class<T> type) {
+    return new Case<>(tag, type, this);
+  }
+
+  /** Returns the format of values that begin with a key in this format, which selects the rest. */
+  public <U> Wire<U> selecting(Function<U, T> key, Function<T, Wire<U>> rest) {
+    return new Wire<>(
+        (out, value) -> {
+          T selected = key.apply(value);
+          rest.apply(selected).write(write(out, selected), value);
+        },
+        in -> rest.apply(read(in)).read(in));
+  }
+
+  public byte[] encode(T value) {
+    return write(new BinaryWriter(), value).toByteArray();
+  }
+
+  public T decode(byte[] bytes) {
+    return read(reader(bytes));
+  }
 
   /** Writes a value, and returns {@code out}. */
   public BinaryWriter write(BinaryWriter out, T value) {
@@ -128,6 +243,11 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
         });
   }
 
+  /** Returns the format of {@link #list}, for sets that keep their order. */
+  public Wire<Set<T>> set() {
+    return list().as(LinkedHashSet::new, List::copyOf);
+  }
+
   /** Returns the format of maps with these keys. */
   public <V> Wire<Map<T, V>> mapTo(Wire<V> values) {
     return new Wire<>(
@@ -136,7 +256,7 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
           map.forEach((key, value) -> values.write(write(out, key), value));
         },
         in -> {
-          Map<T, V> map = new HashMap<>();
+          Map<T, V> map = new LinkedHashMap<>();
           for (int left = in.readCount(2); left > 0; left--) {
             map.put(read(in), values.read(in));
           }

@@ -1,6 +1,6 @@
 /**
- * The formats in which the values of entities travel between the workers of a region. For
- * Converge's own modules; not part of the API.
+ * Typed calls and subscriptions between the workers of a region, and the formats of their values.
+ * For Converge's own modules; not part of the API.
  */
 @NullMarked
 package dev.converge.pekko.remote;

@@ -35,7 +35,7 @@ final class MemoryRegion {
 
   final class Worker implements Region {
     private final String id;
-    private final Map<String, Service> services = new ConcurrentHashMap<>();
+    private final Map<String, Handler> services = new ConcurrentHashMap<>();
     private final Map<String, Supplier<String>> facts = new ConcurrentHashMap<>();
 
     private Worker(String id) {
@@ -78,7 +78,7 @@ final class MemoryRegion {
     }
 
     @Override
-    public void serve(String service, Service handler) {
+    public void serve(String service, Handler handler) {
       services.put(service, handler);
     }
 
