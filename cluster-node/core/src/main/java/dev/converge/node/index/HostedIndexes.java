@@ -1,5 +1,8 @@
 package dev.converge.node.index;
 
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.IndexHandover;
+import dev.converge.node.derived.JournalFollower.Setup;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
@@ -8,7 +11,6 @@ import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.ThreadScheduler;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,13 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The indexes of the partitions that are open on this node. Thread-safe. */
 final class HostedIndexes {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexService.class);
-
   /** How long a query that can check its hits waits for the index. */
   private static final Duration SHORT_WAIT = Duration.ofMillis(100);
 
@@ -62,7 +60,7 @@ final class HostedIndexes {
     if (partitions.region().isPresent()) {
       // A worker that has crashed may never host these partitions again.
       for (int number = 0; number < layout.count(); number++) {
-        deleteUnused(folders.apply(layout.id(number)));
+        IndexFile.in(folders.apply(layout.id(number))).deleteUnused();
       }
     }
     partitions.onOpen(
@@ -72,17 +70,16 @@ final class HostedIndexes {
 
   private void attach(Partition partition, Path folder, ThreadScheduler updates, long bytes) {
     int number = partition.id().number();
+    DerivedFile file = IndexFile.in(folder);
     Optional<IndexHandover> handover =
-        partitions
-            .region()
-            .map(region -> new IndexHandover(region.sharedDir(), IndexFile.NAME, number, folder));
+        partitions.region().map(region -> new IndexHandover(region.sharedDir(), number, file));
     if (types.isEmpty()) {
-      deleteUnused(folder);
+      file.deleteUnused();
       handover.ifPresent(IndexHandover::discard);
       return;
     }
     PartitionIndexes indexes =
-        new PartitionIndexes(partition, folder, handover, types, updates, bytes);
+        new PartitionIndexes(new Setup(partition, file, handover, updates, bytes), types);
     attached.put(number, indexes);
     indexes.start();
     partition.onClose(
@@ -90,17 +87,6 @@ final class HostedIndexes {
           attached.remove(number, indexes);
           indexes.close();
         });
-  }
-
-  /** Deletes the file of former indexes, which would keep the states of entities erased later. */
-  private static void deleteUnused(Path folder) {
-    try {
-      if (IndexFile.exists(folder)) {
-        IndexFile.delete(folder);
-      }
-    } catch (IOException e) {
-      LOG.warn("the unused indexes.db in {} cannot be deleted; delete it by hand", folder, e);
-    }
   }
 
   /** Returns the indexes that can be queried, sorted by type and name. */

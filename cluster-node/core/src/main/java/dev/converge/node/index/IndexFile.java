@@ -2,15 +2,13 @@ package dev.converge.node.index;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.DerivedTables;
 import dev.converge.node.index.IndexCatalog.Stored;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,9 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * but the getters block.
  */
 final class IndexFile implements AutoCloseable {
-  static final String NAME = "indexes";
   private static final int FORMAT = 1;
 
   private static final List<String> TABLES =
@@ -47,12 +41,9 @@ final class IndexFile implements AutoCloseable {
           "CREATE TABLE IF NOT EXISTS entry (sort_key BLOB NOT NULL, id TEXT NOT NULL,"
               + " PRIMARY KEY (sort_key, id)) WITHOUT ROWID");
 
-  private final Tables tables;
+  private final DerivedTables tables;
   private final String replica;
   private final Supplier<VersionVector> held;
-
-  /** Closing waits for readers: a connection that closed late would delete a new file's log. */
-  private final ReadWriteLock use = new ReentrantReadWriteLock();
 
   private final AtomicLong scrubbed = new AtomicLong();
   private long erasures;
@@ -76,9 +67,7 @@ final class IndexFile implements AutoCloseable {
     this.replica = self.name() + '~' + self.incarnation();
     this.held = held;
     this.upTo = held.get(); // a new file gets the earlier rows from its builds
-    this.tables =
-        Tables.openWithReaders(
-            new DatabaseFile(Dialect.SQLITE, folder, NAME).address(false), types -> TABLES, group);
+    this.tables = new DerivedTables(in(folder), TABLES, group);
     try {
       this.catalog = tables.write(connection -> resume(connection, indexes));
     } catch (SQLException | RuntimeException e) {
@@ -90,23 +79,8 @@ final class IndexFile implements AutoCloseable {
     }
   }
 
-  static boolean exists(Path folder) {
-    return Files.exists(path(folder));
-  }
-
-  static Path path(Path folder) {
-    return folder.resolve(NAME + ".db");
-  }
-
-  /** Deletes a closed file; the main file first, as it is not valid without its log. */
-  static void delete(Path folder) throws IOException {
-    delete(folder, NAME);
-  }
-
-  static void delete(Path folder, String name) throws IOException {
-    for (String ending : List.of(".db", ".db-wal", ".db-shm")) {
-      Files.deleteIfExists(folder.resolve(name + ending));
-    }
+  static DerivedFile in(Path folder) {
+    return new DerivedFile(folder, "indexes");
   }
 
   private Map<String, Stored> resume(Connection connection, List<IndexDefinition> indexes)
@@ -215,23 +189,11 @@ final class IndexFile implements AutoCloseable {
 
   /** Runs queries on one snapshot of the file; fails once the file is closed. */
   <T> T read(Tables.Work<T> work) throws SQLException {
-    Lock reading = use.readLock();
-    reading.lock();
-    try {
-      return tables.read(work);
-    } finally {
-      reading.unlock();
-    }
+    return tables.read(work);
   }
 
   @Override
   public void close() {
-    Lock closing = use.writeLock();
-    closing.lock();
-    try {
-      tables.close();
-    } finally {
-      closing.unlock();
-    }
+    tables.close();
   }
 }

@@ -1,42 +1,28 @@
 package dev.converge.node.index;
 
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.PendingChanges.Change;
+import dev.converge.node.derived.Updater;
 import dev.converge.node.index.KeyRange.Position;
-import dev.converge.node.index.PendingChanges.Change;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.entity.StateReader.Reading;
-import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Brings one {@link IndexFile} up to date, in steps of bounded size. Every step replaces entries by
- * those of an entity's present state, so steps can be repeated, and a build needs no snapshot: an
- * entity that changes meanwhile is indexed again. Single-threaded; blocks.
- */
-final class IndexUpdater {
+/** Writes the entries of entities into an {@link IndexFile}, which it owns. */
+final class IndexUpdater implements Updater {
   private static final Logger LOG = LoggerFactory.getLogger(IndexUpdater.class);
-
-  /** The entities that a step reads from the journal, which other steps wait for. */
-  private static final int PAGE = 500;
-
-  private static final long PAGE_BYTES = 4 << 20;
 
   private final IndexFile file;
   private final Partition partition;
@@ -48,11 +34,6 @@ final class IndexUpdater {
   private final Deque<Retry> retries = new ArrayDeque<>();
 
   private record Retry(IndexedType type, IndexDefinition index, KeyRange markers) {}
-
-  /** Rows that the file lacks were compacted, so the entities that they changed are unknown. */
-  static final class MissedRowsException extends Exception {
-    private static final long serialVersionUID = 1L;
-  }
 
   IndexUpdater(
       IndexFile file, Partition partition, List<IndexedType> types, BooleanSupplier isWanted)
@@ -72,50 +53,23 @@ final class IndexUpdater {
     }
   }
 
-  /** Applies a batch if it continues the file, and otherwise a page of each log that it follows. */
-  void follow(PendingChanges.Batch batch) throws SQLException, MissedRowsException {
-    if (file.upTo().covers(batch.from())) {
-      update(batch.changes().keySet(), batch.changes());
-      file.advance(batch.to());
-      return;
-    }
-    for (Map.Entry<ReplicaId, Long> log : batch.to().entries().entrySet()) {
-      if (file.upTo().get(log.getKey()) < log.getValue()) {
-        followLog(log.getKey());
-      }
-    }
+  IndexFile file() {
+    return file;
   }
 
-  private void followLog(ReplicaId origin) throws SQLException, MissedRowsException {
-    long first = file.upTo().get(origin);
-    long last = first;
-    Set<String> keys = new HashSet<>();
-    try {
-      for (LogRow row : partition.database().log(origin, first, PAGE, PAGE_BYTES)) {
-        if (row.lsn() != last + 1) {
-          throw new MissedRowsException();
-        }
-        last = row.lsn();
-        if (row.entry() instanceof LogEntry.Event event) {
-          keys.add(event.key());
-        }
-      }
-    } catch (DamagedRowException e) {
-      // The row's entity is marked as unreadable, and must not hold back the others.
-      if (e.lsn() == last + 1) {
-        keys.add(e.persistenceId());
-        last++;
-      }
-    }
-    if (last == first) {
-      throw new MissedRowsException();
-    }
-    update(keys, Map.of());
-    file.advance(VersionVector.empty().with(origin, last));
+  @Override
+  public VersionVector upTo() {
+    return file.upTo();
   }
 
-  /** Indexes entities again; ignores those of other types. */
-  void update(Collection<String> keys, Map<String, Change> changes) throws SQLException {
+  @Override
+  public void update(Collection<String> keys, Map<String, Change> known, VersionVector reached)
+      throws SQLException {
+    update(keys, known);
+    file.advance(reached);
+  }
+
+  private void update(Collection<String> keys, Map<String, Change> changes) throws SQLException {
     for (IndexedType type : types) {
       String prefix = Keys.key(type.name(), "");
       List<EntityEntries> chunk = new ArrayList<>();
@@ -152,10 +106,18 @@ final class IndexUpdater {
     return type.entries(id, () -> states.read(type.type(), id, isWanted));
   }
 
-  /**
-   * Reads a page of entities for each type with an unfinished index; returns whether any is left.
-   */
-  boolean build() throws SQLException {
+  /** A query checks by itself whether its index is built, so it does not wait for other builds. */
+  @Override
+  public Remaining build() throws SQLException {
+    boolean isBuilding = buildPages();
+    if (retry()) {
+      return Remaining.REQUIRED;
+    }
+    return isBuilding ? Remaining.BACKGROUND : Remaining.NOTHING;
+  }
+
+  /** Reads a page for each type with an unfinished index; returns whether any is left. */
+  private boolean buildPages() throws SQLException {
     boolean hasMore = false;
     for (IndexedType type : types) {
       for (IndexDefinition index : type.indexes()) {
@@ -183,7 +145,7 @@ final class IndexUpdater {
   }
 
   /** Reads a page of the entities that earlier code could not fold; returns whether any is left. */
-  boolean retry() throws SQLException {
+  private boolean retry() throws SQLException {
     Retry next = retries.peek();
     if (next == null) {
       return false;
@@ -204,5 +166,15 @@ final class IndexUpdater {
     return file.read(
         connection ->
             IndexReads.scan(connection, number, retry.markers(), IndexReads.ALL_IDS, false, limit));
+  }
+
+  @Override
+  public void saveProgress() throws SQLException {
+    file.saveProgress();
+  }
+
+  @Override
+  public void close() {
+    file.close();
   }
 }

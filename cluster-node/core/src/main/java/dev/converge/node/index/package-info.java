@@ -7,11 +7,9 @@
  * IndexService          the threads, and where a query runs
  * HostedIndexes         the indexes of each open partition
  * RegionSearch          a query at the hosts in a region; IndexServer runs it there
- * IndexHandover         passes a partition's file to its next host
  * IndexSearch           pages and counts, merged across partitions
- * PartitionIndexes      when a partition's file is updated, and who waits for that
- * IndexUpdater          the steps: follow the logs, rebuild, retry unreadable entities
- * PendingChanges        the entities with new rows, and their states if they were in memory
+ * PartitionIndexes      the JournalFollower of a partition's file
+ * IndexUpdater          the steps: index changed entities, build, retry unreadable entities
  * IndexFile, IndexReads the SQL
  * IndexedType           from a state to its entries, by each IndexDefinition
  * IndexKeys, KeyRange   keys that sort as their values do, bounds and cursors

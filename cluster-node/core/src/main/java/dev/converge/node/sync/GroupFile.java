@@ -2,19 +2,13 @@ package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.DerivedTables;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.Tables;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +22,6 @@ import java.util.function.Supplier;
  * getters block.
  */
 final class GroupFile implements AutoCloseable {
-  static final String NAME = "groups";
   private static final int FORMAT = 2;
 
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */
@@ -78,12 +71,9 @@ final class GroupFile implements AutoCloseable {
       boolean isMarked,
       VersionVector grantedAt) {}
 
-  private final Tables tables;
+  private final DerivedTables tables;
   private final String owner;
   private final Supplier<VersionVector> held;
-
-  /** Closing waits for readers: a connection that closed late would delete a new file's log. */
-  private final ReadWriteLock use = new ReentrantReadWriteLock();
 
   private Progress progress;
 
@@ -100,9 +90,7 @@ final class GroupFile implements AutoCloseable {
     this.owner = self.name() + '~' + self.incarnation() + ' ' + rules;
     this.held = held;
     this.progress = new Progress(held.get(), "", 0, false, VersionVector.empty());
-    this.tables =
-        Tables.openWithReaders(
-            new DatabaseFile(Dialect.SQLITE, folder, NAME).address(false), types -> TABLES, group);
+    this.tables = new DerivedTables(in(folder), TABLES, group);
     try {
       tables.write(
           connection -> {
@@ -117,11 +105,8 @@ final class GroupFile implements AutoCloseable {
     }
   }
 
-  /** Deletes a closed file; the main file first, as it is not valid without its log. */
-  static void delete(Path folder) throws IOException {
-    for (String ending : List.of(".db", ".db-wal", ".db-shm")) {
-      Files.deleteIfExists(folder.resolve(NAME + ending));
-    }
+  static DerivedFile in(Path folder) {
+    return new DerivedFile(folder, "groups");
   }
 
   static VersionVector positions(String token) {
@@ -256,28 +241,16 @@ final class GroupFile implements AutoCloseable {
 
   /** Runs queries on one snapshot of the file; fails once the file is closed. */
   <T> T read(Query<T> query) throws SQLException {
-    Lock reading = use.readLock();
-    reading.lock();
-    try {
-      return tables.read(
-          connection -> {
-            try (Statements sql = new Statements(connection)) {
-              return query.run(new GroupReads(sql));
-            }
-          });
-    } finally {
-      reading.unlock();
-    }
+    return tables.read(
+        connection -> {
+          try (Statements sql = new Statements(connection)) {
+            return query.run(new GroupReads(sql));
+          }
+        });
   }
 
   @Override
   public void close() {
-    Lock closing = use.writeLock();
-    closing.lock();
-    try {
-      tables.close();
-    } finally {
-      closing.unlock();
-    }
+    tables.close();
   }
 }

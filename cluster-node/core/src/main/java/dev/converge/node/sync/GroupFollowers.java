@@ -1,8 +1,10 @@
 package dev.converge.node.sync;
 
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.IndexHandover;
+import dev.converge.node.derived.JournalFollower.Setup;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.index.IndexHandover;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
@@ -11,7 +13,6 @@ import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
@@ -22,12 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The indexes of groups in the partitions that are open here, and their threads. Thread-safe. */
 final class GroupFollowers implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(UserGroups.class);
   private static final long PENDING_BYTES = 8 << 20;
 
   private final NodeConfig config;
@@ -64,46 +62,32 @@ final class GroupFollowers implements AutoCloseable {
 
   /** Indexes a partition until it closes, and reports its changes to {@code news}. */
   void attach(Partition partition, GroupNews news) {
-    Path folder = NodeStorage.localDir(config, partition.id());
+    DerivedFile file = GroupFile.in(NodeStorage.localDir(config, partition.id()));
     int number = partition.id().number();
     Optional<IndexHandover> handover =
-        sharedDir.map(shared -> new IndexHandover(shared, GroupFile.NAME, number, folder));
+        sharedDir.map(shared -> new IndexHandover(shared, number, file));
     if (!rules.isEnabled()) {
-      discard(folder); // erasures would no longer reach it
+      file.deleteUnused();
       handover.ifPresent(IndexHandover::discard);
       return;
     }
-    handover.ifPresent(it -> take(it, folder));
     long pendingBytes = PENDING_BYTES / partition.id().count();
-    GroupFollower follower =
-        new GroupFollower(partition, folder, rules, types, news, updates, pendingBytes);
+    Setup setup = new Setup(partition, file, handover, updates, pendingBytes);
+    GroupFollower follower = new GroupFollower(setup, rules, types, news);
+    try {
+      follower.takeOver(); // on the thread of the updates, the copy would delay other partitions
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "the outdated groups.db in " + file.folder() + " cannot be deleted; delete it by hand",
+          e);
+    }
     follower.start();
     followers.put(number, follower);
     partition.onClose(
         () -> {
           followers.remove(number, follower);
           follower.close();
-          handover.ifPresent(it -> it.leave(partition.database()::isConfirmed));
         });
-  }
-
-  /** No log records the repairs at another host, so a file from before could grant too much. */
-  private static void take(IndexHandover handover, Path folder) {
-    try {
-      Files.createDirectories(folder);
-      handover.take();
-    } catch (IOException e) {
-      throw new UncheckedIOException(
-          "the outdated groups.db in " + folder + " cannot be deleted; delete it by hand", e);
-    }
-  }
-
-  private static void discard(Path folder) {
-    try {
-      GroupFile.delete(folder);
-    } catch (IOException e) {
-      LOG.warn("the unused groups.db in {} cannot be deleted; delete it by hand", folder, e);
-    }
   }
 
   /** Returns the index of a partition, or throws if that is closed. */

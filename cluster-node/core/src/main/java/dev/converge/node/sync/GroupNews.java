@@ -76,6 +76,10 @@ final class GroupNews {
     return !waiting.isEmpty() || System.nanoTime() - askedAt < BETWEEN_POLLS_NANOS;
   }
 
+  Executor executor() {
+    return executor;
+  }
+
   void complete(CompletableFuture<Boolean> waiter) {
     executor.execute(() -> waiter.complete(true));
   }

@@ -1,26 +1,25 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.UserCode;
-import dev.converge.node.index.PendingChanges;
+import dev.converge.node.derived.PendingChanges;
+import dev.converge.node.derived.Updater;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader.Reading;
-import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.wire.LogEntry;
-import dev.converge.pekko.wire.LogRow;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
@@ -30,13 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one {@link GroupFile} up to date, in transactions of bounded size. Each applies the rules
- * to present states, so it can be repeated, and a build needs no snapshot. Single-threaded; blocks.
+ * Applies the rules to entities, and writes the results into a {@link GroupFile}, which it owns.
  */
-final class GroupUpdater {
+final class GroupUpdater implements Updater {
+  static final Duration PRUNE_EVERY = Duration.ofMinutes(10);
+
   private static final Logger LOG = LoggerFactory.getLogger(GroupUpdater.class);
-  private static final int PAGE = 500;
-  private static final long PAGE_BYTES = 4 << 20;
+
+  /** Far longer than a session can be silent. A new session compares sums instead. */
+  private static final Duration DEPARTURES_KEPT = Duration.ofHours(1);
 
   /**
    * The result of the rules for a state.
@@ -60,11 +61,13 @@ final class GroupUpdater {
   /** The last unreadable entity that this process has tried again; null once it has tried all. */
   private @Nullable String retriedTo = "";
 
+  private OptionalLong prunedAt = OptionalLong.empty();
+
   /**
    * Creates the updater of an open file.
    *
    * @param types the types that have rules, by name
-   * @param listener is told of each transaction, after its commit
+   * @param listener is notified of each transaction, after its commit
    */
   GroupUpdater(
       GroupFile file,
@@ -81,69 +84,54 @@ final class GroupUpdater {
     this.listener = listener;
   }
 
-  /**
-   * Applies a batch if it continues the file, and otherwise a page of each log that it follows.
-   * Returns false if rows were compacted before the file saw them, so that it must be rebuilt.
-   */
-  boolean follow(PendingChanges.Batch batch) throws SQLException {
-    if (file.upTo().covers(batch.from())) {
-      update(batch.changes().keySet(), batch.changes(), batch.to(), file.buildAfter());
-      return true;
-    }
-    for (Map.Entry<ReplicaId, Long> log : batch.to().entries().entrySet()) {
-      if (file.upTo().get(log.getKey()) < log.getValue() && !followLog(log.getKey())) {
-        return false;
-      }
-    }
-    return true;
+  GroupFile file() {
+    return file;
   }
 
-  private boolean followLog(ReplicaId origin) throws SQLException {
-    long first = file.upTo().get(origin);
-    long last = first;
-    Set<String> keys = new HashSet<>();
-    try {
-      for (LogRow row : partition.database().log(origin, first, PAGE, PAGE_BYTES)) {
-        if (row.lsn() != last + 1) {
-          return false;
-        }
-        last = row.lsn();
-        if (row.entry() instanceof LogEntry.Event event) {
-          keys.add(event.key());
-        }
-      }
-    } catch (DamagedRowException e) {
-      if (e.lsn() == last + 1) { // its entity must not hold back the others
-        keys.add(e.persistenceId());
-        last++;
-      }
-    }
-    if (last == first) {
-      return false;
-    }
-    update(keys, Map.of(), VersionVector.empty().with(origin, last), file.buildAfter());
-    return true;
+  @Override
+  public VersionVector upTo() {
+    return file.upTo();
   }
 
-  /** Indexes entities again whose states have changed without a row. */
-  void refresh(Collection<String> keys) throws SQLException {
-    update(keys, Map.of(), file.upTo(), file.buildAfter());
+  @Override
+  public void update(
+      Collection<String> keys, Map<String, PendingChanges.Change> known, VersionVector reached)
+      throws SQLException {
+    write(keys, known, reached, file.buildAfter());
   }
 
-  /** Indexes a page of an unfinished build or of unreadable entities; true if more is left. */
-  boolean build() throws SQLException {
+  @Override
+  public Remaining build() throws SQLException {
     String after = file.buildAfter();
     if (!after.equals(GroupFile.BUILT)) {
       buildPage(after);
-      return true;
+      return Remaining.REQUIRED;
     }
     String tried = retriedTo;
     if (tried != null) {
       Listing page = file.read(reads -> reads.unreadable(tried, PAGE));
-      refresh(page.keys());
+      update(page.keys(), Map.of(), file.upTo());
       retriedTo = page.end();
     }
-    return retriedTo != null;
+    return retriedTo == null ? Remaining.NOTHING : Remaining.REQUIRED;
+  }
+
+  @Override
+  public void maintain(long nanoTime) throws SQLException {
+    if (prunedAt.isEmpty() || nanoTime - prunedAt.getAsLong() >= PRUNE_EVERY.toNanos()) {
+      file.prune(System.currentTimeMillis() - DEPARTURES_KEPT.toMillis());
+      prunedAt = OptionalLong.of(nanoTime);
+    }
+  }
+
+  @Override
+  public void saveProgress() throws SQLException {
+    file.saveProgress();
+  }
+
+  @Override
+  public void close() {
+    file.close();
   }
 
   private void buildPage(String after) throws SQLException {
@@ -165,10 +153,10 @@ final class GroupUpdater {
         next = Keys.key(following, "");
       }
     }
-    update(keys, Map.of(), file.upTo(), next);
+    write(keys, Map.of(), file.upTo(), next);
   }
 
-  private void update(
+  private void write(
       Collection<String> keys,
       Map<String, PendingChanges.Change> known,
       VersionVector reached,

@@ -3,19 +3,17 @@ package dev.converge.node.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.ManagedFile;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The upkeep and the queries of one partition's {@link ScopeIndex}, on the thread of {@link
@@ -23,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * entities themselves. {@link #open} and {@link #since} may be called by any thread.
  */
 final class IndexFollower {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexFollower.class);
+  private static final ManagedFile.Description DESCRIPTION =
+      new ManagedFile.Description("the scope index", "devices will catch up slowly");
 
   /** The most batches that a device waits for. */
   private static final int BATCHES = 20;
@@ -37,10 +36,9 @@ final class IndexFollower {
   private final Runnable onLag;
 
   // Of the worker's thread alone.
-  private @Nullable ScopeIndex index;
+  private @Nullable ManagedFile<ScopeIndex> file;
   private long completeAt;
   private long lag;
-  private String trouble = "";
 
   /** Creates a follower that calls {@code onLag} each time it has measured its {@link #lag}. */
   IndexFollower(Path folder, JournalDatabase log, ThreadScheduler worker, Runnable onLag) {
@@ -58,9 +56,13 @@ final class IndexFollower {
   }
 
   private void open(VersionVector held) {
+    file =
+        new ManagedFile<>(
+            ScopeIndex.file(folder),
+            DESCRIPTION,
+            () -> new ScopeIndex(folder, log.self(), held, log::log, log.group()));
     try {
-      Files.createDirectories(folder); // a partition on PostgreSQL has no other files
-      index = new ScopeIndex(folder, log.self(), held, log::log, log.group());
+      file.open();
     } catch (IOException | SQLException | RuntimeException e) {
       failed(e);
     }
@@ -79,7 +81,11 @@ final class IndexFollower {
   private @Nullable ScopeIndex follow(int batches) {
     VersionVector held = log.held();
     try {
-      for (int i = 0; i < batches && index != null; i++) {
+      for (int i = 0; i < batches && file != null; i++) {
+        if (file.isOutdated()) {
+          file.discard();
+        }
+        ScopeIndex index = file.open();
         if (index.follow(held) == 0) {
           completeAt = worker.nanoTime();
           lag = 0;
@@ -87,7 +93,7 @@ final class IndexFollower {
           return index;
         }
       }
-    } catch (SQLException | JournalException e) {
+    } catch (IOException | SQLException | JournalException e) {
       failed(e);
     }
     lag = worker.nanoTime() - completeAt;
@@ -127,13 +133,8 @@ final class IndexFollower {
   }
 
   private void failed(Exception e) {
-    if (!trouble.equals(e.toString())) {
-      trouble = e.toString();
-      LOG.warn(
-          "The scope index failed, so devices will catch up slowly: {}. If this persists,"
-              + " stop the node and delete scope-index.db* in {}",
-          trouble,
-          folder);
+    if (file != null) {
+      file.failed(e);
     }
   }
 
@@ -141,9 +142,9 @@ final class IndexFollower {
     try {
       follow(1);
     } finally {
-      if (index != null) {
-        index.close();
-        index = null;
+      if (file != null) {
+        file.close();
+        file = null;
       }
     }
   }

@@ -116,7 +116,7 @@ final class LocalNode implements NodeSide, AutoCloseable {
   /** Another host may erase entities or find the database put back, so no index is kept. */
   private void discardIndexOfWorker(Path folder) {
     if (partitions.region().isPresent()) {
-      ScopeIndexes.discard(folder);
+      ScopeIndex.file(folder).deleteUnused();
     }
   }
 

@@ -2,13 +2,13 @@ package dev.converge.node.sync;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.LogPage;
+import dev.converge.node.derived.ManagedFile;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.journal.DatabaseFile;
-import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
 import dev.converge.pekko.sql.ColumnTypes;
-import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * The place of each entity's newest event in each log, sorted by key, in an SQLite file of its own.
@@ -31,9 +30,7 @@ import java.util.TreeMap;
  * <p>The index follows the journal in batches, apart from its commits, and can be deleted at the
  * price of slower catching up. Not thread-safe; every method blocks.
  */
-final class ScopeIndex implements AutoCloseable {
-  static final String NAME = "scope-index";
-
+final class ScopeIndex implements ManagedFile.Open {
   private static final int BATCH = 5_000;
   private static final long BATCH_BYTES = 8 << 20;
 
@@ -50,8 +47,8 @@ final class ScopeIndex implements AutoCloseable {
   private final Rows rows;
   private Progress progress;
 
-  static DatabaseFile file(Path folder) {
-    return new DatabaseFile(Dialect.SQLITE, folder, NAME);
+  static DerivedFile file(Path folder) {
+    return new DerivedFile(folder, "scope-index");
   }
 
   private static List<String> definitions(ColumnTypes types) {
@@ -66,7 +63,7 @@ final class ScopeIndex implements AutoCloseable {
       throws SQLException {
     this.self = self;
     this.rows = rows;
-    this.tables = Tables.open(file(folder).address(false), ScopeIndex::definitions, group);
+    this.tables = Tables.open(file(folder).address(), ScopeIndex::definitions, group);
     try {
       this.progress = tables.write(connection -> resume(connection, held));
     } catch (SQLException | RuntimeException e) {
@@ -117,30 +114,17 @@ final class ScopeIndex implements AutoCloseable {
   }
 
   private void follow(ReplicaId origin, long held) throws SQLException {
-    long last = progress.upTo().get(origin);
-    VersionVector since = progress.since();
-    Map<String, Long> latest = new TreeMap<>();
-    List<LogRow> batch = rows.log(origin, last, BATCH, BATCH_BYTES);
-    for (LogRow row : batch) {
-      if (row.lsn() > last + 1) {
-        since = since.with(origin, row.lsn() - 1); // compacted before the index saw them
-      }
-      last = row.lsn();
-      if (row.entry() instanceof LogEntry.Event event) {
-        latest.put(event.key(), last);
-      }
-    }
-    if (batch.isEmpty()) {
-      last = held;
-      since = since.with(origin, held);
-    }
-    Progress next = new Progress(since, progress.upTo().with(origin, last));
+    long after = progress.upTo().get(origin);
+    LogPage page = LogPage.of(rows.log(origin, after, BATCH, BATCH_BYTES), after, held);
+    VersionVector since =
+        page.isComplete() ? progress.since() : progress.since().with(origin, page.compactedTo());
+    Progress next = new Progress(since, progress.upTo().with(origin, page.last()));
     progress =
         tables.write(
             connection -> {
               try (PreparedStatement put =
                   connection.prepareStatement("REPLACE INTO latest VALUES (?, ?, ?)")) {
-                for (Map.Entry<String, Long> entity : latest.entrySet()) {
+                for (Map.Entry<String, Long> entity : page.latest().entrySet()) {
                   put.setString(1, name(origin));
                   put.setString(2, entity.getKey());
                   put.setLong(3, entity.getValue());

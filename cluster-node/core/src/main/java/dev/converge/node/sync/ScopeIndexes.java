@@ -3,23 +3,17 @@ package dev.converge.node.sync;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.threads.ThreadScheduler;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The one thread on which the {@link IndexFollower}s of all partitions run. Thread-safe. */
 final class ScopeIndexes implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(IndexFollower.class);
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final SyncMetrics metrics;
@@ -39,17 +33,6 @@ final class ScopeIndexes implements AutoCloseable {
       start(follower);
     }
     return follower;
-  }
-
-  /** Deletes an index that is not open. */
-  static void discard(Path folder) {
-    try {
-      for (String ending : List.of(".db", ".db-wal", ".db-shm")) {
-        Files.deleteIfExists(folder.resolve(ScopeIndex.NAME + ending));
-      }
-    } catch (IOException e) {
-      LOG.warn("the outdated scope-index.db in {} cannot be deleted; delete it by hand", folder, e);
-    }
   }
 
   /** Opens an index and follows its journal from now on, unless it does so already. */

@@ -73,7 +73,7 @@ class ScopeIndexTest {
   @Test
   void readsAFileOfTheFirstForm() throws SQLException {
     Tables.open(
-            ScopeIndex.file(folder).address(false),
+            ScopeIndex.file(folder).address(),
             List.of(
                 "CREATE TABLE latest (origin TEXT, entity TEXT, lsn BIGINT, PRIMARY KEY (origin, entity))",
                 "CREATE TABLE progress (replica TEXT PRIMARY KEY, since TEXT, up_to TEXT)",

@@ -1,4 +1,4 @@
-package dev.converge.node.index;
+package dev.converge.node.derived;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,11 +14,12 @@ class IndexHandoverTest {
   @TempDir private Path root;
 
   private IndexHandover at(String worker) {
-    return new IndexHandover(root.resolve("shared"), IndexFile.NAME, 3, root.resolve(worker));
+    return new IndexHandover(
+        root.resolve("shared"), 3, new DerivedFile(root.resolve(worker), "indexes"));
   }
 
   private Path file(String worker) {
-    return IndexFile.path(root.resolve(worker));
+    return root.resolve(worker).resolve("indexes.db");
   }
 
   private void write(String worker, String content) throws IOException {

@@ -1,10 +1,10 @@
-package dev.converge.node.index;
+package dev.converge.node.derived;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.index.PendingChanges.Batch;
+import dev.converge.node.derived.PendingChanges.Batch;
 import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;

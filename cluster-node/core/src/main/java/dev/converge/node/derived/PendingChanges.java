@@ -1,4 +1,4 @@
-package dev.converge.node.index;
+package dev.converge.node.derived;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.entity.StateReader.Reading;
@@ -58,7 +58,7 @@ public final class PendingChanges {
    * @param isReplaced whether all entities may have changed without a row
    * @param invalidations see {@link PendingChanges#invalidations()}
    */
-  public record Batch(
+  record Batch(
       VersionVector from,
       VersionVector to,
       Map<String, Change> changes,
@@ -66,18 +66,18 @@ public final class PendingChanges {
       boolean isReplaced,
       long invalidations) {}
 
-  public PendingChanges(Set<String> types, long maxBytes) {
+  PendingChanges(Set<String> types, long maxBytes) {
     this.types = Set.copyOf(types);
     this.maxBytes = maxBytes;
   }
 
   /** Skips rows that were stored without being reported. */
-  public synchronized void skipTo(VersionVector held) {
+  synchronized void skipTo(VersionVector held) {
     from = from.merge(held);
     to = to.merge(held);
   }
 
-  public synchronized void committed(List<LogRow> rows) {
+  synchronized void committed(List<LogRow> rows) {
     for (LogRow row : rows) {
       long last = to.get(row.origin());
       if (row.lsn() > last + 1) {
@@ -111,7 +111,7 @@ public final class PendingChanges {
   }
 
   /** Keeps a state if it includes the entity's last reported row, and there is room. */
-  public synchronized void stored(String key, Reading<?> reading, long position, long stateBytes) {
+  synchronized void stored(String key, Reading<?> reading, long position, long stateBytes) {
     boolean hasRoom = bytes + stateBytes <= maxBytes;
     Change change = changes.getOrDefault(key, taken.get(key));
     if (change != null && hasRoom && change.reading == null && position >= change.position) {
@@ -121,31 +121,31 @@ public final class PendingChanges {
     }
   }
 
-  public synchronized void repaired(String key) {
+  synchronized void repaired(String key) {
     if (types.contains(Keys.typeOf(key))) {
       repaired.add(key);
       invalidations++;
     }
   }
 
-  public synchronized void replaced(VersionVector held) {
+  synchronized void replaced(VersionVector held) {
     skipTo(held);
     isReplaced = true;
     invalidations++;
   }
 
   /** Returns how often states have changed without a row. */
-  public synchronized long invalidations() {
+  synchronized long invalidations() {
     return invalidations;
   }
 
   /** Returns whether an update should start now, before states no longer fit. */
-  public synchronized boolean isNearlyFull() {
+  synchronized boolean isNearlyFull() {
     return bytes > maxBytes / 4 * 3;
   }
 
   /** Starts an update; call {@link #release} at its end. */
-  public synchronized Batch take() {
+  synchronized Batch take() {
     Batch batch = new Batch(from, to, changes, repaired, isReplaced, invalidations);
     taken = changes;
     changes = new HashMap<>();
@@ -156,7 +156,7 @@ public final class PendingChanges {
     return batch;
   }
 
-  public synchronized void release() {
+  synchronized void release() {
     taken = Map.of();
   }
 }

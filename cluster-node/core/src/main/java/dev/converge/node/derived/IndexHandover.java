@@ -1,4 +1,4 @@
-package dev.converge.node.index;
+package dev.converge.node.derived;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -21,8 +21,6 @@ import org.slf4j.LoggerFactory;
  * that were made elsewhere, and it would keep the states of entities that were erased there. Each
  * host takes the file that it finds, so only that of the previous host is ever used. Any failure
  * costs a rebuild and nothing else.
- *
- * <p>For Converge's own modules; not part of the API.
  */
 public final class IndexHandover {
   private static final Logger LOG = LoggerFactory.getLogger(IndexHandover.class);
@@ -30,45 +28,44 @@ public final class IndexHandover {
   /** The partition takes no writes during the copy, so a larger file is rebuilt instead. */
   private static final long MAX_BYTES = 256L << 20;
 
-  private final String name;
-  private final Path shared;
-  private final Path folder;
+  private final DerivedFile local;
+  private final DerivedFile shared;
 
-  /**
-   * Creates the handover of the SQLite file {@code name.db} in a partition's local {@code folder}.
-   */
-  public IndexHandover(Path sharedDir, String name, int partition, Path folder) {
-    this.name = name;
-    this.shared = sharedDir.resolve(name).resolve(Integer.toString(partition));
-    this.folder = folder;
+  public IndexHandover(Path sharedDir, int partition, DerivedFile local) {
+    Path folder = sharedDir.resolve(local.name()).resolve(Integer.toString(partition));
+    this.local = local;
+    this.shared = new DerivedFile(folder, local.name());
   }
 
   /** Replaces the local file by that of the previous host, or by none. */
-  public void take() throws IOException {
-    deleteLocal();
+  void take() throws IOException {
+    local.delete();
     try {
-      if (Files.exists(path(shared))) {
-        Files.createDirectories(folder);
-        Files.move(path(shared), path(folder));
+      if (Files.exists(shared.path())) {
+        Files.createDirectories(local.folder());
+        Files.move(shared.path(), local.path());
       }
     } catch (IOException e) {
-      LOG.warn("rebuilding {}; it cannot be taken over: {}", path(folder), e.toString());
-      deleteLocal();
+      LOG.warn("rebuilding {}; it cannot be taken over: {}", local.path(), e.toString());
+      local.delete();
     }
     discard();
   }
 
   /** Deletes what earlier hosts have left. */
   public void discard() {
-    if (!Files.isDirectory(shared)) {
+    if (!Files.isDirectory(shared.folder())) {
       return;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(shared)) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(shared.folder())) {
       for (Path file : files) {
         Files.deleteIfExists(file);
       }
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.warn("the files in {} cannot be deleted; delete them by hand: {}", shared, e.toString());
+      LOG.warn(
+          "the files in {} cannot be deleted; delete them by hand: {}",
+          shared.folder(),
+          e.toString());
     }
   }
 
@@ -77,46 +74,35 @@ public final class IndexHandover {
    *
    * @param isHost whether this worker still holds the partition
    */
-  public void leave(BooleanSupplier isHost) {
+  void leave(BooleanSupplier isHost) {
     try {
       try {
-        if (isSelfContained() && Files.size(path(folder)) <= MAX_BYTES && isHost.getAsBoolean()) {
+        if (local.isSelfContained()
+            && Files.size(local.path()) <= MAX_BYTES
+            && isHost.getAsBoolean()) {
           publish(isHost);
         }
       } finally {
-        deleteLocal();
+        local.delete();
       }
     } catch (IOException e) {
-      LOG.warn("the next host will rebuild {}: {}", path(folder), e.toString());
+      LOG.warn("the next host will rebuild {}: {}", local.path(), e.toString());
     }
   }
 
   private void publish(BooleanSupplier isHost) throws IOException {
-    Path temporary = Files.createDirectories(shared).resolve(UUID.randomUUID() + ".tmp");
+    Path temporary = Files.createDirectories(shared.folder()).resolve(UUID.randomUUID() + ".tmp");
     try {
-      Files.move(path(folder), temporary);
+      Files.move(local.path(), temporary);
       try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
         file.force(true);
       }
       // A host that comes after this check deletes the temporary file, or takes the renamed one.
       if (isHost.getAsBoolean()) {
-        Files.move(temporary, path(shared), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, shared.path(), StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
       Files.deleteIfExists(temporary);
     }
-  }
-
-  private Path path(Path directory) {
-    return directory.resolve(name + ".db");
-  }
-
-  /** Returns whether the closed file exists, and has all its data without a log. */
-  private boolean isSelfContained() {
-    return Files.exists(path(folder)) && folder.resolve(name + ".db-wal").toFile().length() == 0;
-  }
-
-  private void deleteLocal() throws IOException {
-    IndexFile.delete(folder, name);
   }
 }

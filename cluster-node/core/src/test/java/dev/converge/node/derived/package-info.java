@@ -1,0 +1,4 @@
+@NullMarked
+package dev.converge.node.derived;
+
+import org.jspecify.annotations.NullMarked;
