@@ -9,6 +9,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.health.Cause;
+import dev.converge.node.health.Health;
 import dev.converge.node.index.Indexes;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.RunningNode;
@@ -57,20 +58,17 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   private final NodeConfig config;
   private final StartedParts parts;
   private final NodeWiring wiring;
+  private final RunState run;
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
-  private volatile boolean ready;
-
   /** The steps of a graceful shutdown; null until the node has started. */
-  private volatile @Nullable Departure departure;
+  private volatile @Nullable Drain drain;
 
-  private volatile boolean isLeaving;
-  private volatile boolean isAskedToLeave;
-
-  private ConvergeNode(NodeSetup setup, StartedParts parts, NodeWiring wiring) {
-    this.name = setup.name();
-    this.config = setup.config();
-    this.parts = parts;
+  private ConvergeNode(NodeWiring wiring, RunState run) {
+    this.name = wiring.setup().name();
+    this.config = wiring.setup().config();
+    this.parts = wiring.life().parts();
+    this.run = run;
     this.wiring = wiring;
   }
 
@@ -133,8 +131,8 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    */
   static ConvergeNode start(NodeSetup setup) throws StartupException {
     ConvergeNode node = startIncarnation(setup);
-    if (node.partitions().layout().isPartitioned() || node.wiring.worker.isPresent()) {
-      node.wiring.awaitSuccessors(SUCCESSION_LIMIT);
+    if (node.partitions().layout().isPartitioned() || node.wiring.storage().worker().isPresent()) {
+      node.wiring.startup().awaitSuccessors(SUCCESSION_LIMIT);
       return node;
     }
     Replicas replicas = node.partitions().get(0).replicas();
@@ -172,21 +170,22 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     NodeConfig config = setup.config();
     StartedParts parts = new StartedParts(config.name());
     try {
-      NodeWiring wiring = new NodeWiring(setup, parts);
-      ConvergeNode node = new ConvergeNode(setup, parts, wiring);
-      node.departure = wiring.serve(node::transition, node::isLeaving, node::leave);
-      if (wiring.worker.isPresent()) {
-        wiring.joinRegion(node);
-      } else if (setup.runsActorPlugins() && wiring.network.startsActors()) {
-        PluginActors actors = new PluginActors(node, setup, wiring);
+      RunState run = new RunState();
+      NodeWiring wiring = NodeWiring.start(setup, run, new Lifetime(parts));
+      ConvergeNode node = new ConvergeNode(wiring, run);
+      node.drain = wiring.serve(run, node::leave);
+      if (wiring.storage().worker().isPresent()) {
+        wiring.joinRegion(wiring.storage().worker().get(), node);
+      } else if (setup.runsActorPlugins() && wiring.network().startsActors()) {
+        PluginActors actors = new PluginActors(node, wiring);
         parts.add("plugin actors", actors::stop);
         actors.start();
       }
-      node.ready = true;
-      if (node.isAskedToLeave) {
+      run.isRunning = true;
+      if (run.isAskedToLeave) {
         node.leave();
       }
-      wiring.ended.thenAccept(node::fail);
+      wiring.life().ended().thenAccept(node::fail);
       String http = setup.hasHttp() ? "HTTP on " + config.http() : "no HTTP";
       LOG.info("{} is ready: {}, data in {}", node.name, http, config.dataDir());
       return node;
@@ -211,26 +210,26 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
 
   /** Returns the name of this worker's region; empty if the node is not a worker. */
   public Optional<String> region() {
-    return wiring.worker.map(it -> config.name());
+    return wiring.storage().worker().map(it -> config.name());
   }
 
   /** Returns the partitions that are open on this node, in ascending order. */
   public List<Integer> hostedPartitions() {
-    return wiring.partitions.open().stream().map(it -> it.id().number()).toList();
+    return wiring.storage().partitions().open().stream().map(it -> it.id().number()).toList();
   }
 
   LocalPartitions partitions() {
-    return wiring.partitions;
+    return wiring.storage().partitions();
   }
 
   /** Returns the replicated entities. */
   public Entities entities() {
-    return wiring.entities;
+    return wiring.replication().entities();
   }
 
   /** Returns the secondary indexes that {@code converge.indexes} declares. */
   public Indexes indexes() {
-    return wiring.indexes;
+    return wiring.services().indexes();
   }
 
   /**
@@ -239,7 +238,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * their events are not replicated. The system has no remoting and terminates with the node.
    */
   public ActorSystem<Void> system() {
-    return wiring.system;
+    return wiring.storage().system();
   }
 
   /**
@@ -247,17 +246,17 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * #entities}.
    */
   public List<HostedType<?, ?, ?>> types() {
-    return List.copyOf(wiring.hosted);
+    return wiring.types().hosted();
   }
 
   /** Returns the key-value store of CRDTs. */
   public DistributedData store() {
-    return wiring.store.data();
+    return wiring.services().store().data();
   }
 
   /** Returns this node's current view of the cluster. */
   public ClusterView cluster() {
-    return wiring.cluster.view();
+    return wiring.services().cluster().view();
   }
 
   /**
@@ -265,7 +264,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * converge.faults.enabled}.
    */
   public Faults faults() {
-    return wiring.cluster.faults();
+    return wiring.services().cluster().faults();
   }
 
   /**
@@ -277,8 +276,8 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * @throws IllegalStateException if this node has not opened its remote port yet, and cannot
    */
   public void introduce(String name, Endpoint remote) {
-    wiring.connections.listen();
-    wiring.cluster.introduce(name, remote.toString());
+    wiring.replication().connections().listen();
+    wiring.services().cluster().introduce(name, remote.toString());
   }
 
   /**
@@ -296,7 +295,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    *     pekko-cluster-typed} is not on the class path
    */
   public ActorCluster startActors(Config settings, Consumer<ActorSystem<Void>> program) {
-    if (wiring.worker.isPresent()) {
+    if (wiring.storage().worker().isPresent()) {
       throw new IllegalStateException(
           name
               + " is a worker, whose region already is a Pekko cluster; start actors in it with an ActorPlugin and NodeBuilder.withActorPlugins");
@@ -306,34 +305,34 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       throw new IllegalStateException(missing.get());
     }
     synchronized (parts) {
-      if (!ready) {
+      if (!run.isRunning) {
         throw new IllegalStateException(name + " is stopping");
       }
       ActorCluster actors =
           ActorCluster.start(
               config.name(),
-              new NodeQuestions(wiring.partitions),
-              wiring.store::nodes,
+              new NodeQuestions(wiring.storage().partitions()),
+              wiring.services().store()::nodes,
               ActorSettings.ofProgram(config, settings),
               program,
-              wiring.ended);
+              wiring.life().ended());
       parts.add("actors", actors::close);
-      wiring.cluster.showActors(actors::members);
+      wiring.services().cluster().showActors(actors::members);
       return actors;
     }
   }
 
   /** Stops as after a signal, once it has started. Returns at once. */
   private void leave() {
-    isAskedToLeave = true;
-    if (ready) {
+    run.isAskedToLeave = true;
+    if (run.isRunning) {
       Daemon.thread("drain", this::stop).start();
     }
   }
 
   /** Returns whether the node is stopping, or has stopped, on request. */
   boolean isLeaving() {
-    return isLeaving;
+    return run.isLeaving;
   }
 
   @Override
@@ -355,16 +354,16 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   private void stop(boolean leaves) {
     boolean first;
     synchronized (parts) {
-      first = ready;
-      ready = false;
-      isLeaving |= first && leaves;
+      first = run.isRunning;
+      run.isRunning = false;
+      run.isLeaving |= first && leaves;
     }
     if (first) {
       LOG.info("{} is stopping", name);
-      Departure before = departure;
+      Drain before = drain;
       if (leaves && before != null) {
         try {
-          before.await(wiring.ended);
+          before.await(wiring.life().ended());
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
         }
@@ -382,7 +381,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * metrics registry.
    */
   public CompletionStage<MetricSnapshots> metrics() {
-    return wiring.metrics.snapshots();
+    return wiring.services().metrics().snapshots();
   }
 
   /**
@@ -390,7 +389,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * /health/ready}.
    */
   public boolean isReady() {
-    return wiring.health().isReady();
+    return health().isReady();
   }
 
   /**
@@ -398,7 +397,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * disk-full}; empty if the node is ready.
    */
   public Optional<String> notReadyCause() {
-    return wiring.health().cause().map(Cause::code);
+    return health().cause().map(Cause::code);
   }
 
   /**
@@ -406,14 +405,11 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * reported by {@code /health/ready}. It is always empty on a node with one partition.
    */
   public List<Integer> unavailablePartitions() {
-    return List.copyOf(wiring.health().unavailablePartitions().keySet());
+    return List.copyOf(health().unavailablePartitions().keySet());
   }
 
-  private Optional<Cause> transition() {
-    if (isAskedToLeave || isLeaving) {
-      return Optional.of(Cause.DRAINING);
-    }
-    return ready ? Optional.empty() : Optional.of(Cause.STARTING);
+  private Health health() {
+    return wiring.services().health().get();
   }
 
   /**
@@ -425,7 +421,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * stage completes only if the journal of the application's persistent actors has lost commits.
    */
   public CompletionStage<Void> over() {
-    return wiring.over;
+    return wiring.life().over();
   }
 
   /**
@@ -434,10 +430,10 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    */
   private void fail(Throwable why) {
     synchronized (parts) {
-      if (!ready) {
+      if (!run.isRunning) {
         return;
       }
-      ready = false;
+      run.isRunning = false;
     }
     IllegalStateException failure =
         new IllegalStateException(name + " cannot continue: " + why, why);

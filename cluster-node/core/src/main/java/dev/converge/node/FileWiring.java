@@ -1,48 +1,67 @@
 package dev.converge.node;
 
+import dev.converge.node.cluster.NodeMembership;
 import dev.converge.node.config.FileSettings;
+import dev.converge.node.entity.HostedType;
 import dev.converge.node.files.FileService;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.NodeQuestions;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.region.Region;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /** The services that keep files beside the journals: telemetry and attachments. */
 final class FileWiring {
   private FileWiring() {}
 
   /** Starts the telemetry service, before the first partition opens. */
-  static Optional<TelemetryService> startReadings(NodeBase node) throws StartupException {
+  static Optional<TelemetryService> startReadings(
+      NodeSetup setup, Partitions partitions, List<HostedType<?, ?, ?>> hosted, Lifetime life)
+      throws StartupException {
     Optional<TelemetryService> readings =
         TelemetryService.start(
-            node.config(),
-            node.hosted(),
-            node.partitions(),
-            node.setup().wallMillis(),
-            node.ended());
-    readings.ifPresent(service -> node.parts().add("telemetry", service::close));
+            setup.config(), hosted, partitions, setup.wallMillis(), life.ended());
+    readings.ifPresent(service -> life.add("telemetry", service::close));
     return readings;
   }
 
-  static Optional<FileService> startAttachments(NodeBase node, StoreMembers members) {
+  static Optional<FileService> startAttachments(
+      NodeSetup setup,
+      Partitions partitions,
+      List<HostedType<?, ?, ?>> hosted,
+      StoreMembers members,
+      Lifetime life) {
+    Optional<Region> region = partitions.region();
     Optional<FileService> files =
         FileService.start(
-            FileSettings.from(node.setup().raw()),
-            node.config().dataDir(),
-            node.config().name(),
-            node.hosted(),
-            node.partitions(),
-            new NodeQuestions(node.partitions()),
-            members::names,
-            node.setup().wallMillis());
-    files.ifPresent(service -> node.parts().add("files", service::close));
-    files.ifPresent(node.metrics()::addFiles);
+            FileSettings.from(setup.raw()),
+            setup.config().dataDir(),
+            setup.config().name(),
+            hosted,
+            partitions,
+            new NodeQuestions(partitions),
+            region.isPresent() ? membersOf(region.get(), partitions) : members::names,
+            setup.wallMillis());
+    files.ifPresent(service -> life.add("files", service::close));
     return files;
+  }
+
+  /** Keeps the last known members while no partition is open, so that a majority cannot shrink. */
+  private static Supplier<Set<String>> membersOf(Region region, Partitions partitions) {
+    AtomicReference<Set<String>> known = new AtomicReference<>(Set.of());
+    return () -> {
+      Set<String> names = NodeMembership.of(region.name(), partitions).members();
+      return known.updateAndGet(last -> names.isEmpty() ? last : Set.copyOf(names));
+    };
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.SharedResources;
 import dev.converge.pekko.connection.PeerConnections;
-import io.opentelemetry.api.OpenTelemetry;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,5 +23,4 @@ record HostContext(
     List<EntityType<?, ?, ?>> types,
     DocumentSettings documents,
     NodeClock clock,
-    OpenTelemetry telemetry,
     BiPredicate<String, Long> release) {}

@@ -4,13 +4,12 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,21 +49,11 @@ final class LagWatch {
     this.nanoTime = nanoTime;
   }
 
-  /** Starts watching the partitions of a node or worker, and returns whether it lags. */
-  static BooleanSupplier over(
-      Partitions partitions,
-      Duration maxLag,
-      LongSupplier wallMillis,
-      StartedParts parts,
-      CompletableFuture<Throwable> ended) {
-    ThreadScheduler thread = new ThreadScheduler("access-lag", 1, ended);
-    parts.add("access lag", thread::shutdown);
-    if (partitions.region().isPresent()) {
-      return new WorkerLag(partitions, maxLag, wallMillis, thread)::isLagging;
-    }
+  /** Starts watching a node that hosts all its partitions. */
+  static LagWatch start(Partitions partitions, Duration maxLag, Scheduler thread) {
     LagWatch watch = new LagWatch(maxLag, () -> catchUp(partitions.open()), thread::nanoTime);
     thread.repeat(Duration.ZERO, TICK, watch::tick);
-    return watch::isLagging;
+    return watch;
   }
 
   /** Runs one round in the open partitions; the closed ones serve nobody. */

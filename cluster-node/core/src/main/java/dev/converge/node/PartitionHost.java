@@ -73,9 +73,7 @@ final class PartitionHost implements Partition {
             NodeStorage.settings(config, node.setup().raw()),
             node.shared());
     parts.add("replication", replication::close);
-    WriteTraces traces =
-        new WriteTraces(node.telemetry(), config.name(), config.tracing().showsIds());
-    replication.link().follow(traces);
+    WriteTraces traces = replication.link().traces();
     LinkQuestions questions = new LinkQuestions(replication.link());
     entities =
         Entities.ofPartition(

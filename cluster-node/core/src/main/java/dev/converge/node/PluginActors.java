@@ -41,9 +41,9 @@ final class PluginActors {
   /** Confined to the thread. */
   private int polls;
 
-  PluginActors(ConvergeNode node, NodeSetup setup, NodeWiring wiring) {
+  PluginActors(ConvergeNode node, NodeWiring wiring) {
     this.node = node;
-    this.setup = setup;
+    this.setup = wiring.setup();
     this.wiring = wiring;
   }
 
@@ -75,8 +75,8 @@ final class PluginActors {
       warn(missing.get());
       return;
     }
-    ActorPlugins plugins = ActorPlugins.load(wiring.plugins);
-    Optional<Config> own = ActorSettings.ofPlugins(setup.config(), wiring.network, setup.raw());
+    ActorPlugins plugins = ActorPlugins.load(wiring.types().plugins());
+    Optional<Config> own = ActorSettings.ofPlugins(setup.config(), wiring.network(), setup.raw());
     if (own.isEmpty()) {
       String cause = "its peers are on other hosts; enable TLS or set converge.actors.host";
       if (plugins.all().isEmpty()) {
@@ -89,14 +89,14 @@ final class PluginActors {
     ActorCluster started =
         ActorCluster.start(
             node.name(),
-            new NodeQuestions(wiring.partitions),
-            wiring.store::nodes,
+            new NodeQuestions(wiring.storage().partitions()),
+            wiring.services().store()::nodes,
             own.get().withFallback(plugins.settings()),
             system -> plugins.start(system, node),
-            wiring.plugins,
+            wiring.types().plugins(),
             ended);
     cluster = started;
-    wiring.cluster.showActors(started::members);
+    wiring.services().cluster().showActors(started::members);
   }
 
   private void warn(String cause) {

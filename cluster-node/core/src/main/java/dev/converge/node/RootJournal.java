@@ -56,7 +56,6 @@ final class RootJournal implements AutoCloseable {
     try {
       JournalDatabase opened = NodeStorage.openRoot(setup.config(), group);
       database = opened;
-      opened.useClock(setup.wallMillis());
       opened.ended().thenAccept(ended::complete);
       opened.wentBack().thenAccept(over::complete);
       binding.bind(opened);

@@ -18,56 +18,67 @@ final class StoreWiring {
   private StoreWiring() {}
 
   /** Starts the store. Except on a worker, the partitions must have started. */
-  static NodeStore start(NodeBase node, StoreMembers members) {
-    return node.partitions().region().isPresent()
-        ? startDivided(node)
-        : NodeStore.of(startWhole(node, members));
+  static NodeStore start(
+      NodeConfig config,
+      StorageWiring storage,
+      ReplicationWiring replication,
+      StoreMembers members,
+      Lifetime life) {
+    return storage.partitions().region().isPresent()
+        ? startDivided(config, storage, replication, life)
+        : NodeStore.of(startWhole(config, storage, replication, members, life));
   }
 
-  private static ReplicatedStore startWhole(NodeBase node, StoreMembers members) {
-    NodeConfig config = node.config();
+  private static ReplicatedStore startWhole(
+      NodeConfig config,
+      StorageWiring storage,
+      ReplicationWiring replication,
+      StoreMembers members,
+      Lifetime life) {
     ReplicatedStore store =
         new ReplicatedStore(
             config.name(),
-            node.incarnations(),
-            node.clock(),
-            initialNodes(config, node.partitions().open(), members),
+            storage.incarnations(),
+            replication.clock(),
+            initialNodes(config, storage.partitions().open(), members),
             limits(config),
-            node.system().executionContext()::execute,
+            storage.executor(),
             NodeStorage.openStore(config),
             NodeStorage.expiry(config));
-    node.parts().add("store", store::close);
+    life.add("store", store::close);
     store.retiredWhere(members::isRetired);
     store.olderMembersFrom(
         () ->
-            node.partitions().open().stream()
+            storage.partitions().open().stream()
                 .flatMap(partition -> partition.replicas().olderMembers().stream())
                 .toList());
-    store.connect(node.connections().channel(Channels.STORE), members::names);
-    store.ended().thenAccept(node.ended()::complete);
+    store.connect(replication.connections().channel(Channels.STORE), members::names);
+    store.ended().thenAccept(life.ended()::complete);
     return store;
   }
 
-  private static RegionStore startDivided(NodeBase node) {
-    NodeConfig config = node.config();
+  private static RegionStore startDivided(
+      NodeConfig config, StorageWiring storage, ReplicationWiring replication, Lifetime life) {
     RegionStore store =
         new RegionStore(
-            node.partitions(),
+            storage.partitions(),
             new RegionStore.Settings(
                 config.name(),
-                node.incarnations(),
-                node.clock(),
+                storage.incarnations(),
+                replication.clock(),
                 limits(config),
                 NodeStorage.expiry(config)),
             config.peers().size() + 1,
-            node.ended());
-    node.parts().add("store", store::close);
-    node.partitions()
+            life.ended());
+    life.add("store", store::close);
+    storage
+        .partitions()
         .onOpen(
             partition -> {
-              PartitionTransport transport = Channels.store(node.connections(), partition.id());
+              PartitionTransport transport =
+                  Channels.store(replication.connections(), partition.id());
               partition.onClose(transport::close);
-              StoreMembers members = StoreMembers.of(partition);
+              StoreMembers members = new StoreMembers(() -> List.of(partition));
               store.host(
                   partition,
                   () ->

@@ -33,8 +33,13 @@ final class WorkerLag {
   private final Map<Integer, LagWatch> published = new ConcurrentHashMap<>();
 
   /** Follows a worker's partitions, and starts the rounds. */
-  WorkerLag(Partitions partitions, Duration maxLag, LongSupplier wallMillis, Scheduler scheduler) {
-    this.region = partitions.region().orElseThrow();
+  WorkerLag(
+      Region region,
+      Partitions partitions,
+      Duration maxLag,
+      LongSupplier wallMillis,
+      Scheduler scheduler) {
+    this.region = region;
     this.maxLag = maxLag;
     this.wallMillis = wallMillis;
     this.scheduler = scheduler;

@@ -52,6 +52,7 @@ final class WorkerPartitions extends LocalPartitions {
     this.leases = leases;
   }
 
+  /** Cannot be a constructor argument, because the region is created to host these partitions. */
   void belongTo(Region owner) {
     region = Optional.of(owner);
   }

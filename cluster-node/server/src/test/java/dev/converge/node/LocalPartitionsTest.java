@@ -263,7 +263,7 @@ class LocalPartitionsTest {
     awaitValue(cluster, 2, 6);
     assertThat(one.partitions().get(0)).isSameAs(untouched);
     assertThat(one.node().over().toCompletableFuture()).isNotDone();
-    assertThat(new StoreMembers(one.partitions()).names())
+    assertThat(new StoreMembers(one.partitions()::open).names())
         .containsExactlyInAnyOrder("node-1", "node-2", "node-3");
 
     assertThatThrownBy(() -> start(config(4, 4), 2))

@@ -156,7 +156,8 @@ public final class Replication implements AutoCloseable {
             new Random(seeds.nextLong()),
             loop::millis,
             clock.wallMillis(),
-            shared.links());
+            shared.links(),
+            shared.newTraces());
     this.replicas =
         new Replicas(
             loop,

@@ -12,6 +12,7 @@ import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.TaskGroup;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.threads.Ticker;
+import dev.converge.pekko.trace.WriteTraces;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The threads, timers and memory that the partitions of a node share. A partition gets views of
@@ -40,6 +43,7 @@ public final class SharedResources implements AutoCloseable {
   private final JournalGroup journals;
   private final EntityResources entities;
   private final LinkGroup links;
+  private final Supplier<WriteTraces> traces;
 
   private final List<ThreadScheduler> loops = new ArrayList<>();
   private final AtomicInteger nextLoop = new AtomicInteger();
@@ -55,20 +59,30 @@ public final class SharedResources implements AutoCloseable {
    */
   public SharedResources(
       PartitionLayout layout, MemoryBudget budget, CompletableFuture<Throwable> ended) {
-    this(layout, budget, Optional.empty(), ended);
+    this(layout, budget, Optional.empty(), System::currentTimeMillis, () -> WriteTraces.OFF, ended);
   }
 
-  /** Creates the resources of a node, which is a worker if its journals need a lease. */
+  /**
+   * Creates the resources of a node, which is a worker if its journals need a lease.
+   *
+   * @param wallMillis dates checkpoints
+   * @param traces creates the tracer of a replica's writes
+   */
   public SharedResources(
       PartitionLayout layout,
       MemoryBudget budget,
       Optional<? extends JournalLease> lease,
+      LongSupplier wallMillis,
+      Supplier<WriteTraces> traces,
       CompletableFuture<Throwable> ended) {
     this.isWorker = lease.isPresent();
     this.layout = layout;
     this.budget = budget;
     this.journals =
-        isWorker ? JournalGroup.leased(layout, lease.orElseThrow()) : new JournalGroup(layout);
+        isWorker
+            ? JournalGroup.leased(layout, lease.orElseThrow(), wallMillis)
+            : new JournalGroup(layout, wallMillis);
+    this.traces = traces;
     this.entities = new EntityResources(budget, layout.count());
     this.links = new LinkGroup(layout.count());
     ThreadScheduler timers = new ThreadScheduler("converge-timer", 1, ended);
@@ -113,6 +127,10 @@ public final class SharedResources implements AutoCloseable {
   /** Returns what the entity runtimes share. */
   public EntityResources entities() {
     return entities;
+  }
+
+  WriteTraces newTraces() {
+    return traces.get();
   }
 
   LinkGroup links() {

@@ -22,7 +22,7 @@ final class ForwardedRequests implements Region.Handler {
   private final AdmissionControl admission;
   private final CallerLimits callers;
 
-  ForwardedRequests(
+  private ForwardedRequests(
       Forwarding.Worker worker,
       Map<String, Router.Route> routes,
       AdmissionControl admission,
@@ -31,6 +31,17 @@ final class ForwardedRequests implements Region.Handler {
     this.routes = routes;
     this.admission = admission;
     this.callers = callers;
+  }
+
+  /** Begins to serve these routes, by method and pattern, to the other workers. */
+  static void serve(
+      Forwarding.Worker worker,
+      Map<String, Router.Route> routes,
+      AdmissionControl admission,
+      CallerLimits callers) {
+    worker
+        .region()
+        .serve(Forwarding.SERVICE, new ForwardedRequests(worker, routes, admission, callers));
   }
 
   @Override

@@ -30,7 +30,7 @@ public final class Forwarding {
   /** For a node that is not a worker. */
   public static final Forwarding NONE = new Forwarding(null);
 
-  private static final String SERVICE = "http/1";
+  static final String SERVICE = "http/1";
 
   /** Repairs take no timeout; this one is just within that of the HTTP server. */
   private static final Duration OPERATOR_TIMEOUT = Duration.ofSeconds(125);
@@ -97,11 +97,9 @@ public final class Forwarding {
     return worker == null ? PartitionLayout.SINGLE : worker.layout();
   }
 
-  /** Begins to serve the requests that other workers forward. All routes must have been added. */
-  void serveOthers(AdmissionControl admission, CallerLimits callers) {
-    if (worker != null) {
-      worker.region().serve(SERVICE, new ForwardedRequests(worker, routes, admission, callers));
-    }
+  /** Returns the routes added so far, by method and pattern, with their handlers for the host. */
+  Map<String, Router.Route> routes() {
+    return Map.copyOf(routes);
   }
 
   /** Returns a handler that runs that of a route here, or at the host that {@code at} selects. */

@@ -10,6 +10,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Daemon;
 import io.opentelemetry.api.OpenTelemetry;
@@ -84,6 +85,7 @@ public final class HttpApi {
             entities.backlog(),
             metrics,
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    CallerLimits callers = CallerLimits.of(MemoryBudget.of(settings), system.executionContext());
     AccessRules rules = userGroups.rules();
     RuleCheck check =
         new RuleCheck(
@@ -93,18 +95,16 @@ public final class HttpApi {
                     new Readers(userGroups, watch(userGroups, system), entities, hosted, blocking))
                 : Optional.empty());
     RequestSpans spans = new RequestSpans(telemetry, config.tracing().showsIds());
-    Forwarding forwarding =
-        region
-            .map(
-                own ->
-                    new Forwarding.Worker(
-                        own,
-                        entities.partitions().orElseThrow().layout(),
-                        new StreamedBodies(own, system),
-                        spans,
-                        config.entities().askTimeout()))
-            .map(Forwarding::new)
-            .orElse(Forwarding.NONE);
+    Optional<Forwarding.Worker> worker =
+        region.map(
+            own ->
+                new Forwarding.Worker(
+                    own,
+                    entities.partitions().orElseThrow().layout(),
+                    new StreamedBodies(own, system),
+                    spans,
+                    config.entities().askTimeout()));
+    Forwarding forwarding = worker.map(Forwarding::new).orElse(Forwarding.NONE);
     Router router = new Router(forwarding);
     RouteContext context =
         new RouteContext(
@@ -122,6 +122,7 @@ public final class HttpApi {
     new SessionRoutes(access, check).addTo(router);
     NotesRoutes.addTo(router);
     OpenApi.addTo(router, hosted, rules);
+    worker.ifPresent(it -> ForwardedRequests.serve(it, forwarding.routes(), admission, callers));
     HttpServer server =
         new HttpServer(
             system,
@@ -134,7 +135,7 @@ public final class HttpApi {
             connections,
             spans,
             admission,
-            forwarding,
+            callers,
             limits.underWay());
     return new HttpApi(server, access, connections, List.copyOf(groups), blocking);
   }

@@ -7,7 +7,6 @@ import dev.converge.node.load.CallerTurns;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.memory.DecodedSize;
-import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +71,7 @@ public final class HttpServer {
       Connections connections,
       RequestSpans spans,
       AdmissionControl admission,
-      Forwarding forwarding,
+      CallerLimits callers,
       int maxUnderWay) {
     this.system = system;
     this.router = router;
@@ -83,9 +82,7 @@ public final class HttpServer {
     this.connections = connections;
     this.spans = spans;
     this.admission = admission;
-    this.callers =
-        CallerLimits.of(MemoryBudget.of(system.settings().config()), system.executionContext());
-    forwarding.serveOthers(admission, callers);
+    this.callers = callers;
     this.maxUnderWay = maxUnderWay;
     this.bodies =
         new RequestBody(

@@ -93,7 +93,20 @@ public final class Edge implements AutoCloseable {
     }
     String name = region == null ? config.name() : region.worker();
     registry = new DeviceRegistry(layout, entries);
-    gateway = new Gateway(name, node, types, limits, conflicts, metrics, Pace.USUAL, edge, memory);
+    PeerQuestions gateways = region == null ? peers : new WorkerQuestions(region);
+    gateway =
+        new Gateway(
+            name,
+            node,
+            types,
+            limits,
+            conflicts,
+            metrics,
+            Pace.USUAL,
+            edge,
+            memory,
+            gateways,
+            executor);
     PartitionEvents events = PartitionEvents.of(gateway, layout);
     if (node instanceof RegionNode mirror) {
       mirror.serve(events);
@@ -101,18 +114,15 @@ public final class Edge implements AutoCloseable {
     hostEvents = region == null ? events : PartitionEvents.NONE;
     host.serve(hostEvents);
     groups.news().onLoss(gateway::reviewRooms);
-    PeerQuestions gateways = peers;
     PeerQuestions regions = PeerQuestions.NONE;
     if (region == null) {
       refreshRooms = new RoomRelay(name, gateway.rooms(), peers, node::now, executor)::refresh;
     } else {
-      gateways = new WorkerQuestions(region);
       Set<String> others = config.peers().stream().map(it -> it.name()).collect(Collectors.toSet());
       regions = new RegionQuestions(region, others, peers);
       refreshRooms =
           new RegionRooms(region, layout, gateway.rooms(), peers, node::now, executor)::refresh;
     }
-    gateway.connect(gateways, executor);
     directory =
         new DeviceDirectory(
             name,

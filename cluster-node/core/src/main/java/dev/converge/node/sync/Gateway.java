@@ -31,7 +31,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The server side of the sync protocol: a message comes, a message goes, over whatever transport.
@@ -63,7 +62,7 @@ public final class Gateway implements AutoCloseable {
   private final ByteLimit queuedBytes;
   private final ByteLimit readingBytes;
   private final SyncMetrics metrics;
-  private volatile @Nullable SessionRelay relay;
+  private final SessionRelay relay;
   private volatile boolean isClosed;
 
   Gateway(
@@ -75,7 +74,9 @@ public final class Gateway implements AutoCloseable {
       SyncMetrics metrics,
       Pace pace,
       EdgeConfig config,
-      GatewayMemory memory) {
+      GatewayMemory memory,
+      PeerQuestions peers,
+      Executor executor) {
     this.node = node;
     this.limits = limits;
     this.metrics = metrics;
@@ -120,11 +121,8 @@ public final class Gateway implements AutoCloseable {
             node.rules());
     metrics.backlogsFrom(this::backlogs);
     metrics.loadFrom(() -> writes.pending() + (long) reads.pending(), sessions::bytes);
-  }
-
-  /** Lets this gateway and the others forward the messages of each other's sessions. */
-  void connect(PeerQuestions peers, Executor executor) {
-    relay =
+    // Last, because other gateways may forward messages at once.
+    this.relay =
         new SessionRelay(
             sessions.node(),
             peers,
@@ -159,8 +157,7 @@ public final class Gateway implements AutoCloseable {
 
   private boolean isRelayed(String session) {
     String home = Sessions.nodeOf(session);
-    SessionRelay through = relay;
-    return !home.equals(sessions.node()) && through != null && through.reaches(home);
+    return !home.equals(sessions.node()) && relay.reaches(home);
   }
 
   /** Opens a link on which only one device may speak, as the transport vouches for its name. */
@@ -178,9 +175,8 @@ public final class Gateway implements AutoCloseable {
   public CompletionStage<byte[]> answer(Optional<String> session, Principal who, byte[] message) {
     String home = session.map(Sessions::nodeOf).orElse(sessions.node());
     boolean isElsewhere = !home.equals(sessions.node());
-    SessionRelay through = relay;
-    if (isElsewhere && !isClosed && through != null && through.reaches(home)) {
-      return through.forward(home, session.orElseThrow(), who, message);
+    if (isElsewhere && !isClosed && relay.reaches(home)) {
+      return relay.forward(home, session.orElseThrow(), who, message);
     }
     Exchange exchange = exchange(session, who, open -> {});
     exchange.noSession = isElsewhere ? Sessions.ELSEWHERE : Sessions.UNKNOWN;
@@ -363,10 +359,7 @@ public final class Gateway implements AutoCloseable {
       roomAccess.review((user, id) -> true); // for max-lag, and for joins that raced with a loss
       roomAccess.retryDenied();
     }
-    SessionRelay through = relay;
-    if (through != null) {
-      through.expire();
-    }
+    relay.expire();
   }
 
   private List<SyncMetrics.Backlog> backlogs() {
@@ -400,9 +393,6 @@ public final class Gateway implements AutoCloseable {
   public void close() {
     isClosed = true;
     sessions.all().forEach(open -> open.end(STOPS));
-    SessionRelay through = relay;
-    if (through != null) {
-      through.close(FrameCodec.write(List.of(STOPS)));
-    }
+    relay.close(FrameCodec.write(List.of(STOPS)));
   }
 }

@@ -164,9 +164,9 @@ class LayeringTest {
             "Attendance",
             "FeedCommand",
             "LastRows",
-            "NodeWiring",
             "ProbeCommand",
-            "Retries");
+            "Retries",
+            "StartupWait");
     noClasses()
         .that()
         .haveNameNotMatching(".*\\.(" + pausing + ")(\\$.*)?")

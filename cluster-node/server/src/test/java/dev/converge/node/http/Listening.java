@@ -6,6 +6,7 @@ import dev.converge.node.config.AccessConfig.AuditLevel;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.metrics.HttpMetrics;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.Backlog;
 import io.opentelemetry.api.OpenTelemetry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -85,7 +86,7 @@ public final class Listening implements AutoCloseable {
             connections,
             new RequestSpans(OpenTelemetry.noop(), false),
             new AdmissionControl(system.settings().config(), backlog, metrics, millis::get),
-            Forwarding.NONE,
+            CallerLimits.of(MemoryBudget.of(system.settings().config()), system.executionContext()),
             limits.underWay());
   }
 

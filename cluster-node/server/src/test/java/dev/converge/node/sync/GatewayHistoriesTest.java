@@ -180,24 +180,23 @@ class GatewayHistoriesTest {
                     ? CompletableFuture.failedFuture(new ReadDeferredException())
                     : CompletableFuture.allOf();
       }
-      Gateway gateway =
-          new Gateway(
-              node.name(),
-              node,
-              List.of(new TagsType()),
-              Limits.DEFAULT,
-              NO_CONFLICTS,
-              metrics,
-              new Pace(
-                  Duration.ZERO,
-                  1 + random.nextInt(50),
-                  1 + random.nextInt(4),
-                  Duration.ofDays(1),
-                  Duration.ZERO),
-              EdgeConfig.DEFAULT,
-              new GatewayMemory(MemoryBudget.ofHeap()));
-      peers.connect(node.name(), gateway);
-      return gateway;
+      return new Gateway(
+          node.name(),
+          node,
+          List.of(new TagsType()),
+          Limits.DEFAULT,
+          NO_CONFLICTS,
+          metrics,
+          new Pace(
+              Duration.ZERO,
+              1 + random.nextInt(50),
+              1 + random.nextInt(4),
+              Duration.ofDays(1),
+              Duration.ZERO),
+          EdgeConfig.DEFAULT,
+          new GatewayMemory(MemoryBudget.ofHeap()),
+          peers.connect(node.name()),
+          Runnable::run);
     }
 
     private void want(SimulatedPhone phone) {

@@ -17,6 +17,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.TagsType.Tag;
+import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -52,7 +53,9 @@ class PartitionedGatewayTest {
           new SyncMetrics(new PrometheusRegistry()),
           new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
           EdgeConfig.DEFAULT,
-          new GatewayMemory(MemoryBudget.ofHeap()));
+          new GatewayMemory(MemoryBudget.ofHeap()),
+          PeerQuestions.NONE,
+          Runnable::run);
   private final Caller phone = new Caller(() -> gateway);
 
   private void write(String... ids) {

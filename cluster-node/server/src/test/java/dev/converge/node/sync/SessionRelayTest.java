@@ -39,8 +39,8 @@ class SessionRelayTest {
   }
 
   private SimulatedGateway server(String name) {
-    SimulatedGateway server = new SimulatedGateway(new SimulatedNode(name, () -> 1_000_000, nodes));
-    links.connect(name, server.gateway);
+    SimulatedGateway server =
+        new SimulatedGateway(new SimulatedNode(name, () -> 1_000_000, nodes), links.connect(name));
     return server;
   }
 

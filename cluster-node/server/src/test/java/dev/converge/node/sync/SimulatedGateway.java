@@ -6,6 +6,7 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.TagsType.Tag;
+import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.memory.MemoryBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
@@ -36,10 +37,16 @@ public final class SimulatedGateway {
 
   /** Starts a gateway that waits for nothing that the node lacks. */
   SimulatedGateway(SimulatedNode node) {
+    this(node, PeerQuestions.NONE);
+  }
+
+  SimulatedGateway(SimulatedNode node, PeerQuestions peers) {
     this(
         node,
         MemoryBudget.ofHeap(),
-        new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO));
+        new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
+        EdgeConfig.DEFAULT,
+        peers);
   }
 
   SimulatedGateway(EdgeConfig config) {
@@ -47,14 +54,16 @@ public final class SimulatedGateway {
         new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>()),
         MemoryBudget.ofHeap(),
         Pace.USUAL,
-        config);
+        config,
+        PeerQuestions.NONE);
   }
 
   private SimulatedGateway(SimulatedNode node, MemoryBudget budget, Pace pace) {
-    this(node, budget, pace, EdgeConfig.DEFAULT);
+    this(node, budget, pace, EdgeConfig.DEFAULT, PeerQuestions.NONE);
   }
 
-  private SimulatedGateway(SimulatedNode node, MemoryBudget budget, Pace pace, EdgeConfig config) {
+  private SimulatedGateway(
+      SimulatedNode node, MemoryBudget budget, Pace pace, EdgeConfig config, PeerQuestions peers) {
     this.node = node;
     gateway =
         new Gateway(
@@ -66,7 +75,9 @@ public final class SimulatedGateway {
             new SyncMetrics(new PrometheusRegistry()),
             pace,
             config,
-            new GatewayMemory(budget));
+            new GatewayMemory(budget),
+            peers,
+            Runnable::run);
   }
 
   /** Changes an entity. */

@@ -22,31 +22,29 @@ final class SimulatedLinks {
   private final Set<String> nodes = new TreeSet<>();
   private final Map<List<String>, PeerQuestions.Answerer> answerers = new HashMap<>();
 
-  void connect(String node, Gateway gateway) {
+  PeerQuestions connect(String node) {
     nodes.add(node);
-    gateway.connect(
-        new PeerQuestions() {
-          @Override
-          public Set<String> peers() {
-            return isPartitioned.getAsBoolean() ? Set.of() : nodes;
-          }
+    return new PeerQuestions() {
+      @Override
+      public Set<String> peers() {
+        return isPartitioned.getAsBoolean() ? Set.of() : nodes;
+      }
 
-          @Override
-          public CompletionStage<byte[]> ask(
-              String peer, String topic, byte[] question, Duration limit) {
-            Answerer answerer = answerers.get(List.of(peer, topic));
-            if (answerer == null) {
-              return CompletableFuture.failedFuture(new PeerException(peer + " does not answer"));
-            }
-            open++;
-            return answerer.answer(question).whenComplete((answer, error) -> open--);
-          }
+      @Override
+      public CompletionStage<byte[]> ask(
+          String peer, String topic, byte[] question, Duration limit) {
+        Answerer answerer = answerers.get(List.of(peer, topic));
+        if (answerer == null) {
+          return CompletableFuture.failedFuture(new PeerException(peer + " does not answer"));
+        }
+        open++;
+        return answerer.answer(question).whenComplete((answer, error) -> open--);
+      }
 
-          @Override
-          public void answer(String topic, Answerer answerer) {
-            answerers.put(List.of(node, topic), answerer);
-          }
-        },
-        Runnable::run);
+      @Override
+      public void answer(String topic, Answerer answerer) {
+        answerers.put(List.of(node, topic), answerer);
+      }
+    };
   }
 }

@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalDatabase.class);
 
-  private volatile LongSupplier wallMillis = System::currentTimeMillis;
+  private final LongSupplier wallMillis;
   private final JournalGroup group;
   private final boolean ownsGroup;
   private final JournalConnections connections;
@@ -89,6 +89,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     WriteAccess writing = connections.writing();
     UpkeepThreads threads = group.threads();
     this.group = group;
+    this.wallMillis = group.wallMillis();
     this.ownsGroup = ownsGroup;
     this.connections = connections;
     this.ended = connections.ownership().ended();
@@ -187,11 +188,6 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   /** Returns the group, which other databases of the same partition may share. */
   public JournalGroup group() {
     return group;
-  }
-
-  /** Sets the clock that dates checkpoints; the default is the system clock. */
-  public void useClock(LongSupplier millis) {
-    wallMillis = millis;
   }
 
   /**

@@ -24,6 +24,7 @@ public final class JournalGroup implements AutoCloseable {
   private final int partitions;
   private final Claims claims;
   private final LongSupplier nanos;
+  private final LongSupplier wallMillis;
   private final UpkeepThreads threads = new UpkeepThreads();
   private final Committers ofFiles = new Committers(null);
 
@@ -34,7 +35,16 @@ public final class JournalGroup implements AutoCloseable {
 
   /** Creates a group for the journals of a node with this layout. */
   public JournalGroup(PartitionLayout layout) {
-    this(layout, (journal, connection) -> {}, System::nanoTime);
+    this(layout, System::currentTimeMillis);
+  }
+
+  /** Creates a group whose journals date their checkpoints by {@code wallMillis}. */
+  public JournalGroup(PartitionLayout layout, LongSupplier wallMillis) {
+    this(
+        layout,
+        new Claims((journal, connection) -> {}, /* isExclusive= */ true),
+        System::nanoTime,
+        wallMillis);
   }
 
   /**
@@ -43,22 +53,30 @@ public final class JournalGroup implements AutoCloseable {
    * @param nanos the monotonic clock by which pauses of the process are detected
    */
   JournalGroup(PartitionLayout layout, JournalLease lease, LongSupplier nanos) {
-    this(layout, new Claims(lease, /* isExclusive= */ true), nanos);
+    this(layout, new Claims(lease, /* isExclusive= */ true), nanos, System::currentTimeMillis);
   }
 
-  private JournalGroup(PartitionLayout layout, Claims claims, LongSupplier nanos) {
+  private JournalGroup(
+      PartitionLayout layout, Claims claims, LongSupplier nanos, LongSupplier wallMillis) {
     this.partitions = layout.count();
     this.claims = claims;
     this.nanos = nanos;
+    this.wallMillis = wallMillis;
   }
 
   /** Returns the group of a worker, which takes back any journal whose lease it holds. */
-  public static JournalGroup leased(PartitionLayout layout, JournalLease lease) {
-    return new JournalGroup(layout, new Claims(lease, /* isExclusive= */ false), System::nanoTime);
+  public static JournalGroup leased(
+      PartitionLayout layout, JournalLease lease, LongSupplier wallMillis) {
+    return new JournalGroup(
+        layout, new Claims(lease, /* isExclusive= */ false), System::nanoTime, wallMillis);
   }
 
   int partitions() {
     return partitions;
+  }
+
+  LongSupplier wallMillis() {
+    return wallMillis;
   }
 
   Claims claims() {

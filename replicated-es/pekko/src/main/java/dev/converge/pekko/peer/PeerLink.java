@@ -76,8 +76,8 @@ public final class PeerLink implements LinkSide, AutoCloseable {
   /** The requests to peers that have no response yet. */
   private final Set<CompletableFuture<byte[]>> asked = ConcurrentHashMap.newKeySet();
 
-  private WriteTraces traces = WriteTraces.OFF;
-  private RowTraces rowTraces;
+  private final WriteTraces traces;
+  private final RowTraces rowTraces;
   private volatile boolean closed;
   private volatile Map<String, PeerStatus> status = Map.of();
   private volatile Map<String, Long> clockOffsets = Map.of();
@@ -114,7 +114,8 @@ public final class PeerLink implements LinkSide, AutoCloseable {
         random,
         monotonicMillis,
         wallMillis,
-        new LinkGroup(1));
+        new LinkGroup(1),
+        WriteTraces.OFF);
   }
 
   /** Creates a partition's link, which shares the limits of its settings with its group. */
@@ -129,7 +130,8 @@ public final class PeerLink implements LinkSide, AutoCloseable {
       RandomGenerator random,
       LongSupplier monotonicMillis,
       LongSupplier wallMillis,
-      LinkGroup group) {
+      LinkGroup group,
+      WriteTraces traces) {
     LinkSettings settings = group.settingsOfOne(nodeSettings);
     this.log = log;
     this.monotonicMillis = monotonicMillis;
@@ -140,6 +142,7 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     this.share = group.share(settings.limits());
     this.ticks = new TickSchedule(loop, settings.timing(), this::tick);
     this.session = random.nextLong() | 1;
+    this.traces = traces;
     this.rowTraces = new RowTraces(log, traces);
     this.frames = new Frames(settings.limits().frameBytes(), session);
     this.machine =
@@ -151,10 +154,9 @@ public final class PeerLink implements LinkSide, AutoCloseable {
     }
   }
 
-  /** Follows writes by these spans; to be called before {@link #start}. */
-  public void follow(WriteTraces spans) {
-    traces = spans;
-    rowTraces = new RowTraces(log, spans);
+  /** Returns the tracer of writes, which the replica's entities must use too. */
+  public WriteTraces traces() {
+    return traces;
   }
 
   /** Begins to listen, and to greet the peers. */

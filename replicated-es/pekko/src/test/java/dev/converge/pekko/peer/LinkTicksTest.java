@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.trace.WriteTraces;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -83,7 +84,8 @@ class LinkTicksTest {
               new SplittableRandom(name.hashCode()),
               () -> loop.millis,
               () -> loop.millis,
-              links);
+              links,
+              WriteTraces.OFF);
       link.start();
     }
   }

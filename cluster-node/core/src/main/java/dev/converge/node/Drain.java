@@ -10,31 +10,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The steps before a node stops, during which it serves normally: clients move elsewhere and peers
+ * Drains a node before it stops. It serves normally while clients move to other nodes and peers
  * receive its writes.
  *
- * @param time for balancers to notice; in the second half of it streams are ended, one by one
- * @param http has said already that it is not ready
- * @param rows what others are to have
+ * @param time for load balancers to notice; streams are ended one by one in its second half
+ * @param http already reports that the node is not ready
+ * @param rows the writes that peers have not confirmed
  */
-record Departure(Duration time, Optional<HttpApi> http, LastRows rows) {
+record Drain(Duration time, Optional<HttpApi> http, LastRows rows) {
   /**
    * Blocks until the node may stop.
    *
-   * @param trouble completes if the node cannot go on, and has no time to lose
+   * @param ended completes if the node cannot continue, which cuts the drain short
    */
-  void await(Future<?> trouble) throws InterruptedException {
+  void await(Future<?> ended) throws InterruptedException {
     http.ifPresent(HttpApi::leave);
     Duration half = time.dividedBy(2);
     try {
-      trouble.get(half.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException stillWell) {
+      ended.get(half.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException stillRunning) {
       if (http.isPresent()) {
         http.get().moveStreams(half);
       }
       rows.await();
     } catch (ExecutionException | CancellationException e) {
-      // Trouble as well.
+      // The node has ended as well.
     }
   }
 }

@@ -1,0 +1,95 @@
+package dev.converge.node;
+
+import dev.converge.node.backup.NodeBackup;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.http.HttpApi;
+import dev.converge.node.http.RouteGroup;
+import dev.converge.node.http.admin.AdminApi;
+import dev.converge.node.http.edge.EdgeApi;
+import dev.converge.node.http.entity.EntityApi;
+import dev.converge.node.http.files.FileApi;
+import dev.converge.node.http.store.StoreApi;
+import dev.converge.node.http.stream.StreamApi;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.metrics.NodeMetrics;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.store.NodeStore;
+import dev.converge.node.sync.Edge;
+import dev.converge.node.sync.MqttProvider;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.Partitions;
+import io.opentelemetry.api.OpenTelemetry;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The HTTP API of a node, and the gateway for devices, which authenticates with it. */
+record HttpWiring(HttpApi api, Optional<Edge> edge) {
+
+  /** Starts to listen; {@code leave} begins an orderly stop. */
+  static HttpWiring start(
+      NodeSetup setup,
+      StorageWiring storage,
+      TypeWiring types,
+      ReplicationWiring replication,
+      ServiceWiring services,
+      OpenTelemetry telemetry,
+      Runnable leave,
+      Lifetime life) {
+    NodeConfig config = setup.config();
+    Partitions partitions = storage.partitions();
+    Entities entities = replication.entities();
+    NodeStore store = services.store();
+    NodeMetrics metrics = services.metrics();
+    EdgeWiring devices = EdgeWiring.start(setup, storage, types, entities, services, life);
+    NodeBackup backup =
+        new NodeBackup(
+            config.name(), partitions, store::export, services.files(), setup.wallMillis());
+    List<RouteGroup> routes =
+        List.of(
+            new EntityApi(entities, partitions, services.indexes()),
+            new FileApi(services.files()),
+            new StoreApi(store.data()),
+            new StreamApi(entities, store.data()),
+            new AdminApi(
+                services.cluster(),
+                partitions,
+                entities.names(),
+                backup,
+                metrics,
+                services.health(),
+                leave),
+            new EdgeApi(devices.edge(), replication.readings(), metrics.sync()));
+    HttpApi api =
+        HttpApi.start(
+            storage.system(),
+            config,
+            types.hosted(),
+            entities,
+            devices.groups(),
+            metrics.http(),
+            telemetry,
+            routes);
+    life.add("HTTP", () -> StartedParts.await(api.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
+    return new HttpWiring(api, devices.edge());
+  }
+
+  /** Connects the gateway to its MQTT broker, if it has one. */
+  void connectMqtt(NodeSetup setup, ActorSystem<Void> system, SyncMetrics metrics, Lifetime life)
+      throws StartupException {
+    if (edge.isPresent() && setup.config().edge().mqtt().isPresent()) {
+      MqttProvider.Connection mqtt =
+          MqttProvider.load()
+              .connect(
+                  setup.name(),
+                  setup.config().edge(),
+                  system.settings().config(),
+                  edge.get().gateway(),
+                  api::authenticate,
+                  metrics,
+                  system.executionContext(),
+                  life.ended());
+      life.add("MQTT", mqtt::close);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package dev.converge.node;
+
+import dev.converge.node.config.TimerSettings;
+import dev.converge.node.index.IndexService;
+import dev.converge.node.metrics.NodeMetrics;
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.timer.Timers;
+import dev.converge.pekko.Partitions;
+
+/** The start of a node's indexes, and of the timers that are stored in them. */
+final class IndexWiring {
+  private IndexWiring() {}
+
+  static IndexService start(
+      NodeSetup setup,
+      StorageWiring storage,
+      TypeWiring types,
+      NodeMetrics metrics,
+      Lifetime life) {
+    Partitions partitions = storage.partitions();
+    IndexService indexes =
+        new IndexService(
+            types.indexes(),
+            partitions,
+            id -> NodeStorage.localDir(setup.config(), id),
+            storage.shared().budget(),
+            life.ended());
+    life.add("indexes", indexes::close);
+    metrics.addIndexes(indexes);
+    if (!types.timers().isEmpty()) {
+      Timers firing =
+          new Timers(
+              types.timers(),
+              indexes,
+              TimerSettings.from(setup.raw()),
+              metrics.registerTimers(),
+              setup.wallMillis(),
+              life.ended());
+      life.add("timers", firing::close);
+      firing.start(partitions);
+    }
+    return indexes;
+  }
+}

@@ -1,0 +1,93 @@
+package dev.converge.node;
+
+import dev.converge.node.cluster.LinkAddresses;
+import dev.converge.node.cluster.ReleaseWatch;
+import dev.converge.node.config.NetworkConfig;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.connection.ConnectionSettings;
+import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.connection.Secret;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The connections to a node's peers, and the replicas of its partitions with their entities.
+ *
+ * @param secret authenticates the nodes of the cluster to each other
+ * @param clock the store's clock, which a single partition shares
+ * @param readings archives telemetry before it is compacted, so it starts before the partitions
+ */
+record ReplicationWiring(
+    PeerConnections connections,
+    Secret secret,
+    NodeClock clock,
+    Entities entities,
+    Optional<TelemetryService> readings) {
+
+  /** Starts the replicas. A worker's start later, as their partitions are assigned. */
+  static ReplicationWiring start(
+      NodeSetup setup,
+      NetworkConfig network,
+      StorageWiring storage,
+      TypeWiring types,
+      Lifetime life)
+      throws StartupException {
+    LocalPartitions partitions = storage.partitions();
+    NodeClock clock = new NodeClock(setup.wallMillis());
+    ConnectionSettings link = LinkAddresses.settings(setup.config(), network, setup.raw());
+    PeerConnections connections =
+        LinkWiring.connect(setup, storage.system(), partitions, link, life.parts());
+    Optional<Entities> routed = routed(setup, storage, types.all());
+    if (routed.isPresent()) {
+      Entities all = routed.get();
+      storage.shared().entities().routeBy(all::get, partitions.layout());
+      life.add("entity routing", () -> StartedParts.await(all.stop()));
+    }
+    Optional<TelemetryService> readings =
+        FileWiring.startReadings(setup, partitions, types.hosted(), life);
+    // The wall clock may have been set back since the last run.
+    partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
+    partitions.onOpen(ReleaseWatch::start);
+    life.add("partitions", partitions::stop);
+    partitions.start(
+        new HostContext(
+            setup,
+            storage.system(),
+            connections,
+            storage.shared(),
+            types.all(),
+            storage.documents(),
+            clock,
+            (key, position) -> readings.map(it -> it.release(key, position)).orElse(true)));
+    Entities entities = routed.orElseGet(() -> partitions.get(0).entities());
+    return new ReplicationWiring(connections, link.secret(), clock, entities, readings);
+  }
+
+  /** Returns the entities of all partitions; empty if a single local one has them all. */
+  private static Optional<Entities> routed(
+      NodeSetup setup, StorageWiring storage, List<EntityType<?, ?, ?>> types)
+      throws StartupException {
+    Partitions partitions = storage.partitions();
+    if (partitions.region().isEmpty()) {
+      return partitions.layout().isPartitioned()
+          ? Optional.of(Entities.across(partitions, types))
+          : Optional.empty();
+    }
+    try {
+      return Optional.of(
+          Entities.ofRegion(
+              partitions,
+              types,
+              setup.config().entities().askTimeout(),
+              setup.wallMillis(),
+              storage.executor()));
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(setup.config().name() + " cannot start: " + e.getMessage(), e);
+    }
+  }
+}

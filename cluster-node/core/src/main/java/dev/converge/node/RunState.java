@@ -1,0 +1,24 @@
+package dev.converge.node;
+
+import dev.converge.node.health.Cause;
+import java.util.Optional;
+
+/** Whether a node is starting, running or draining. Only {@link ConvergeNode} changes it. */
+final class RunState {
+  /** From the end of the start until the node stops or fails. */
+  volatile boolean isRunning;
+
+  /** Tells an orderly stop from a failure or a restart. */
+  volatile boolean isLeaving;
+
+  /** An operator may ask for a drain while the node is still starting. */
+  volatile boolean isAskedToLeave;
+
+  /** Returns the cause to report while the node starts or drains. */
+  Optional<Cause> transition() {
+    if (isAskedToLeave || isLeaving) {
+      return Optional.of(Cause.DRAINING);
+    }
+    return isRunning ? Optional.empty() : Optional.of(Cause.STARTING);
+  }
+}

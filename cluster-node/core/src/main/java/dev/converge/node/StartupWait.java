@@ -1,0 +1,121 @@
+package dev.converge.node;
+
+import dev.converge.node.cluster.ClusterRuntime;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.connection.LayoutMismatch;
+import dev.converge.pekko.connection.PeerConnections;
+import dev.converge.pekko.threads.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Holds up the start of a node for a few seconds, so that a started node accepts writes. */
+final class StartupWait {
+  private static final Duration WRITE_GRACE = Duration.ofSeconds(4);
+  private static final Duration JOIN_GRACE = Duration.ofSeconds(15);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private final NodeConfig config;
+  private final LocalPartitions partitions;
+  private final PeerConnections connections;
+  private final ClusterRuntime cluster;
+  private final AccessRules rules;
+  private final Scheduler scheduler;
+
+  StartupWait(
+      NodeConfig config,
+      LocalPartitions partitions,
+      PeerConnections connections,
+      ClusterRuntime cluster,
+      AccessRules rules,
+      Scheduler scheduler) {
+    this.config = config;
+    this.partitions = partitions;
+    this.connections = connections;
+    this.cluster = cluster;
+    this.rules = rules;
+    this.scheduler = scheduler;
+  }
+
+  /**
+   * Waits until writes are accepted, since a new database first asks the peers whether they expect
+   * it. A node that has to join takes longer, and reports that. A peer with another layout shows
+   * itself during the same wait.
+   */
+  void awaitWrites() {
+    await(
+        WRITE_GRACE,
+        () ->
+            !refusesWrites()
+                && !isForming(config, partitions, connections)
+                && !(config.peers().isEmpty() && rules.isLagging()));
+  }
+
+  /** Waits until a worker has joined its region or has failed. */
+  void awaitJoin(BooleanSupplier isSettled) {
+    await(JOIN_GRACE, isSettled);
+  }
+
+  private void await(Duration limit, BooleanSupplier condition) {
+    long end = scheduler.nanoTime() + limit.toNanos();
+    while (!condition.getAsBoolean()
+        && cluster.mismatchThatPreventsStartup().isEmpty()
+        && end - scheduler.nanoTime() > 0) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  void requireSameLayout() throws StartupException {
+    Optional<LayoutMismatch> mismatch = cluster.mismatchThatPreventsStartup();
+    if (mismatch.isPresent()) {
+      throw new StartupException(config.name() + " cannot start: " + mismatch.get().message());
+    }
+  }
+
+  private boolean refusesWrites() {
+    // Asked before and after, because a partition can open or close in between.
+    return partitions.isRestarting()
+        || partitions.open().stream().anyMatch(it -> it.replicas().membershipRefusal() != null)
+        || partitions.isRestarting();
+  }
+
+  /**
+   * Gives several partitions time to continue as new incarnations after a machine crash. Those that
+   * take longer do so while the node serves.
+   */
+  void awaitSuccessors(Duration limit) {
+    boolean wasRestarting = partitions.isRestarting();
+    List<CompletableFuture<Boolean>> checks =
+        partitions.open().stream()
+            .map(partition -> partition.replicas().succeeded().toCompletableFuture())
+            .map(check -> check.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS))
+            .toList();
+    if (checks.stream().map(CompletableFuture::join).toList().contains(true)
+        || wasRestarting
+        || partitions.isRestarting()) {
+      awaitWrites();
+    }
+  }
+
+  /**
+   * Returns whether a new cluster is about to reach its format version. Events that are written
+   * earlier record neither their author nor the hash of their command.
+   */
+  static boolean isForming(NodeConfig config, Partitions partitions, PeerConnections connections) {
+    return partitions.open().stream()
+        .map(Partition::replicas)
+        .anyMatch(
+            replicas ->
+                replicas.set() == null
+                    ? config.peers().stream().allMatch(peer -> connections.isUp(peer.name()))
+                    : replicas.isLevelRising());
+  }
+}

@@ -1,0 +1,179 @@
+package dev.converge.node;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.NetworkConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.DocumentSettings;
+import dev.converge.node.lifecycle.PekkoManifests;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.region.PartitionLeases;
+import dev.converge.node.region.RegionMember;
+import dev.converge.node.region.RegionProvider;
+import dev.converge.node.storage.Incarnations;
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.storage.RegionDatabases;
+import dev.converge.node.storage.RestoreMark;
+import dev.converge.node.storage.StoredLayout;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.ReplicaHome;
+import dev.converge.pekko.SharedResources;
+import dev.converge.pekko.journal.JournalBinding;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.threads.Scheduler;
+import dev.converge.pekko.trace.WriteTraces;
+import io.opentelemetry.api.OpenTelemetry;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The journals of a node's partitions, and the threads and the actor system that use them. No
+ * partition is open yet.
+ *
+ * @param worker present if the node is a worker of a region
+ */
+@SuppressWarnings("deprecation") // the wiring is deprecated for applications only
+record StorageWiring(
+    SharedResources shared,
+    Incarnations incarnations,
+    DocumentSettings documents,
+    LocalPartitions partitions,
+    ActorSystem<Void> system,
+    Optional<WorkerWiring> worker) {
+  private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
+
+  /** Opens the journals of a node that hosts all its partitions. */
+  static StorageWiring ofNode(
+      NodeSetup setup, PartitionLayout layout, OpenTelemetry telemetry, Lifetime life)
+      throws StartupException {
+    StoredLayout.require(setup.config(), layout);
+    SharedResources shared = startShared(setup, layout, Optional.empty(), telemetry, life);
+    RestoreMark.requireAbsent(setup.config(), layout, shared.journals());
+    Journals journals = new Journals(setup, shared.journals());
+    LocalPartitions partitions =
+        new LocalPartitions(setup.name(), layout, journals::open, life.over(), life.ended());
+    life.add("database", partitions::close);
+    ActorSystem<Void> system =
+        startSystem(setup, Entities.config(partitions.openJournals().get(0)));
+    if (layout.isPartitioned()) {
+      RootJournal root = new RootJournal(setup, shared.journals(), life.over(), life.ended());
+      life.add("root journal", root::close);
+      root.serve(JournalBinding.of(system.classicSystem()));
+    }
+    life.add("node system", () -> terminate(system));
+    return new StorageWiring(
+        shared,
+        journals.incarnations(),
+        journals.documents(),
+        partitions,
+        system,
+        Optional.empty());
+  }
+
+  /** Prepares a worker, which opens a journal when the region assigns its partition. */
+  static StorageWiring ofWorker(
+      NodeSetup setup,
+      NetworkConfig network,
+      PartitionLayout layout,
+      OpenTelemetry telemetry,
+      Lifetime life)
+      throws StartupException {
+    RegionProvider provider = RegionProvider.load();
+    Config remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
+    LeaseWiring leasing = LeaseWiring.start(setup, layout, life);
+    Config journal = provider.actorJournal(RegionDatabases.first(setup.config()));
+    SharedResources shared =
+        startShared(setup, layout, Optional.of(leasing.leases()), telemetry, life);
+    Journals journals = new Journals(setup, shared.journals());
+    WorkerPartitions partitions = leasing.createPartitions(journals::open, shared.journals(), life);
+    life.add("database", partitions::close);
+    ActorSystem<Void> system = startSystem(setup, journal);
+    life.add("node system", () -> terminate(system));
+    RegionMember member =
+        leasing.createMember(provider, partitions, Scheduler.on(system.executionContext()), life);
+    boolean runsPlugins = setup.runsActorPlugins() && network.startsActors();
+    WorkerWiring worker = new WorkerWiring(setup, member, remoting, journal, runsPlugins);
+    return new StorageWiring(
+        shared,
+        journals.incarnations(),
+        journals.documents(),
+        partitions,
+        system,
+        Optional.of(worker));
+  }
+
+  /** Returns the actor system's threads, for short tasks. */
+  Executor executor() {
+    return system.executionContext();
+  }
+
+  private static SharedResources startShared(
+      NodeSetup setup,
+      PartitionLayout layout,
+      Optional<PartitionLeases> leases,
+      OpenTelemetry telemetry,
+      Lifetime life) {
+    NodeConfig config = setup.config();
+    SharedResources shared =
+        new SharedResources(
+            layout,
+            MemoryBudget.of(setup.raw().withFallback(ConfigFactory.load())),
+            leases,
+            setup.wallMillis(),
+            () -> new WriteTraces(telemetry, config.name(), config.tracing().showsIds()),
+            life.ended());
+    life.add("shared resources", shared::close);
+    return shared;
+  }
+
+  /** Starts the actor system; {@code journal} has the settings of its persistence plugins. */
+  private static ActorSystem<Void> startSystem(NodeSetup setup, Config journal) {
+    return ActorSystem.create(
+        Behaviors.empty(),
+        "node",
+        BootstrapSetup.create(ActorSettings.ofNode(setup.config(), setup.raw(), journal))
+            .withClassloader(PekkoManifests.only()));
+  }
+
+  private static void terminate(ActorSystem<Void> system)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    system.terminate();
+    StartedParts.await(system.getWhenTerminated());
+  }
+
+  private record Journals(
+      NodeConfig config,
+      JournalGroup group,
+      Incarnations incarnations,
+      DocumentSettings documents) {
+    Journals(NodeSetup setup, JournalGroup group) {
+      this(
+          setup.config(),
+          group,
+          new Incarnations(setup.wallMillis()),
+          new DocumentSettings(setup.config().documents()));
+    }
+
+    ReplicaHome open(PartitionId id) {
+      ReplicaHome home = NodeStorage.open(config, id, incarnations, group);
+      try {
+        documents.read(home.database());
+      } catch (RuntimeException e) {
+        home.close();
+        throw e;
+      }
+      LOG.info("{} is starting as replica {}", config.name(), home.database().self());
+      return home;
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.converge.node;
+
+import dev.converge.node.config.AccessSettings;
+import dev.converge.node.config.IndexSettings;
+import dev.converge.node.config.InvalidConfigException;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.CrdtTypes;
+import dev.converge.node.entity.DocumentSettings;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.entity.Plugins;
+import dev.converge.node.entity.ReadyMadeTypes;
+import dev.converge.node.index.IndexDefinition;
+import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRulesProvider;
+import dev.converge.node.sync.DeviceRegistry;
+import dev.converge.node.telemetry.TelemetryService;
+import dev.converge.node.timer.TimerIndexes;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.ThreadScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * The entity types of a node, with their indexes, timers and access rules.
+ *
+ * @param plugins loads the classes of plugins
+ * @param all includes the types in {@code hosted}
+ * @param hosted the types that HTTP clients and devices may use
+ * @param indexes includes those of the timers
+ */
+record TypeWiring(
+    ClassLoader plugins,
+    List<EntityType<?, ?, ?>> all,
+    List<HostedType<?, ?, ?>> hosted,
+    List<IndexDefinition> indexes,
+    TimerIndexes timers,
+    AccessRules rules) {
+
+  /** Loads the types and validates what the configuration declares for them. */
+  static TypeWiring start(
+      NodeSetup setup, DocumentSettings documents, Partitions partitions, Lifetime life)
+      throws StartupException {
+    NodeConfig config = setup.config();
+    ClassLoader plugins = Plugins.in(config.entities().plugins());
+    List<HostedType<?, ?, ?>> served =
+        new ArrayList<>(documents.applyTo(ReadyMadeTypes.with(config.documents(), plugins)));
+    served.addAll(setup.servedTypes());
+    TelemetryService.addType(served, setup.ownTypes());
+    List<HostedType<?, ?, ?>> hosted =
+        CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
+    AccessRules rules =
+        setup.hasHttp() ? startRules(setup, hosted, partitions, life) : AccessRules.NONE;
+    List<EntityType<?, ?, ?>> all = new ArrayList<>(setup.ownTypes());
+    hosted.forEach(type -> all.add(type.type()));
+    all.add(DeviceRegistry.TYPE);
+    List<IndexDefinition> indexes =
+        new ArrayList<>(
+            IndexDefinition.declared(IndexSettings.from(setup.raw(), config), all, hosted));
+    TimerIndexes timers = new TimerIndexes(all);
+    indexes.addAll(timers.definitions());
+    return new TypeWiring(
+        plugins, List.copyOf(all), List.copyOf(hosted), List.copyOf(indexes), timers, rules);
+  }
+
+  /** Compiles the rules and schemas, which only HTTP callers and devices are subject to. */
+  private static AccessRules startRules(
+      NodeSetup setup, List<HostedType<?, ?, ?>> hosted, Partitions partitions, Lifetime life)
+      throws StartupException {
+    NodeConfig config = setup.config();
+    try {
+      AccessSettings settings = AccessSettings.from(setup.raw(), config);
+      if (settings.isEmpty()) {
+        return AccessRules.NONE;
+      }
+      BooleanSupplier isLagging = () -> false;
+      if (!settings.rules().isEmpty() && settings.maxLag().isPresent()) {
+        isLagging = watchLag(partitions, settings.maxLag().get(), setup.wallMillis(), life);
+      }
+      return AccessRulesProvider.load(settings)
+          .compile(settings, config.documents(), hosted, isLagging);
+    } catch (InvalidConfigException e) {
+      throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
+    }
+  }
+
+  private static BooleanSupplier watchLag(
+      Partitions partitions, Duration maxLag, LongSupplier wallMillis, Lifetime life) {
+    ThreadScheduler thread = new ThreadScheduler("access-lag", 1, life.ended());
+    life.add("access lag", thread::shutdown);
+    Optional<Region> region = partitions.region();
+    return region.isPresent()
+        ? new WorkerLag(region.get(), partitions, maxLag, wallMillis, thread)::isLagging
+        : LagWatch.start(partitions, maxLag, thread)::isLagging;
+  }
+}
