@@ -19,6 +19,11 @@ public final class Keys {
     return key.substring(0, Math.max(0, key.indexOf(SEPARATOR)));
   }
 
+  /** Returns a key as messages show it: {@code type/id}. */
+  public static String shown(String key) {
+    return typeOf(key) + '/' + idOf(key);
+  }
+
   /** Returns the id in a key. */
   public static String idOf(String key) {
     return key.substring(key.indexOf(SEPARATOR) + 1);

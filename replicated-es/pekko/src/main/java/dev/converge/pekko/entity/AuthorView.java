@@ -38,6 +38,18 @@ final class AuthorView<S, E> {
   private final @Nullable AuthorPast<S, E> past;
 
   /**
+   * The context in which a command is decided.
+   *
+   * @param isStale whether the author has missed an event below the floor
+   * @param seen the events that the author had seen; null for all events here
+   * @param isCostly whether {@code seen} lists many dots or ends among released events
+   */
+  record Context(boolean isStale, @Nullable CausalContext seen, boolean isCostly) {
+    static final Context ALL = new Context(false, null, false);
+    static final Context STALE = new Context(true, null, false);
+  }
+
+  /**
    * Creates the view of an author.
    *
    * @param seen {origin → LSN} of the state that the author had read
@@ -80,38 +92,41 @@ final class AuthorView<S, E> {
   }
 
   /**
-   * Returns whether the author has missed an event below the floor. Other replicas may have
-   * compacted that event, so a write cannot be concurrent with it.
-   *
-   * @throws TailWantedException if events that have left memory are needed to tell
+   * Returns whether the author has missed an event below the floor that has left memory. Other
+   * replicas may have compacted that event, so a write cannot be concurrent with it.
    */
-  boolean isStale() {
+  private boolean missedReleased() {
     for (Map.Entry<ReplicaId, Long> last : memory.places().covered().entries().entrySet()) {
       if (seen.get(last.getKey()) < last.getValue()
           && last.getValue() <= floor.get(last.getKey())) {
         return true;
       }
     }
-    if (past == null) {
-      throw new TailWantedException(TailWanted.of(position()));
-    }
-    return past.isStale();
+    return false;
   }
 
   /**
-   * Returns the author's context. Returns null, which stands for everything here, if it is that or
-   * lacks an event that is below the floor, and if a command that ignores it would have to pay for
-   * it.
+   * Returns the context for the author's command.
+   *
+   * @param isUsed false if the command ignores its context. It is then never stale, loads no old
+   *     events, and gets no costly context
+   * @throws TailWantedException if events that have left memory are needed to tell
    */
-  @Nullable CausalContext context(boolean isUsed) {
-    if (past == null || isStale()) {
-      return null;
+  Context context(boolean isUsed) {
+    if (missedReleased() || (past != null && past.isStale())) {
+      return isUsed ? Context.STALE : Context.ALL;
+    }
+    if (past == null) {
+      if (isUsed) {
+        throw new TailWantedException(TailWanted.of(position()));
+      }
+      return Context.ALL;
     }
     CausalContext context = past.context();
     boolean isCostly = past.ownEvents() > MOST_OWN_EVENTS || !hasReleased(context);
     return context.vector().equals(memory.replica().vector()) || (isCostly && !isUsed)
-        ? null
-        : context;
+        ? Context.ALL
+        : new Context(false, context, isCostly);
   }
 
   private boolean hasReleased(CausalContext context) {

@@ -11,6 +11,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
 import dev.converge.pekko.PreconditionFailedException;
 import dev.converge.pekko.RequestReusedException;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.EventRecord;
 import io.opentelemetry.api.trace.Span;
 import java.util.ArrayList;
@@ -108,8 +109,7 @@ final class Batch<C, E, S> {
     }
     EventRecord record = erasure;
     if (record != null) {
-      RuntimeException why =
-          new EntityErasedException(EntityRuntime.shown(key), Erasure.of(record));
+      RuntimeException why = new EntityErasedException(Keys.shown(key), Erasure.of(record));
       answers.add(() -> work.answer().completeExceptionally(why));
     } else if (work instanceof EntityMsg.Run run) {
       write(run, () -> live.run((C) run.command(), run.request()));
@@ -117,7 +117,11 @@ final class Batch<C, E, S> {
       Choice<C> choice = (Choice<C>) decide.choice();
       write(decide, () -> live.decide(decide.conflict(), choice, decide.request()));
     } else if (work instanceof EntityMsg.Bring bring) {
-      write(bring, () -> live.bring(bring.former(), bring.name(), bring.seen(), bring.notLater()));
+      write(
+          bring,
+          () ->
+              EventRecovery.recover(
+                  live, bring.former(), bring.name(), bring.seen(), bring.notLater()));
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
     } else {
@@ -127,7 +131,7 @@ final class Batch<C, E, S> {
 
   private void erase(EntityMsg.Erase erase) {
     try {
-      EventRecord record = live.erase(erase.reason());
+      EventRecord record = EventCreator.erase(live, erase.reason());
       events.add(record);
       erasure = record;
       answers.add(() -> erase.answer().complete(record));
@@ -137,8 +141,8 @@ final class Batch<C, E, S> {
   }
 
   @SuppressWarnings({"unchecked", "rawtypes"}) // the typed EntityRef that asked casts it back
-  private void write(EntityMsg.Write write, Supplier<Decided<S>> decide) {
-    Decided<S> decided;
+  private void write(EntityMsg.Write write, Supplier<CommandResult<S>> decide) {
+    CommandResult<S> decided;
     try {
       decided = decide.get();
     } catch (TailWantedException e) {
@@ -156,7 +160,7 @@ final class Batch<C, E, S> {
       RuntimeException failure =
           e instanceof RuntimeException unchecked
               ? unchecked
-              : UserCode.failure("the command handler of " + EntityRuntime.shown(key), e);
+              : UserCode.failure("the command handler of " + Keys.shown(key), e);
       LOG.warn("the command handler of {} failed", key, failure);
       fail(write, failure);
       return;
@@ -168,7 +172,9 @@ final class Batch<C, E, S> {
       followed.put(decided.events().get(decided.events().size() - 1), span);
     }
     answers.add(
-        () -> ((CompletableFuture) write.answer()).complete(live.answer(decided, write.request())));
+        () ->
+            ((CompletableFuture) write.answer())
+                .complete(EntityResponses.afterCommit(live, decided, write.request())));
   }
 
   private void fail(EntityMsg.Write write, RuntimeException failure) {

@@ -1,16 +1,13 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.FoldException;
-import dev.converge.engine.fold.UserCode;
-import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.ReplicatedEntity;
-import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Erased;
@@ -18,7 +15,6 @@ import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +51,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private final String key;
   private final EntityHost host;
   private final EntityHandle slot;
+  private final ActorState state;
+  private final EntityAlarms alarms;
   private final Refolder<S, E> refolder;
   private final PostponedWork postponed = new PostponedWork();
   private final Publishing<S> publishing;
@@ -70,14 +68,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   /** The write in progress, or null. */
   private @Nullable Storing<C, E, S> storing;
 
-  /** The last reported failure of the fold; null if it succeeded. */
-  private @Nullable FoldException broken;
-
   /** The size limit of the next batch; see {@link #reload}. */
   private int batchLimit = Integer.MAX_VALUE;
-
-  /** The last reported answer to whether the entity has conflicts; null before the first report. */
-  private @Nullable Boolean conflicts;
 
   private boolean waitsForFrontier;
   private @Nullable Runnable minting;
@@ -85,57 +77,41 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   /** A batch being written, and whether the next command needs a fold of the journal. */
   private record Storing<C, E, S>(Batch<C, E, S> batch, boolean wantsFold) {}
 
-  private EntityActor(EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot) {
+  private EntityActor(
+      EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot, ActorState state) {
     this.entity = type.factory().apply(id);
     this.kind = EntityKind.of(type, entity);
     this.id = id;
     this.key = type.key(id);
     this.host = host;
     this.slot = slot;
-    slot.isWatched = type.escalates();
+    this.state = state;
+    this.alarms = new EntityAlarms(key, host);
+    state.isWatched = type.escalates();
     this.refolder =
         new Refolder<>(
             new EntityStorage<>(
                 key, kind, host.log(), host.checkpoints(), () -> !host.isRefolding(key)),
             host,
             slot);
-    this.publishing = new Publishing<>(slot, host);
+    this.publishing = new Publishing<>(key, state, host);
     this.checkpointing = new Checkpointing<>(key, kind, host);
     refolder.start(List.of(), true);
   }
 
   private EntityErasedException erased() {
-    return EntityRuntime.erased(host.log(), key);
+    return EntityErrors.erased(host.log(), key);
   }
 
-  /** Returns the actor of an entity; null if its type's code fails, see {@code slot.reason}. */
+  /** Returns the actor of an entity; null if its type's code fails, see {@code state.reason}. */
   static <C, E, S> Mailbox.@Nullable Actor create(
-      EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot) {
+      EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot, ActorState state) {
     try {
-      return new EntityActor<>(type, id, host, slot);
+      return new EntityActor<>(type, id, host, slot, state);
     } catch (Throwable e) {
-      slot.reason = codeFailed(slot.key, host, e);
+      state.reason = EntityAlarms.codeFailed(slot.key, host, e);
       return null;
     }
-  }
-
-  /**
-   * Raises the alarm for an entity that its type's code cannot load, and returns the caller's
-   * exception. It is one to retry: the request is not at fault, and another node may have other
-   * code.
-   */
-  private static RuntimeException codeFailed(String key, EntityHost host, Throwable thrown) {
-    RuntimeException failure =
-        UserCode.failure("its factory, emptyState, a codec or an upcaster", thrown);
-    String message =
-        EntityRuntime.shown(key)
-            + " cannot be loaded: "
-            + failure.getMessage()
-            + "; fix the code of its entity type";
-    if (host.failing(key, message)) {
-      LOG.error("{}", message, thrown);
-    }
-    return new EntityUnavailableException(message, failure);
   }
 
   @Override
@@ -160,7 +136,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       }
     } catch (Throwable e) {
       // An error of the type's code must not reach Pekko's dispatcher, which would end the JVM.
-      stop(codeFailed(key, host, e));
+      stop(EntityAlarms.codeFailed(key, host, e));
     }
     return !hasStopped;
   }
@@ -173,9 +149,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   @Override
   public void stopped() {
     endMinting();
-    slot.hasUnfoldedRows = !refolder.isIdle() || (live != null && live.memory().hasDeferred());
+    state.hasUnfoldedRows = !refolder.isIdle() || (live != null && live.memory().hasDeferred());
     refolder.cancel();
-    postponed.returnTo(slot);
+    postponed.returnTo(state);
     host.waitsForFrontier(slot, false);
   }
 
@@ -189,36 +165,17 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
             || failure instanceof EntityUnavailableException
             || failure instanceof JournalFold.TooLargeException
             || host.log().isErased(key);
-    stop(isStorage ? reason(failure) : codeFailed(key, host, failure));
+    stop(isStorage ? reason(failure) : EntityAlarms.codeFailed(key, host, failure));
   }
 
   private RuntimeException reason(Throwable failure) {
-    return host.log().isErased(key) ? erased() : unreadable(failure);
-  }
-
-  /** Maps a journal read failure to the caller's exception. */
-  static RuntimeException unreadable(Throwable failure) {
-    if (failure instanceof JournalFold.TooLargeException) {
-      return new EntityUnavailableException(String.valueOf(failure.getMessage()), failure);
-    }
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof IncompatibleDataException incompatible) {
-        return incompatible;
-      }
-    }
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof DamagedRowException || cause instanceof UnreadableException) {
-        return new EntityDamagedException(
-            cause.getMessage() + "; the entity is unavailable until it is repaired");
-      }
-    }
-    return new EntityUnavailableException("the journal failed: " + failure.getMessage(), failure);
+    return host.log().isErased(key) ? erased() : EntityErrors.unreadable(failure);
   }
 
   /** Ends this actor by its own decision; what is in the inbox is dealt with by the registry. */
   private void stop(@Nullable RuntimeException why) {
     stopping = true;
-    slot.reason = why;
+    state.reason = why;
     slot.tell(new EntityMsg.Stop());
   }
 
@@ -234,10 +191,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       live.replace(memory);
     }
     if (memory.missed() == null) {
-      tellFolded(memory);
+      alarms.loaded(memory);
     }
-    slot.changed = true;
-    postponed.returnTo(slot);
+    state.hasChanged = true;
+    postponed.returnTo(state);
     // At once: a frontier that came first would let go what a command was waiting for.
     onWork();
   }
@@ -252,7 +209,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
           live == null ? "all" : "some");
     }
     refolder.isLong(hasManyRows);
-    postponed.returnTo(slot);
+    postponed.returnTo(state);
     onWork();
   }
 
@@ -310,9 +267,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       return;
     }
     Frontier frontier = host.frontier();
-    List<EntityMsg.Work> batch = slot.takeWork();
+    List<EntityMsg.Work> batch = state.takeWork(slot.inbox);
     if (!takeRows(present) || reloadIfInexact(present)) {
-      slot.backlog = batch;
+      state.backlog = batch;
       return;
     }
     batch = postponed.admit(batch, present.memory(), !refolder.isIdle(), host::ownFloor);
@@ -320,7 +277,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     boolean wanted = false;
     int size = Math.min(batch.size(), batchLimit);
     if (size < batch.size()) {
-      slot.backlog = new ArrayList<>(batch.subList(size, batch.size()));
+      state.backlog = new ArrayList<>(batch.subList(size, batch.size()));
     }
     for (int i = 0; i < size && !wanted; i++) {
       EntityMsg.Work work = batch.get(i);
@@ -333,9 +290,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         return;
       }
       if (wanted) {
-        slot.backlog = new ArrayList<>(batch.subList(i, batch.size()));
+        state.backlog = new ArrayList<>(batch.subList(i, batch.size()));
       } else if (commit.isFull()) {
-        slot.backlog = new ArrayList<>(batch.subList(i + 1, batch.size()));
+        state.backlog = new ArrayList<>(batch.subList(i + 1, batch.size()));
         break;
       }
     }
@@ -345,7 +302,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       end(present, commit, frontier, wanted);
       return;
     }
-    slot.committing = batch.subList(0, batch.size() - slot.backlog.size());
+    state.committing = batch.subList(0, batch.size() - state.backlog.size());
     storing = new Storing<>(commit, wanted);
     // What comes meanwhile, its own rows first of all, is looked at when it is stored.
     slot.inbox.attended();
@@ -371,14 +328,14 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         postponed.arrived(work, present.memory());
         return false;
       }
-      if (work instanceof EntityMsg.Write write && present.tailIsGone(write.request())) {
+      if (work instanceof EntityMsg.Write write && present.decider().markStale(write.request())) {
         return deal(present, commit, work);
       }
       work.answer()
           .completeExceptionally(
               new EntityUnavailableException(
                   "the journal no longer contains the events of "
-                      + EntityRuntime.shown(key)
+                      + Keys.shown(key)
                       + " that are concurrent with this write",
                   null));
       return true;
@@ -394,7 +351,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
    */
   private void reload(List<EntityMsg.Work> batch, int limit) {
     endMinting();
-    slot.backlog = batch;
+    state.backlog = batch;
     batchLimit = limit;
     discard(List.of());
   }
@@ -410,19 +367,19 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       return;
     }
     if (failure != null) {
-      slot.fenced = failure instanceof FencedException;
-      slot.reason = reason(failure);
+      state.fenced = failure instanceof FencedException;
+      state.reason = reason(failure);
       hasStopped = true;
       return;
     }
-    slot.committing = List.of();
+    state.committing = List.of();
     Frontier after = host.frontier();
     // Own rows are in the inbox by now, with their places.
     takeRows(present);
     end(present, under.batch(), after, under.wantsFold());
     if (stopping) {
       onStop();
-    } else if (live == present && !slot.isOutdated) {
+    } else if (live == present && !slot.isOutdated.get()) {
       host.stateReader().stored(kind.type().name(), key, present.memory());
     }
   }
@@ -442,7 +399,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     // Before events that the answers speak of leave memory.
     commit.answer();
     if (present.memory().missed() != null) {
-      slot.backlog.addAll(0, commit.looking());
+      state.backlog.addAll(0, commit.looking());
       reloadIfInexact(present);
       return;
     }
@@ -450,8 +407,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       if (commit.hasLooks() || waitsForFrontier) {
         settle(present, frontier);
       } else {
-        slot.changed = true;
-        tellConflicts(present);
+        state.hasChanged = true;
+        alarms.reportConflicts(present, !refolder.isIdle());
       }
     }
     // After that, so that what is final is seen to be.
@@ -461,7 +418,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     refoldIfNeeded(present.memory(), wanted);
     if (!stopping
         && !refolder.isBlocking()
-        && (!slot.inbox.isEmpty() || slot.inbox.hasRows() || !slot.backlog.isEmpty())
+        && (!slot.inbox.isEmpty() || slot.inbox.hasRows() || !state.backlog.isEmpty())
         && slot.inbox.mustTell()) {
       slot.tell(new EntityMsg.WorkCame());
     }
@@ -477,56 +434,19 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       memory.trim(refolder.tailBytes());
       checkpointing.trimmed(memory);
     } catch (FoldException e) {
-      folded(e);
+      alarms.folded(e);
     }
-    slot.weighs(EntityHandle.BASE_BYTES + memory.bytes());
+    state.weighs(EntityMemory.BASE_BYTES + memory.bytes());
   }
 
   /** Requests prompt frontier updates while callers wait for finality. */
   private void watchFrontier() {
-    boolean waits = !slot.waiters.isEmpty() || !slot.feeds.isEmpty();
+    boolean waits = !state.waiters.isEmpty() || !state.feeds.isEmpty();
     if (waits != waitsForFrontier) {
       waitsForFrontier = waits;
-      slot.isWatched = waits || kind.type().escalates();
-      slot.isAwaited = waits;
+      state.isWatched = waits || kind.type().escalates();
+      state.isAwaited = waits;
       host.waitsForFrontier(slot, waits);
-    }
-  }
-
-  private void tellConflicts(LiveEntity<C, E, S> present) {
-    try {
-      // Listed in advance, so that conflicts of deferred events are not lost if the node stops.
-      boolean open =
-          present.hasConflicts()
-              || (kind.type().escalates() && !refolder.isIdle() && present.memory().hasDeferred());
-      if (conflicts == null || open != conflicts) {
-        conflicts = open;
-        host.conflicts(key, open);
-      }
-      folded(null);
-    } catch (FoldException e) {
-      folded(e);
-    }
-  }
-
-  /** Reports the result of a load, which replaces any alarm from an earlier one. */
-  private void tellFolded(EntityMemory<S, E> memory) {
-    try {
-      var unused = memory.replica().state();
-      broken = null;
-      host.failing(key, null);
-    } catch (FoldException e) {
-      folded(e);
-    }
-  }
-
-  /** Raises or clears the alarm for a fold that fails. */
-  private void folded(@Nullable FoldException failure) {
-    if (!Objects.equals(failure, broken)) {
-      broken = failure;
-      if (host.failing(key, failure == null ? null : String.valueOf(failure.getMessage()))) {
-        LOG.error("{} cannot be folded", key, failure);
-      }
     }
   }
 
@@ -591,7 +511,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
    * @param frontier read before those rows were taken
    */
   private void settle(LiveEntity<C, E, S> present, Frontier frontier) {
-    slot.changed = false;
+    state.hasChanged = false;
     if (!stopping) {
       try {
         present.memory().evictLate();
@@ -600,14 +520,14 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
           present.advance(frontier, host.holdBehind(kind.type()));
         }
         checkpointing.settled(present.memory(), frontier);
-        tellConflicts(present);
-        slot.cameTooLate = present.cameTooLate();
+        alarms.reportConflicts(present, !refolder.isIdle());
+        state.cameTooLate = present.cameTooLate();
       } catch (FoldException e) {
-        folded(e);
+        alarms.folded(e);
       }
     }
-    slot.parked = present.memory().parked().count();
-    slot.unsettled = present.unsettled();
+    state.parked = present.memory().parked().count();
+    state.unsettled = present.unsettled();
     publishing.changed(present);
     // The frontier may have moved while this was not yet to be seen.
     Frontier now = host.frontier();
@@ -621,8 +541,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     if (storing != null) {
       return; // until it is known what became of that
     }
-    slot.clean = true;
-    if (live != null && slot.reason == null && refolder.isIdle() && !live.memory().hasDeferred()) {
+    state.clean = true;
+    if (live != null && state.reason == null && refolder.isIdle() && !live.memory().hasDeferred()) {
       checkpointing.leaves(live.memory());
     }
     hasStopped = true;

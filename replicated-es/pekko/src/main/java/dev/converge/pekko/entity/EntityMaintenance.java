@@ -100,10 +100,7 @@ public final class EntityMaintenance {
   /** Returns how the node's types fit its peers' and its data. */
   public TypesStatus types() {
     Map<String, String> incompatible = new TreeMap<>();
-    hosting
-        .directory()
-        .incompatible
-        .forEach((key, why) -> incompatible.put(EntityRuntime.shown(key), why));
+    hosting.directory().incompatible.forEach((key, why) -> incompatible.put(Keys.shown(key), why));
     return new TypesStatus(exchange.differences(), incompatible);
   }
 
@@ -156,8 +153,8 @@ public final class EntityMaintenance {
   public EntitiesStatus status() {
     EntityRuntime.Census census = hosting.census();
     Map<String, String> damaged = new TreeMap<>();
-    hosting.directory().failing.forEach((key, why) -> damaged.put(EntityRuntime.shown(key), why));
-    hosting.directory().damaged.forEach((key, why) -> damaged.put(EntityRuntime.shown(key), why));
+    hosting.directory().failing.forEach((key, why) -> damaged.put(Keys.shown(key), why));
+    hosting.directory().damaged.forEach((key, why) -> damaged.put(Keys.shown(key), why));
     Map<String, String> differing;
     synchronized (comparison) {
       differing = comparison.differing();
@@ -168,13 +165,12 @@ public final class EntityMaintenance {
       String suffix = name.isEmpty() ? "" : " (" + name + ")";
       for (HookProgress.Failing one : hooks.named(name).failing()) {
         hookFailures.put(
-            EntityRuntime.shown(one.key()) + " " + one.event() + suffix,
-            String.valueOf(one.error()));
+            Keys.shown(one.key()) + " " + one.event() + suffix, String.valueOf(one.error()));
       }
       hooks
           .named(name)
           .heldUp()
-          .forEach((key, why) -> hookFailures.put(EntityRuntime.shown(key) + suffix, why));
+          .forEach((key, why) -> hookFailures.put(Keys.shown(key) + suffix, why));
     }
     return new EntitiesStatus(
         census.live(),
@@ -303,13 +299,13 @@ public final class EntityMaintenance {
       }
       StateComparison.Outcome outcome;
       synchronized (comparison) {
-        outcome = comparison.compared(EntityRuntime.shown(key), own, peer, other);
+        outcome = comparison.compared(Keys.shown(key), own, peer, other);
       }
       if (outcome == StateComparison.Outcome.DIFFERENT) {
         LOG.error(
             "the states of {} differ at equal versions: this node has {}, and {} has {}."
                 + " Compare the code and configuration of both nodes, then run 'converge repair'",
-            EntityRuntime.shown(key),
+            Keys.shown(key),
             own,
             peer,
             other);

@@ -48,6 +48,9 @@ import org.slf4j.LoggerFactory;
 final class EntityMemory<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(EntityMemory.class);
 
+  /** The estimated heap of a live entity without state or events: actor, inbox and indexes. */
+  static final long BASE_BYTES = 6 << 10;
+
   /** The capacity of the causal buffer, which within a node stays empty. */
   private static final int BUFFER = 10_000;
 

@@ -28,7 +28,7 @@ public sealed interface EntityMsg {
     CompletableFuture<EntityAnswer<Object>> answer();
 
     /** Returns the request's id and its sender's context. */
-    LiveEntity.Request request();
+    CommandRequest request();
 
     /**
      * Returns the flag that is set when the journal refuses the write as too old; it is retried
@@ -44,7 +44,7 @@ public sealed interface EntityMsg {
    */
   record Run(
       Object command,
-      LiveEntity.Request request,
+      CommandRequest request,
       CompletableFuture<EntityAnswer<Object>> answer,
       AtomicBoolean fenced)
       implements Write {}
@@ -58,7 +58,7 @@ public sealed interface EntityMsg {
   record Decide(
       Dot conflict,
       Choice<Object> choice,
-      LiveEntity.Request request,
+      CommandRequest request,
       CompletableFuture<EntityAnswer<Object>> answer,
       AtomicBoolean fenced)
       implements Write {}
@@ -78,8 +78,8 @@ public sealed interface EntityMsg {
       AtomicBoolean fenced)
       implements Write {
     @Override
-    public LiveEntity.Request request() {
-      return new LiveEntity.Request(name, null, null);
+    public CommandRequest request() {
+      return new CommandRequest(name, null, null);
     }
   }
 

@@ -198,12 +198,13 @@ public final class EntityRuntime implements EntityHost {
     return handedOut.frontier();
   }
 
-  private Mailbox.@Nullable Actor actor(String key, EntityHandle slot) {
+  private Mailbox.@Nullable Actor actor(EntityHandle slot, ActorState state) {
+    String key = slot.key;
     EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
     if (type == null) {
       throw new IllegalStateException("entity type not found for '" + key + "'");
     }
-    return EntityActor.create(type, Keys.idOf(key), this, slot);
+    return EntityActor.create(type, Keys.idOf(key), this, slot, state);
   }
 
   private void unseen(String key) {
@@ -268,11 +269,14 @@ public final class EntityRuntime implements EntityHost {
   /** Gives work to an entity, which wakes if it is not live. */
   void give(String key, EntityMsg.Work work) {
     if (isErased(key)) {
-      work.answer().completeExceptionally(erased(parts.log(), key));
+      work.answer().completeExceptionally(EntityErrors.erased(parts.log(), key));
       return;
     }
     EntityHandle slot = directory.slot(key);
-    if (slot == null || slot.leaving || directory.underway.any(key) || !slot.give(work)) {
+    if (slot == null
+        || slot.cacheEntry.isLeaving()
+        || directory.underway.any(key)
+        || !slot.give(work)) {
       directory.underway.sent(key);
       if (!tell(new Registry.Deliver(key, work))) {
         directory.turnAway(work);
@@ -283,14 +287,6 @@ public final class EntityRuntime implements EntityHost {
   /** Returns whether an entity is erased; from memory. */
   boolean isErased(String key) {
     return parts.log().isErased(key);
-  }
-
-  static EntityErasedException erased(ReplicaLog log, String key) {
-    try {
-      return new EntityErasedException(shown(key), log.erasure(key).map(Erasure::of).orElse(null));
-    } catch (JournalException e) {
-      return new EntityErasedException(shown(key), null); // only the details are unknown
-    }
   }
 
   /** Erases an entity, of which nothing but the record is answered from then on. */
@@ -419,7 +415,7 @@ public final class EntityRuntime implements EntityHost {
     try {
       return oldEvents.look(archive, wanted, gone, question);
     } catch (JournalException | UnreadableException | JournalFold.TooLargeException e) {
-      throw isErased(key) ? erased(log(), key) : EntityActor.unreadable(e);
+      throw isErased(key) ? EntityErrors.erased(log(), key) : EntityErrors.unreadable(e);
     }
   }
 
@@ -602,18 +598,15 @@ public final class EntityRuntime implements EntityHost {
     Map<String, List<String>> late = new TreeMap<>();
     List<EntityHandle> slots = new ArrayList<>(directory.slots.values());
     for (EntityHandle slot : slots) {
-      notSettled += slot.unsettled != null ? 1 : 0;
-      if (slot.parked > 0) {
-        parked.put(shown(slot.key), slot.parked);
+      notSettled += slot.status.unsettled() != null ? 1 : 0;
+      if (slot.status.parked() > 0) {
+        parked.put(Keys.shown(slot.key), slot.status.parked());
       }
-      if (!slot.cameTooLate.isEmpty()) {
-        late.put(shown(slot.key), slot.cameTooLate.stream().map(Dot::toString).toList());
+      if (!slot.status.cameTooLate().isEmpty()) {
+        late.put(
+            Keys.shown(slot.key), slot.status.cameTooLate().stream().map(Dot::toString).toList());
       }
     }
     return new Census(slots.size(), notSettled, parked, late);
-  }
-
-  static String shown(String key) {
-    return Keys.typeOf(key) + '/' + Keys.idOf(key);
   }
 }

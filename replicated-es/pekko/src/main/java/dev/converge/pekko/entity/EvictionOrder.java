@@ -88,10 +88,10 @@ final class EvictionOrder {
       EntityHandle oldest = poll(kept);
       if (!oldest.isIdle()) {
         busy++;
-      } else if (oldest.uses == 0) {
+      } else if (oldest.uses.get() == 0) {
         return oldest;
       }
-      oldest.uses = 0;
+      oldest.uses.set(0);
       kept.add(oldest);
     }
     return null;
@@ -111,10 +111,10 @@ final class EvictionOrder {
 
   /** The alarms for parked and late events are shown only while the entity is live. */
   private static boolean isWorthKeeping(EntityHandle entity) {
-    return entity.uses >= USES_TO_KEEP
-        || entity.isAwaited
-        || entity.parked > 0
-        || !entity.cameTooLate.isEmpty();
+    return entity.uses.get() >= USES_TO_KEEP
+        || entity.status.isAwaited()
+        || entity.status.parked() > 0
+        || !entity.status.cameTooLate().isEmpty();
   }
 
   private EntityHandle remembered(EntityHandle entity) {

@@ -10,6 +10,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.wire.EventRecord;
@@ -74,7 +75,7 @@ public final class FinalStates {
           e instanceof JournalException
               || e instanceof UnreadableException
               || e instanceof JournalFold.TooLargeException;
-      throw isOfJournal ? EntityActor.unreadable(e) : e;
+      throw isOfJournal ? EntityErrors.unreadable(e) : e;
     }
   }
 
@@ -174,7 +175,7 @@ public final class FinalStates {
     }
     if (!version.equals(prefix.dots())) {
       throw new EntityUnavailableException(
-          EntityRuntime.shown(key) + " was compacted while it was read; retry the request", null);
+          Keys.shown(key) + " was compacted while it was read; retry the request", null);
     }
     return new Present(
         memory.replica().state(), version, memory.replica().latestTime(), memory.bytes());
@@ -183,7 +184,7 @@ public final class FinalStates {
   private static FeedGoneException compacted(String key) {
     return new FeedGoneException(
         "compaction has removed events of "
-            + EntityRuntime.shown(key)
+            + Keys.shown(key)
             + " after this cursor (converge.entities.retention); read from 'states' again");
   }
 }

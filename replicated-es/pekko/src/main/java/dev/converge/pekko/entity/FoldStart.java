@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
@@ -133,7 +134,7 @@ final class FoldStart {
                 + " emptyState(). If nodes diverge afterwards, run 'converge repair {}"
                 + " --from NODE'",
             kind.type().name(),
-            EntityRuntime.shown(key),
+            Keys.shown(key),
             kind.type().name());
       }
     }
@@ -143,7 +144,7 @@ final class FoldStart {
       String key, EntityKind<?, ?, ?> kind, String why, @Nullable Throwable cause) {
     return new IncompatibleDataException(
         "the events of "
-            + EntityRuntime.shown(key)
+            + Keys.shown(key)
             + " were compacted, and its snapshot cannot be read as "
             + kind.model().emptyState().getClass().getName()
             + ": "

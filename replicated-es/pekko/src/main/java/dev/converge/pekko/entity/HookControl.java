@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.peer.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -96,8 +97,7 @@ public final class HookControl {
     for (OriginHooks log : logs()) {
       long skipped = log.with(queue -> skip.applyAsLong(queue.failing()));
       if (skipped > 0) {
-        LOG.warn(
-            "skipped the hook for {} events of {} as requested", skipped, EntityRuntime.shown(key));
+        LOG.warn("skipped the hook for {} events of {} as requested", skipped, Keys.shown(key));
         total = total.thenCombine(log.save(), (sum, saved) -> sum + skipped);
         log.turn();
       }

@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ final class JournalFold<S, E> {
           ("%s cannot be folded within %d MB: it has too many concurrent events for a"
                   + " resolver that lists all conflicting events or has many conflict keys, or"
                   + " its handler fails. Increase the node's heap")
-              .formatted(EntityRuntime.shown(key), limits.maxBytes() >> 20));
+              .formatted(Keys.shown(key), limits.maxBytes() >> 20));
     }
   }
 

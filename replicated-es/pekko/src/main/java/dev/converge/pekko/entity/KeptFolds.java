@@ -32,7 +32,7 @@ final class KeptFolds<F> {
   private static final class Kept<F> {
     @Nullable SoftReference<F> fold;
     volatile long usedAt;
-    volatile long bytes = EntityHandle.BASE_BYTES;
+    volatile long bytes = EntityMemory.BASE_BYTES;
   }
 
   KeptFolds(LongSupplier nanoTime, long maxBytes, ToLongFunction<F> weigher) {

@@ -24,6 +24,7 @@ import dev.converge.pekko.entity.Stretch.Place;
 import dev.converge.pekko.entity.Stretch.Wanted;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.trace.WriteTraces;
 import dev.converge.pekko.wire.EventRecord;
@@ -131,7 +132,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
 
   private CompletionStage<EntityAnswer<S>> write(
       RunOptions options,
-      BiFunction<LiveEntity.Request, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
+      BiFunction<CommandRequest, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
           message) {
     String why = hosting.parts().replicas().refusesWrites();
     if (why != null) {
@@ -148,7 +149,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   private CompletionStage<EntityAnswer<S>> write(
       RunOptions options,
       @Nullable Span span,
-      BiFunction<LiveEntity.Request, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
+      BiFunction<CommandRequest, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
           message) {
     Deadline deadline = new Deadline(options.limit());
     SessionToken token = options.seen();
@@ -192,16 +193,16 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
       @Nullable VersionVector seen,
       @Nullable Span span,
       Deadline deadline,
-      BiFunction<LiveEntity.Request, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
+      BiFunction<CommandRequest, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
           message) {
-    LiveEntity.Request request =
+    CommandRequest request =
         options.request() == null
                 && seen == null
                 && options.notAfter() == null
                 && options.author() == null
                 && span == null
-            ? LiveEntity.Request.PLAIN
-            : new LiveEntity.Request(
+            ? CommandRequest.PLAIN
+            : new CommandRequest(
                 options.request(),
                 seen,
                 options.commandHash(),
@@ -515,6 +516,6 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     return erasure == null || partition.isWhole()
         ? error
         : new EntityErasedException(
-            EntityRuntime.shown(key), erasure, partition.nodeName(erasure.dot().replica().name()));
+            Keys.shown(key), erasure, partition.nodeName(erasure.dot().replica().name()));
   }
 }

@@ -30,7 +30,7 @@ final class OldEventCache {
         new KeptFolds<Stretch<?, ?>>(
             nanoTime,
             budget.bytes(MemoryBudget.Share.CACHES) / 4,
-            stretch -> EntityHandle.BASE_BYTES + stretch.fold().bytes()),
+            stretch -> EntityMemory.BASE_BYTES + stretch.fold().bytes()),
         limits,
         spacing,
         "");

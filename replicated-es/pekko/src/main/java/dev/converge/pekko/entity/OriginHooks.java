@@ -3,6 +3,7 @@ package dev.converge.pekko.entity;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.FailingEntities.Retry;
 import dev.converge.pekko.entity.HookQueue.Entry;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.LogRow;
@@ -239,7 +240,7 @@ final class OriginHooks {
     LOG.warn(
         "{} of event {} {} failed and will be retried; see 'converge hooks': {}",
         calls.lane().shown(),
-        EntityRuntime.shown(key),
+        Keys.shown(key),
         entry == null ? "" : entry.dot(),
         describe(error));
   }

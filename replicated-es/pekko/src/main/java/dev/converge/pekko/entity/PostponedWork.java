@@ -53,7 +53,7 @@ final class PostponedWork {
 
   private static boolean mayLag(EntityMsg.Work work) {
     if (work instanceof EntityMsg.Run run) {
-      LiveEntity.Request request = run.request();
+      CommandRequest request = run.request();
       return request.seen() == null
           && request.condition() == null
           && (request.name() == null || request.name().author() == null);
@@ -94,11 +94,11 @@ final class PostponedWork {
   }
 
   /** Moves the waiting work to the front of an entity's backlog, to be admitted again. */
-  void returnTo(EntityHandle slot) {
+  void returnTo(ActorState state) {
     forgetAnswered();
     if (!waiting.isEmpty()) {
-      waiting.addAll(slot.backlog);
-      slot.backlog = waiting;
+      waiting.addAll(state.backlog);
+      state.backlog = waiting;
       waiting = new ArrayList<>(0);
     }
   }

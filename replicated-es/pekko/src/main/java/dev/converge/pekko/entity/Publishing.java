@@ -4,17 +4,20 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.peer.Keys;
 import java.util.concurrent.CompletableFuture;
 
 /** Notification of an entity's subscribers and of callers waiting for a condition. */
 final class Publishing<S> {
   private static final int MAX_WAITERS = 1_000;
 
-  private final EntityHandle slot;
+  private final String key;
+  private final ActorState state;
   private final EntityHost host;
 
-  Publishing(EntityHandle slot, EntityHost host) {
-    this.slot = slot;
+  Publishing(String key, ActorState state, EntityHost host) {
+    this.key = key;
+    this.state = state;
     this.host = host;
   }
 
@@ -30,33 +33,33 @@ final class Publishing<S> {
     if (check(await, live)) {
       return;
     }
-    slot.waiters.removeIf(waiter -> waiter.answer().isDone());
-    if (slot.waiters.size() >= MAX_WAITERS) {
+    state.waiters.removeIf(waiter -> waiter.answer().isDone());
+    if (state.waiters.size() >= MAX_WAITERS) {
       await
           .answer()
           .completeExceptionally(
               new EntityUnavailableException(
                   "too many requests are waiting for this entity; retry later", null));
     } else {
-      slot.waiters.add(await);
+      state.waiters.add(await);
     }
   }
 
   void add(Feed<S> feed, LiveEntity<?, ?, S> live) {
-    slot.feeds.removeIf(one -> one.ended().isDone());
+    state.feeds.removeIf(one -> one.ended().isDone());
     // A followed entity cannot be evicted.
-    if (slot.feeds.isEmpty() && !host.hasRoomToFollow(live.memory().bytes())) {
+    if (state.feeds.isEmpty() && !host.hasRoomToFollow(live.memory().bytes())) {
       feed.ended()
           .completeExceptionally(
               new EntityUnavailableException(
-                  EntityRuntime.shown(slot.key)
+                  Keys.shown(key)
                       + " cannot be subscribed to: large entities with subscribers have used up"
                       + " their share of converge.memory.budget; read it instead, use another"
                       + " node, or increase the heap",
                   null));
       return;
     }
-    slot.feeds.add(feed);
+    state.feeds.add(feed);
     try {
       feed.offer(live.answer());
     } catch (FoldException e) {
@@ -66,18 +69,18 @@ final class Publishing<S> {
 
   /** Rechecks waiters and updates subscribers after a possible change. */
   void changed(LiveEntity<?, ?, S> live) {
-    if (!slot.waiters.isEmpty()) {
-      slot.waiters.removeIf(waiter -> check(waiter, live));
+    if (!state.waiters.isEmpty()) {
+      state.waiters.removeIf(waiter -> check(waiter, live));
     }
-    if (slot.feeds.isEmpty()) {
+    if (state.feeds.isEmpty()) {
       return;
     }
     try {
       EntityAnswer<S> answer = live.answer();
-      slot.feeds.removeIf(feed -> offer(feed, answer));
+      state.feeds.removeIf(feed -> offer(feed, answer));
     } catch (FoldException e) {
-      slot.feeds.forEach(feed -> feed.ended().completeExceptionally(e));
-      slot.feeds.clear();
+      state.feeds.forEach(feed -> feed.ended().completeExceptionally(e));
+      state.feeds.clear();
     }
   }
 

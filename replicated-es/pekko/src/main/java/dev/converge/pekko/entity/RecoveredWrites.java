@@ -2,7 +2,6 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
-import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.wire.EventRecord;
@@ -12,15 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Applies a {@link RecoveringResolver} to the writes of a former incarnation. */
+/** Looks up the writes that a {@link RecoveringResolver} compares a recovered event with. */
 final class RecoveredWrites {
-  private static final Logger LOG = LoggerFactory.getLogger(RecoveredWrites.class);
-
   private RecoveredWrites() {}
 
   private record Writers<E>(@Nullable RecoveringResolver<?, E> resolver, List<Dot> unseen) {}
@@ -45,12 +39,14 @@ final class RecoveredWrites {
   @SuppressWarnings("unchecked") // the entity is of that type
   private static <S, E> Writers<E> writers(LiveEntity<?, ?, ?> any, CausalContext seen) {
     LiveEntity<?, E, S> live = (LiveEntity<?, E, S>) any;
-    RecoveringResolver<S, E> resolver = live.recovering();
+    RecoveringResolver<S, E> resolver = EventRecovery.resolver(live);
     return new Writers<>(
         resolver,
         resolver == null
             ? List.of()
-            : resolver.writers(live.state()).stream().filter(isUnseen(live, seen)).toList());
+            : resolver.writers(live.state()).stream()
+                .filter(EventRecovery.isUnseen(live, seen))
+                .toList());
   }
 
   private static <E> CompletionStage<Set<Dot>> notLater(
@@ -76,29 +72,5 @@ final class RecoveredWrites {
               }
               return dots;
             });
-  }
-
-  /** Excludes this incarnation's events, which may be recovered ones with new times themselves. */
-  private static Predicate<Dot> isUnseen(LiveEntity<?, ?, ?> live, CausalContext seen) {
-    return dot -> !seen.contains(dot) && !dot.replica().equals(live.self());
-  }
-
-  /** Returns the payload with which an event comes back. */
-  static <S, E> E payload(
-      LiveEntity<?, E, S> live, ReplicatedEvent<E> former, CausalContext seen, Set<Dot> notLater) {
-    RecoveringResolver<S, E> resolver = live.recovering();
-    if (resolver == null) {
-      return former.payload();
-    }
-    E payload =
-        resolver.recovered(
-            live.state(), former, isUnseen(live, seen).and(dot -> !notLater.contains(dot)));
-    if (!payload.equals(former.payload())) {
-      LOG.info(
-          "event {} of {} is recovered without the values that later writes have replaced",
-          former.dot(),
-          live.shown());
-    }
-    return payload;
   }
 }

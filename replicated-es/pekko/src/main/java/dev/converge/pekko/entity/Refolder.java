@@ -114,7 +114,7 @@ final class Refolder<S, E> {
         host.log().mayHave(slot.key) ? host.blocking() : Runnable::run,
         () -> {
           if (host.log().isErased(slot.key)) {
-            throw EntityRuntime.erased(host.log(), slot.key);
+            throw EntityErrors.erased(host.log(), slot.key);
           }
           try {
             return new EntityMsg.Loaded(storage.load(load));

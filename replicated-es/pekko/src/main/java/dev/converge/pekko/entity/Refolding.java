@@ -9,6 +9,7 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.snapshot.CheckpointStore;
@@ -136,8 +137,7 @@ final class Refolding<S, E> {
             new EntityCheckpoint<>(theirs.fold(), theirs.covered(), start), null, List.of());
     if (memory == null) {
       throw new UnreadableException(
-          "an event of " + EntityRuntime.shown(key) + " needs an older snapshot than the peer's",
-          null);
+          "an event of " + Keys.shown(key) + " needs an older snapshot than the peer's", null);
     }
     return new Plan(
         Optional.of(new StoredCheckpoint(CheckpointHeader.movedTo(start, bytes), start)),

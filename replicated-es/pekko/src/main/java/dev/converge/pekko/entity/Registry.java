@@ -37,9 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class Registry extends AbstractBehavior<Registry.Msg> {
   private static final Logger LOG = LoggerFactory.getLogger(Registry.class);
 
-  /** The most messages queued for an entity that is leaving memory; further ones are refused. */
-  private static final int MAX_WAITING = 1_000;
-
   /** The most entities remembered as damaged or incompatible; a deploy can affect all of them. */
   private static final int MAX_DOWN = 10_000;
 
@@ -91,7 +88,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** The last message: all that was sent before the directory closed has been handled. */
   private record Terminate() implements Msg {}
 
-  private record Stopped(EntityHandle slot) implements Msg {}
+  private record Stopped(EntityHandle slot, ActorState state) implements Msg {}
 
   /** Memory is over its limit, or a deferred entity may be able to start. */
   private record Balance() implements Msg {}
@@ -154,7 +151,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Registry(
       ActorContext<Msg> context,
-      BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
+      BiFunction<EntityHandle, ActorState, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
       Residents.Limits limits,
       ResidentGroup group,
@@ -168,13 +165,13 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     Residents.Owner owner =
         new Residents.Owner() {
           @Override
-          public Mailbox.@Nullable Actor actor(EntityHandle slot) {
-            return entities.apply(slot.key, slot);
+          public Mailbox.@Nullable Actor actor(EntityHandle slot, ActorState state) {
+            return entities.apply(slot, state);
           }
 
           @Override
-          public void stopped(EntityHandle slot) {
-            self.tell(new Stopped(slot));
+          public void stopped(EntityHandle slot, ActorState state) {
+            self.tell(new Stopped(slot, state));
           }
 
           @Override
@@ -187,12 +184,12 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   /**
-   * Returns a registry that makes the actor of a key, with its slot, by {@code entities}.
+   * Returns a registry that creates the actors of entities with {@code entities}.
    *
    * @param unseen is told of an entity that stopped before it had taken in all of its rows
    */
   static Behavior<Msg> create(
-      BiFunction<String, EntityHandle, Mailbox.@Nullable Actor> entities,
+      BiFunction<EntityHandle, ActorState, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
       Residents.Limits limits,
       ResidentGroup group,
@@ -250,12 +247,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         return;
       }
     }
-    if (!slot.leaving && slot.give(work)) {
+    if (!slot.cacheEntry.isLeaving() && slot.give(work)) {
       return;
     }
-    if (slot.waiting.size() < MAX_WAITING) {
+    if (residents.hold(slot, work)) {
       directory.underway.sent(key);
-      slot.waiting.add(work);
     } else {
       refuse(work, "too many concurrent requests for this entity; retry later");
     }
@@ -277,7 +273,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     residents.expire();
     residents.balance();
     for (EntityHandle slot : directory.unsettled) {
-      if (!slot.leaving) {
+      if (!slot.cacheEntry.isLeaving()) {
         slot.frontierMoved(frontier);
       }
     }
@@ -286,11 +282,12 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onStopped(Stopped stopped) {
     EntityHandle slot = stopped.slot();
-    residents.removed(slot);
+    ActorState state = stopped.state();
+    List<EntityMsg.Work> held = residents.removed(slot, state);
     slot.inbox.close();
-    RuntimeException reason = slot.reason;
-    boolean goesOn = slot.fenced || (slot.clean && reason == null);
-    List<EntityMsg.Work> again = goesOn ? unanswered(slot) : List.of();
+    RuntimeException reason = state.reason;
+    boolean goesOn = state.fenced || (state.clean && reason == null);
+    List<EntityMsg.Work> again = goesOn ? unanswered(slot, state) : List.of();
     if (reason instanceof EntityDamagedException) {
       LOG.error(
           "{} is unavailable until it is repaired; other entities are not affected: {}",
@@ -317,11 +314,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       }
     }
     // After its slot is gone: who commits a row from now on sees that nobody takes it.
-    if (!goesOn || slot.inbox.hasRows() || slot.hasUnfoldedRows) {
+    if (!goesOn || slot.inbox.hasRows() || state.hasUnfoldedRows) {
       unseen.accept(slot.key);
     }
     again.forEach(work -> deliver(slot.key, work));
-    for (EntityMsg.Work work : slot.waiting) {
+    for (EntityMsg.Work work : held) {
       deliver(slot.key, work);
       directory.underway.arrived(slot.key);
     }
@@ -338,11 +335,11 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   /** Returns the work that a stopped actor left unanswered, for its successor. */
-  private List<EntityMsg.Work> unanswered(EntityHandle slot) {
+  private List<EntityMsg.Work> unanswered(EntityHandle slot, ActorState state) {
     List<EntityMsg.Work> again = new ArrayList<>();
-    for (EntityMsg.Work work : slot.committing) {
+    for (EntityMsg.Work work : state.committing) {
       if (work instanceof EntityMsg.Write write
-          && slot.fenced
+          && state.fenced
           && !write.fenced().compareAndSet(false, true)) {
         refuse(
             work, "the journal rejected the write twice as too old; the node may have been paused");
@@ -350,9 +347,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         again.add(work);
       }
     }
-    again.addAll(slot.backlog);
-    again.addAll(slot.waiters);
-    slot.feeds.forEach(feed -> again.add(new EntityMsg.Subscribe(feed)));
+    again.addAll(state.backlog);
+    again.addAll(state.waiters);
+    state.feeds.forEach(feed -> again.add(new EntityMsg.Subscribe(feed)));
     for (List<EntityMsg.Work> more = slot.inbox.take(); !more.isEmpty(); ) {
       again.addAll(more);
       more = slot.inbox.take();

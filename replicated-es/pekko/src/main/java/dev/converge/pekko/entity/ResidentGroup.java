@@ -58,7 +58,8 @@ final class ResidentGroup {
     long followed = 0;
     for (Residents member : members) {
       for (EntityHandle slot : member.directory().waiting) {
-        followed += slot.bytes > smallBytes && !slot.isIdle() ? slot.bytes : 0;
+        long size = slot.status.bytes();
+        followed += size > smallBytes && !slot.isIdle() ? size : 0;
       }
     }
     return followed;

@@ -2,8 +2,11 @@ package dev.converge.pekko.entity;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,6 +28,9 @@ final class Residents {
   /** The most busy entities passed in one search for memory to free. */
   private static final int MAX_BUSY = 100;
 
+  /** The most messages queued for an entity that is leaving memory; further ones are refused. */
+  private static final int MAX_HELD = 1_000;
+
   /**
    * The limits of the live entities of all partitions together.
    *
@@ -37,13 +43,43 @@ final class Residents {
   /** The registry's side. Called from any thread. */
   interface Owner {
     /** Creates an entity's actor; returns null if its type's code fails. */
-    Mailbox.@Nullable Actor actor(EntityHandle slot);
+    Mailbox.@Nullable Actor actor(EntityHandle slot, ActorState state);
 
     /** Asks for a call of {@link Residents#removed} and for the redelivery of the entity's work. */
-    void stopped(EntityHandle slot);
+    void stopped(EntityHandle slot, ActorState state);
 
     /** Asks for a call of {@link Residents#balanceAsAsked}. */
     void needsBalance();
+  }
+
+  /** The registry's record of one entity. Only {@link Residents} can change it. */
+  static final class Entry {
+    /** Null once the actor or the message of its stop holds the state. */
+    private @Nullable ActorState unstarted;
+
+    private @Nullable Mailbox mailbox;
+    private volatile boolean isLeaving;
+
+    /** The entity's size when it was told to leave. */
+    private long leavingBytes;
+
+    /** Work received since then, for the entity's next actor. */
+    private final List<EntityMsg.Work> held = new ArrayList<>();
+
+    Entry(ActorState state) {
+      this.unstarted = state;
+    }
+
+    /** Returns whether the entity was told to leave memory. Called from any thread. */
+    boolean isLeaving() {
+      return isLeaving;
+    }
+
+    private ActorState takeState() {
+      ActorState state = Objects.requireNonNull(unstarted);
+      unstarted = null;
+      return state;
+    }
   }
 
   private final Limits limits;
@@ -84,7 +120,7 @@ final class Residents {
     this.directory = directory;
     this.executor = executor;
     this.owner = owner;
-    long fit = limits.bytes() / EntityHandle.BASE_BYTES;
+    long fit = limits.bytes() / EntityMemory.BASE_BYTES;
     this.maxArriving = (int) Math.min(MAX_ARRIVING, fit / 4);
     this.order = new EvictionOrder(group.evictedKeys((int) Math.min(limits.maxLive(), fit)));
   }
@@ -102,7 +138,7 @@ final class Residents {
     if (size() >= allowedSize() && !evict(order.victim(Integer.MAX_VALUE))) {
       return null;
     }
-    EntityHandle slot = new EntityHandle(key, directory.bytes);
+    EntityHandle slot = new EntityHandle(key, new ActorState(directory.bytes));
     directory.slots.put(key, slot);
     deferred.add(slot);
     arrivals.add(slot);
@@ -176,9 +212,10 @@ final class Residents {
   private void start(EntityHandle slot) {
     arriving.incrementAndGet();
     order.add(slot);
-    slot.weighs(EntityHandle.BASE_BYTES);
-    Mailbox mailbox = new Mailbox(executor, () -> owner.actor(slot), new Turns(slot));
-    slot.mailbox = mailbox;
+    ActorState state = slot.cacheEntry.takeState();
+    state.weighs(EntityMemory.BASE_BYTES);
+    Mailbox mailbox = new Mailbox(executor, () -> owner.actor(slot, state), new Turns(slot, state));
+    slot.cacheEntry.mailbox = mailbox;
     slot.started(mailbox::tell);
     mailbox.start();
   }
@@ -192,29 +229,38 @@ final class Residents {
 
   /** Tells an entity to leave memory, unless it has been told. */
   void leave(EntityHandle slot) {
-    if (slot.leaving) {
+    Entry entry = slot.cacheEntry;
+    if (entry.isLeaving) {
       return;
     }
     order.remove(slot);
-    slot.leaving = true;
-    slot.leavingBytes = slot.bytes;
-    countLeaving(slot.leavingBytes);
+    entry.isLeaving = true;
+    entry.leavingBytes = slot.status.bytes();
+    countLeaving(entry.leavingBytes);
     if (deferred.remove(slot)) {
-      slot.clean = true;
-      owner.stopped(slot);
+      ActorState state = entry.takeState();
+      state.clean = true;
+      owner.stopped(slot, state);
     } else {
       slot.tell(new EntityMsg.Stop());
     }
   }
 
-  /** Forgets an entity whose actor has stopped. */
-  void removed(EntityHandle slot) {
+  /** Keeps work for the next actor of a leaving entity; returns false if too much waits. */
+  boolean hold(EntityHandle slot, EntityMsg.Work work) {
+    List<EntityMsg.Work> held = slot.cacheEntry.held;
+    return held.size() < MAX_HELD && held.add(work);
+  }
+
+  /** Forgets an entity whose actor has stopped, and returns the work {@linkplain #hold held}. */
+  List<EntityMsg.Work> removed(EntityHandle slot, ActorState state) {
     directory.slots.remove(slot.key, slot);
     directory.unsettled.remove(slot);
     directory.waiting.remove(slot);
     order.remove(slot);
-    slot.weighs(0);
-    countLeaving(-slot.leavingBytes);
+    state.weighs(0);
+    countLeaving(-slot.cacheEntry.leavingBytes);
+    return slot.cacheEntry.held;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the registry writes it
@@ -225,8 +271,8 @@ final class Residents {
   /** Stops all actors without waiting for their commits. */
   void abort() {
     for (EntityHandle slot : directory.slots.values()) {
-      if (slot.mailbox != null) {
-        slot.mailbox.abort();
+      if (slot.cacheEntry.mailbox != null) {
+        slot.cacheEntry.mailbox.abort();
       }
     }
   }
@@ -234,16 +280,18 @@ final class Residents {
   /** The bookkeeping after each turn of one entity; runs on that entity's turn. */
   private final class Turns implements Mailbox.Listener {
     private final EntityHandle slot;
+    private final ActorState state;
     private boolean isArriving = true;
     private boolean isUnsettled;
 
-    Turns(EntityHandle slot) {
+    Turns(EntityHandle slot, ActorState state) {
       this.slot = slot;
+      this.state = state;
     }
 
     @Override
     public void turnEnded(boolean awaitsJournal) {
-      if (isUnsettled != (slot.changed || slot.unsettled != null)) {
+      if (isUnsettled != (state.hasChanged || state.unsettled != null)) {
         isUnsettled = !isUnsettled;
         if (isUnsettled) {
           directory.unsettled.add(slot);
@@ -252,7 +300,8 @@ final class Residents {
         }
       }
       // An entity in constant use always awaits the journal, and must not hold up the cold ones.
-      boolean hasArrived = (!awaitsJournal || slot.uses >= EvictionOrder.USES_TO_KEEP) && arrive();
+      boolean hasArrived =
+          (!awaitsJournal || slot.uses.get() >= EvictionOrder.USES_TO_KEEP) && arrive();
       if (((hasArrived && hasDeferred) || (!awaitsJournal && isOverLimit()))
           && isBalanceAsked.compareAndSet(false, true)) {
         owner.needsBalance();
@@ -271,7 +320,7 @@ final class Residents {
     @Override
     public void stopped() {
       arrive();
-      owner.stopped(slot);
+      owner.stopped(slot, state);
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.converge.engine.fold.FoldRules;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.Upcaster;
+import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -137,7 +138,7 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
             "an event of {} has the property {}, which is unknown to this code."
                 + " Entities of its type are not snapshotted past such events. If the"
                 + " property was removed deliberately, list it in @JsonIgnoreProperties",
-            EntityRuntime.shown(entity),
+            Keys.shown(entity),
             skipped.get(0));
       }
       return new Read<>(
@@ -161,7 +162,7 @@ final class Schema<E> implements CheckpointForm.Payloads<E> {
           "event "
               + record.dot()
               + " of "
-              + EntityRuntime.shown(entity)
+              + Keys.shown(entity)
               + " is intact, but the deployed code rejects it: "
               + e.getMessage()
               + ". Deploy code that can read it: validate new input in onCommand instead"

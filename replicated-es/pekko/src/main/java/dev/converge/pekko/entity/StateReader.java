@@ -98,7 +98,7 @@ public final class StateReader {
       if (hosting.isErased(key)) {
         return nothing();
       }
-      throw EntityActor.unreadable(e);
+      throw EntityErrors.unreadable(e);
     }
   }
 
@@ -122,7 +122,7 @@ public final class StateReader {
 
   private Optional<Reading<?>> ask(String key) {
     EntityHandle slot = hosting.directory().slot(key);
-    if (slot == null || slot.leaving || slot.isOutdated) {
+    if (slot == null || slot.cacheEntry.isLeaving() || slot.isOutdated.get()) {
       return Optional.empty();
     }
     CompletableFuture<Optional<Reading<?>>> answer = new CompletableFuture<>();
@@ -199,7 +199,7 @@ public final class StateReader {
   }
 
   void replaced() {
-    hosting.directory().slots.values().forEach(slot -> slot.isOutdated = true);
+    hosting.directory().slots.values().forEach(slot -> slot.isOutdated.set(true));
     observations.forEach(observation -> observation.observer().replaced());
   }
 }

@@ -80,8 +80,7 @@ final class StateRepair {
     if (!refolding.add(key)) {
       return CompletableFuture.failedFuture(
           new EntityUnavailableException(
-              "a repair of " + EntityRuntime.shown(key) + " is already in progress; retry later",
-              null));
+              "a repair of " + Keys.shown(key) + " is already in progress; retry later", null));
     }
     // The first eviction ends a checkpoint write in progress. The second ends an actor that loaded
     // the old checkpoints in between, and which writes none while the key is in the set.
@@ -110,7 +109,7 @@ final class StateRepair {
               });
       return changed.get();
     } catch (JournalException | UnreadableException e) {
-      throw EntityActor.unreadable(e);
+      throw EntityErrors.unreadable(e);
     }
   }
 
@@ -129,7 +128,7 @@ final class StateRepair {
       return checkpoint == null ? refolding.fromOwnHistory() : refolding.fromPeer(checkpoint);
     } catch (CompletionException | WireException | UnreadableException e) {
       throw new EntityUnavailableException(
-          EntityRuntime.shown(key)
+          Keys.shown(key)
               + " is unchanged because "
               + peer
               + " did not provide a snapshot that this node can use: "

@@ -16,6 +16,12 @@ final class Wakeups {
   /** The number of waiting rows from which a turn pays, so that no request finds a long backlog. */
   static final int ENOUGH = 32;
 
+  /** The state of one entity, accessed only under the lock of its {@link Wakeups}. */
+  static final class Entry {
+    /** True while the entity is owed a turn. */
+    private boolean isAsleep;
+  }
+
   private final Executor soon;
   private final List<EntityHandle> asleep = new ArrayList<>();
   private boolean wasBusy;
@@ -34,10 +40,10 @@ final class Wakeups {
   synchronized void committed(List<EntityHandle> touched) {
     boolean isBusy = touched.size() >= BUSY;
     for (EntityHandle entity : touched) {
-      if (!isBusy || entity.isWatched || entity.inbox.rows.count() >= ENOUGH) {
+      if (!isBusy || entity.status.isWatched() || entity.inbox.rows.count() >= ENOUGH) {
         entity.wake();
-      } else if (!entity.isAsleep) {
-        entity.isAsleep = true;
+      } else if (!entity.wakeupEntry.isAsleep) {
+        entity.wakeupEntry.isAsleep = true;
         asleep.add(entity);
       }
     }
@@ -70,7 +76,7 @@ final class Wakeups {
   private synchronized List<EntityHandle> takeAsleep() {
     List<EntityHandle> all = List.copyOf(asleep);
     asleep.clear();
-    all.forEach(entity -> entity.isAsleep = false);
+    all.forEach(entity -> entity.wakeupEntry.isAsleep = false);
     return all;
   }
 }

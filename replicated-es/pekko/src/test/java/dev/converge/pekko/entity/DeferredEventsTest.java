@@ -25,7 +25,7 @@ class DeferredEventsTest {
   private final PostponedWork postponed = new PostponedWork();
   private final EntityMsg.Work write =
       new EntityMsg.Run(
-          COMMAND, LiveEntity.Request.PLAIN, new CompletableFuture<>(), new AtomicBoolean());
+          COMMAND, CommandRequest.PLAIN, new CompletableFuture<>(), new AtomicBoolean());
   private HistoryNode here;
   private HistoryNode there;
 

@@ -133,13 +133,13 @@ final class HistoryNode {
     String name = (random.nextBoolean() ? "r" : DEVICE) + (1 + random.nextInt(20));
     OriginId request = random.nextInt(3) == 0 ? new OriginId(name) : null;
     VersionVector all = seen == null ? null : seen.merge(floor);
-    write(() -> live.run(command, new LiveEntity.Request(request, all, 1L)), random);
+    write(() -> live.run(command, new CommandRequest(request, all, 1L)), random);
   }
 
   /** Runs a command of an author who has seen nothing but the own earlier requests. */
   void blind(OriginId name, List<OriginId> own, Board.Command command, Random random) {
-    LiveEntity.Request request =
-        new LiveEntity.Request(
+    CommandRequest request =
+        new CommandRequest(
             name, VersionVector.empty(), null, own, null, null, null, null, VersionVector.empty());
     write(() -> live.run(command, request), random);
   }
@@ -148,7 +148,7 @@ final class HistoryNode {
   void writesOfDevice(Board.Command command, Random random) {
     for (int number = 1; number <= 9; number++) {
       OriginId name = new OriginId(DEVICE + number);
-      write(() -> live.run(command, new LiveEntity.Request(name, null, 1L)), random);
+      write(() -> live.run(command, new CommandRequest(name, null, 1L)), random);
     }
   }
 
@@ -159,7 +159,7 @@ final class HistoryNode {
 
   /** Runs a command as a request of this name. */
   void request(String name, Board.Command command, Random random) {
-    LiveEntity.Request named = new LiveEntity.Request(new OriginId(name), null, null);
+    CommandRequest named = new CommandRequest(new OriginId(name), null, null);
     write(() -> live.run(command, named), random);
   }
 
@@ -170,16 +170,16 @@ final class HistoryNode {
             return live.decide(
                 conflict.escalation().id(),
                 choice,
-                new LiveEntity.Request(null, conflict.token().positions().merge(floor), null));
+                new CommandRequest(null, conflict.token().positions().merge(floor), null));
           } catch (CommandRefusedException e) {
-            return live.run(new Board.Command("x", List.of()), LiveEntity.Request.PLAIN);
+            return live.run(new Board.Command("x", List.of()), CommandRequest.PLAIN);
           }
         },
         random);
   }
 
-  private void write(Supplier<Decided<Board.State>> decide, Random random) {
-    Decided<Board.State> decided;
+  private void write(Supplier<CommandResult<Board.State>> decide, Random random) {
+    CommandResult<Board.State> decided;
     List<TailWanted> needs = new ArrayList<>();
     while (true) {
       try {
@@ -205,7 +205,7 @@ final class HistoryNode {
   }
 
   /** Checks that a command saw the naive fold of the events in its context. */
-  private void checkAuthorsState(Decided<Board.State> decided) {
+  private void checkAuthorsState(CommandResult<Board.State> decided) {
     if (entity instanceof BoardVariant && !decided.events().isEmpty()) {
       EventRecord first = decided.events().get(0);
       String text = kind.schema().decode(first.payload(), first.schemaVersion()).text();

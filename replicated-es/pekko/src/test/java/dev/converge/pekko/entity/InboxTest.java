@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class InboxTest {
   private static EntityMsg.Run command(int number) {
     return new EntityMsg.Run(
-        number, LiveEntity.Request.PLAIN, new CompletableFuture<>(), new AtomicBoolean());
+        number, CommandRequest.PLAIN, new CompletableFuture<>(), new AtomicBoolean());
   }
 
   @Test

@@ -2,8 +2,10 @@ package dev.converge.pekko.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
@@ -30,6 +32,29 @@ class LiveEntityTest {
     node.live.advance(ALL_FINAL, Long.MAX_VALUE);
     assertThat(Objects.requireNonNull(node.live.unsettled()).isMovedBy(ALL_FINAL)).isFalse();
     assertThat(node.live.history(0, 10).events()).isNotEmpty().allMatch(Folded::isFinal);
+  }
+
+  @Test
+  void a_decided_command_changes_nothing_until_it_is_applied() {
+    LiveEntity<Board.Command, Board.Event, Board.State> live =
+        new HistoryNode("n1", () -> 1_000).live;
+    Board.State empty = live.state();
+    CommandRequest request = new CommandRequest(new OriginId("r"), null, null);
+
+    live.decider().decide(new Board.Command("x", List.of("dropped")), request);
+    PreparedCommand<Board.State, Board.Event> kept =
+        live.decider().decide(new Board.Command("x", List.of("one", "two")), request);
+    assertThat(live.state()).isEqualTo(empty);
+    assertThat(live.version()).isEqualTo(VersionVector.empty());
+    assertThat(live.isSpoiled()).isFalse();
+
+    CommandResult<Board.State> result = EventCreator.apply(live, kept);
+    assertThat(result.written()).containsExactly(new Dot(live.self(), 1), new Dot(live.self(), 2));
+    assertThat(live.history(0, 10).events())
+        .extracting(folded -> folded.event().payload().text())
+        .containsExactly("one", "two");
+    assertThat(live.decider().decide(new Board.Command("x", List.of("one", "two")), request))
+        .isInstanceOf(PreparedCommand.Unchanged.class);
   }
 
   @Test

@@ -66,7 +66,7 @@ class LongQueueTest {
           () -> 2);
   private long lsn;
 
-  private EventRecord run(LiveEntity.Request request) {
+  private EventRecord run(CommandRequest request) {
     EventRecord event = live.run(new Step(0), request).events().get(0);
     live.memory().places().learned(event.dot(), ++lsn, lsn);
     return event;
@@ -76,7 +76,7 @@ class LongQueueTest {
     List<OriginId> own = number == 1 ? List.of() : List.of(name(device, number - 1));
     VersionVector nothing = VersionVector.empty();
     return run(
-        new LiveEntity.Request(
+        new CommandRequest(
             name(device, number), nothing, 1L, own, null, null, null, null, nothing));
   }
 
@@ -108,7 +108,7 @@ class LongQueueTest {
     }
     VersionVector nothing = VersionVector.empty();
     List<OriginId> own = List.of(name("ann", 3));
-    run(new LiveEntity.Request(name("ann", 9), nothing, 1L, own, null, null, null, null, nothing));
+    run(new CommandRequest(name("ann", 9), nothing, 1L, own, null, null, null, null, nothing));
     assertThat(steps.lastSeen).isEqualTo(3);
   }
 }

@@ -87,15 +87,15 @@ class StaleWritesTest {
 
   @BeforeEach
   void writeAnEventThatIsBelowTheFloor() {
-    live.run(new Entry("key"), LiveEntity.Request.PLAIN);
+    live.run(new Entry("key"), CommandRequest.PLAIN);
     live.memory().places().learned(FIRST, 7, 1);
   }
 
-  private Decided<List<String>> run(String entry, long seen) {
+  private CommandResult<List<String>> run(String entry, long seen) {
     VersionVector floor = VersionVector.empty().with(SELF, 9);
     return live.run(
         new Entry(entry),
-        new LiveEntity.Request(
+        new CommandRequest(
             null,
             VersionVector.empty().with(SELF, seen),
             null,
@@ -124,7 +124,7 @@ class StaleWritesTest {
 
   @Test
   void noEventIsConcurrentWithOneBelowTheFloor() {
-    Decided<List<String>> decided = run("declared", 0);
+    CommandResult<List<String>> decided = run("declared", 0);
     assertThat(decided.state()).containsExactly("key", "declared");
     assertThat(decided.events().get(0).context().contains(FIRST)).isTrue();
   }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
@@ -20,11 +21,13 @@ class WakeupsTest {
   private final Queue<Runnable> soon = new ArrayDeque<>();
   private final Wakeups wakeups = new Wakeups(soon::add);
   private final TestInbox<EntityMsg> actors = TestInbox.create();
+  private final List<ActorState> states = new ArrayList<>();
 
   private List<EntityHandle> entities(int count) {
     List<EntityHandle> all = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      all.add(new EntityHandle("notes|" + i));
+      states.add(new ActorState(new AtomicLong()));
+      all.add(new EntityHandle("notes|" + i, states.get(states.size() - 1)));
       all.get(i).started(actors.getRef()::tell);
     }
     return all;
@@ -55,7 +58,7 @@ class WakeupsTest {
   @Test
   void under_load_only_watched_entities_and_those_with_many_rows_wake() {
     List<EntityHandle> entities = entities(Wakeups.BUSY);
-    entities.get(0).isWatched = true;
+    states.get(0).isWatched = true;
     commit(entities);
     assertThat(actors.getAllReceived()).hasSize(1);
 

@@ -1,0 +1,86 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.peer.Keys;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports one entity's conflicts and failing code to the node. Confined to the actor. */
+final class EntityAlarms {
+  private static final Logger LOG = LoggerFactory.getLogger(EntityAlarms.class);
+
+  private final String key;
+  private final EntityHost host;
+
+  /** The last reported failure of the fold; null if it succeeded. */
+  private @Nullable FoldException broken;
+
+  /** The last reported answer to whether the entity has conflicts; null before the first report. */
+  private @Nullable Boolean conflicts;
+
+  EntityAlarms(String key, EntityHost host) {
+    this.key = key;
+    this.host = host;
+  }
+
+  /**
+   * Raises the alarm for an entity that its type's code cannot load, and returns the caller's
+   * exception. It is one to retry: the request is not at fault, and another node may have other
+   * code.
+   */
+  static RuntimeException codeFailed(String key, EntityHost host, Throwable thrown) {
+    RuntimeException failure =
+        UserCode.failure("its factory, emptyState, a codec or an upcaster", thrown);
+    String message =
+        Keys.shown(key)
+            + " cannot be loaded: "
+            + failure.getMessage()
+            + "; fix the code of its entity type";
+    if (host.failing(key, message)) {
+      LOG.error("{}", message, thrown);
+    }
+    return new EntityUnavailableException(message, failure);
+  }
+
+  /** Reports whether the entity has conflicts, if that has changed. */
+  void reportConflicts(LiveEntity<?, ?, ?> live, boolean isRefolding) {
+    try {
+      // Listed in advance, so that conflicts of deferred events are not lost if the node stops.
+      boolean open =
+          live.hasConflicts()
+              || (live.kind().type().escalates() && isRefolding && live.memory().hasDeferred());
+      if (conflicts == null || open != conflicts) {
+        conflicts = open;
+        host.conflicts(key, open);
+      }
+      folded(null);
+    } catch (FoldException e) {
+      folded(e);
+    }
+  }
+
+  /** Reports the result of a load, which replaces any alarm from an earlier one. */
+  void loaded(EntityMemory<?, ?> memory) {
+    try {
+      var unused = memory.replica().state();
+      broken = null;
+      host.failing(key, null);
+    } catch (FoldException e) {
+      folded(e);
+    }
+  }
+
+  /** Raises or clears the alarm for a fold that fails. */
+  void folded(@Nullable FoldException failure) {
+    if (!Objects.equals(failure, broken)) {
+      broken = failure;
+      if (host.failing(key, failure == null ? null : String.valueOf(failure.getMessage()))) {
+        LOG.error("{} cannot be folded", key, failure);
+      }
+    }
+  }
+}
