@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.index.Found.Present;
 import dev.converge.node.index.IndexPage.Hit;
 import dev.converge.node.index.KeyRange.Position;
-import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -66,9 +65,9 @@ final class CandidateSearch {
         if (hits.size() == query.maxHits() || bytes >= Slice.PAGE_BYTES) {
           return new IndexPage(hits, cursor, unreadable);
         }
-        byte[] text = query.hasStates() ? Json.show(state.get()) : null;
-        hits.add(new Hit(entry.id(), text == null ? null : IndexSearch.raw(text)));
-        bytes += text == null ? 0 : text.length;
+        Slice.Entry hit = Slice.Entry.of(entry, state.get(), query, true);
+        hits.add(new Hit(entry.id(), hit.state()));
+        bytes += hit.bytes();
         cursor = Optional.of(entry.cursor());
       }
       if (first.size() <= query.maxHits()) {

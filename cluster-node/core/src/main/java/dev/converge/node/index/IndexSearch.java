@@ -3,7 +3,6 @@ package dev.converge.node.index;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import dev.converge.node.index.IndexPage.Hit;
 import dev.converge.node.index.IndexReads.EntityRow;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.BadInputException;
@@ -26,7 +25,6 @@ final class IndexSearch {
   private final IndexQuery query;
   private final KeyRange range;
   private final Map<String, EntityRow> rows = new HashMap<>();
-  private long bytes;
 
   IndexSearch(List<IndexView> views, IndexQuery query, KeyRange range) {
     this.views = views;
@@ -65,11 +63,13 @@ final class IndexSearch {
     }
     List<Slice.Entry> hits = new ArrayList<>();
     int used = 0;
+    long bytes = 0;
     while (used < page.size() && bytes < maxBytes) {
-      Found found = page.get(used++);
-      long before = bytes;
-      hit(found, isRaw)
-          .ifPresent(hit -> hits.add(new Slice.Entry(found.entry(), hit.state(), bytes - before)));
+      Optional<Slice.Entry> hit = hit(page.get(used++), isRaw);
+      if (hit.isPresent()) {
+        hits.add(hit.get());
+        bytes += hit.get().bytes();
+      }
     }
     Optional<Position> next =
         used < merged.size() ? Optional.of(page.get(used - 1).entry()) : Optional.empty();
@@ -90,7 +90,7 @@ final class IndexSearch {
     return all;
   }
 
-  private Optional<Hit> hit(Found found, boolean isRaw) {
+  private Optional<Slice.Entry> hit(Found found, boolean isRaw) {
     IndexView view = found.view();
     String id = found.entry().id();
     if (view.isErased(id)) {
@@ -100,7 +100,7 @@ final class IndexSearch {
       return checked(found, isRaw);
     }
     if (!query.hasStates()) {
-      return Optional.of(new Hit(id, null));
+      return Optional.of(new Slice.Entry(found.entry(), null, 0));
     }
     EntityRow row = rows.get(id);
     if (row == null || !row.has(view.number(), found.entry().key())) {
@@ -110,12 +110,9 @@ final class IndexSearch {
     if (copy == null) {
       return checked(found, isRaw);
     }
-    bytes += copy.length;
-    if (isRaw) {
-      return Optional.of(new Hit(id, raw(copy)));
-    }
     try {
-      return Optional.of(new Hit(id, Json.read(copy)));
+      JsonNode state = isRaw ? raw(copy) : Json.read(copy);
+      return Optional.of(new Slice.Entry(found.entry(), state, copy.length));
     } catch (BadInputException e) {
       // The parser has limits, such as on nesting, that states do not.
       return checked(found, false);
@@ -128,14 +125,7 @@ final class IndexSearch {
   }
 
   /** Returns the hit if the entity's present state has its key. */
-  private Optional<Hit> checked(Found found, boolean isRaw) {
-    String id = found.entry().id();
-    Optional<JsonNode> state = found.present().map(Found.Present::json);
-    if (state.isEmpty() || !query.hasStates()) {
-      return state.map(json -> new Hit(id, null));
-    }
-    byte[] text = Json.show(state.get());
-    bytes += text.length;
-    return Optional.of(new Hit(id, isRaw ? raw(text) : state.get()));
+  private Optional<Slice.Entry> checked(Found found, boolean isRaw) {
+    return found.present().map(it -> Slice.Entry.of(found.entry(), it.json(), query, isRaw));
   }
 }

@@ -3,6 +3,7 @@ package dev.converge.node.index;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.index.IndexPage.Hit;
 import dev.converge.node.index.KeyRange.Position;
+import dev.converge.node.json.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,16 @@ record Slice(List<Entry> entries, Optional<Position> next, long unreadable) {
   static final long PAGE_BYTES = 4 << 20;
 
   /** A hit, with the size of its state's JSON. */
-  record Entry(Position position, @Nullable JsonNode state, long bytes) {}
+  record Entry(Position position, @Nullable JsonNode state, long bytes) {
+    /** Returns the hit for a state; see {@link IndexService#findForResponse} for {@code isRaw}. */
+    static Entry of(Position position, JsonNode state, IndexQuery query, boolean isRaw) {
+      if (!query.hasStates()) {
+        return new Entry(position, null, 0);
+      }
+      byte[] text = Json.show(state);
+      return new Entry(position, isRaw ? IndexSearch.raw(text) : state, text.length);
+    }
+  }
 
   /** Returns the size at which each of several slices ends, so that together they stay small. */
   static long bytesOfOneIn(int slices) {

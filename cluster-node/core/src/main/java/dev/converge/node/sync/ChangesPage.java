@@ -31,7 +31,10 @@ final class ChangesPage {
   /** So many entities are read side by side, once the first ones have proved to be small. */
   private static final int AT_ONCE = 64;
 
-  /** The most bytes of states that one round of reads keeps; later ones are read again. */
+  /**
+   * The most bytes of states that one round of reads keeps; later ones are read again. The round's
+   * first state is kept in addition, even if it arrives last, so that every round makes progress.
+   */
   private static final long ROUND_BYTES = 2 << 20;
 
   /** Stands for a state that did not fit its round. */
@@ -145,7 +148,7 @@ final class ChangesPage {
 
   /**
    * Replaces the reads that have failed by their problems. Returns false if the device is better
-   * off at another gateway, or could not be told what the checkpoint passes over.
+   * off at another gateway, or could not be told what the cursor skips.
    */
   private boolean isolate(List<CompletableFuture<Encoded>> reads) {
     int listed = next + reads.size() - Math.max(next, behind.keys().size());

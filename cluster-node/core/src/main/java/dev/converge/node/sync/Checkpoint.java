@@ -68,13 +68,6 @@ record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes
         : Integer.toUnsignedString(List.copyOf(prefixes).hashCode(), Character.MAX_RADIX);
   }
 
-  /** Counts the rows of all logs that {@code to} covers and {@code from} does not. */
-  static long rowsBetween(VersionVector from, VersionVector to) {
-    long[] rows = {0};
-    to.forEach((origin, lsn) -> rows[0] += Math.max(0, lsn - from.get(origin)));
-    return rows[0];
-  }
-
   /** Returns the positions in the logs that it relies on. */
   VersionVector rows() {
     SessionToken all = page == null ? token : token.merge(page.upTo());

@@ -57,7 +57,7 @@ final class DeniedJoins {
     joins.values().forEach(own -> all.addAll(own.values()));
     List<Join> open = new ArrayList<>();
     for (Join join : all) {
-      if (join.session().end() == null) {
+      if (join.session().state().end() == null) {
         open.add(join);
       } else {
         remove(join.session(), join.room());

@@ -87,10 +87,10 @@ final class Downstream {
             Wanted.of(Scoped.of(open.who().scopes(), got.behind()).granted()).prefixes());
     WantedPartitions wanted = new WantedPartitions(node, open.with(GatewaySession::want), named);
     if (!wanted.isComplete()
-        && (held != null || open.hasWaitedForPartition(LONGEST_OUTAGE, node.now()))) {
+        && (held != null || open.waits().hasWaitedForPartition(LONGEST_OUTAGE, node.now()))) {
       return CompletableFuture.failedFuture(wanted.unavailable());
     }
-    long behind = Checkpoint.rowsBetween(from.token().positions(), wanted.upTo());
+    long behind = Logs.rowsBetween(from.token().positions(), wanted.upTo());
     metrics.behind(behind);
     open.activity().behind(behind);
     long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
@@ -135,8 +135,8 @@ final class Downstream {
                     .thenCompose(
                         later ->
                             until - System.nanoTime() > 0
-                                    && !open.hasNews()
-                                    && !open.hasReplaced(want)
+                                    && !open.state().hasNews()
+                                    && !open.state().hasReplaced(want)
                                 ? poll(request, until)
                                 : completedFuture(changes));
               }
@@ -144,7 +144,7 @@ final class Downstream {
                 open.activity().behind(0);
               }
               long left = until - System.nanoTime();
-              if (left <= 0 || hasContent(changes) || open.hasNews()) {
+              if (left <= 0 || hasContent(changes) || open.state().hasNews()) {
                 return completedFuture(changes);
               }
               UserPage user = page.user();
@@ -152,19 +152,19 @@ final class Downstream {
                   user != null
                       ? user.nextChange()
                       : wanted.nextChange(Checkpoint.parse(changes.from()).token().positions());
-              open.wakeOnNews(wake);
-              if (open.hasReplaced(want)) {
+              open.state().wakeOnNews(wake);
+              if (open.state().hasReplaced(want)) {
                 wake.complete(null);
               }
               return wake.completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
                   .thenCompose(
                       woken -> {
-                        boolean isDisplaced = !open.forget(wake);
+                        boolean isDisplaced = !open.state().forget(wake);
                         // Behind the last page of a list, the device has to ask with its new
                         // checkpoint.
                         return request.from().page() != null
                                 || isDisplaced
-                                || open.hasReplaced(want)
+                                || open.state().hasReplaced(want)
                             ? completedFuture(changes)
                             : poll(request, until);
                       });

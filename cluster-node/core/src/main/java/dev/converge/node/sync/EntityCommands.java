@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /** Gives a device's write to its entity, and turns the outcome into a verdict. Thread-safe. */
 final class EntityCommands implements Commands {
-  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+  private static final Logger LOG = LoggerFactory.getLogger(EntityCommands.class);
 
   /** The rule of a refusal because the type's code threw on this write. */
   static final String CODE_FAILED = "code-failed";

@@ -307,7 +307,7 @@ public final class Gateway implements AutoCloseable {
     if (open != null && isIdle && open.needsNewToken(node.now())) {
       sessions.end(open, Sessions.UNKNOWN);
     }
-    return open == null || open.end() != null
+    return open == null || open.state().end() != null
         ? say(exchange.noSession)
         : frames.answer(exchange, open, frame);
   }
@@ -392,7 +392,7 @@ public final class Gateway implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    sessions.all().forEach(open -> open.end(STOPS));
+    sessions.all().forEach(open -> open.state().end(STOPS));
     relay.close(FrameCodec.write(List.of(STOPS)));
   }
 }

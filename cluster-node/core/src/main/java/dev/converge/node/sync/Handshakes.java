@@ -162,7 +162,7 @@ final class Handshakes {
       return Sessions.FULL;
     }
     if (open != null && isRepeat) {
-      open.hello(hello, now);
+      open.state().hello(hello, now);
     } else {
       open = sessions.begin(who, record, hello, now);
       review(open); // a revocation may have come since the record was read

@@ -11,6 +11,7 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.threads.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,9 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +46,7 @@ final class Histories {
   /** Covers the difference between the clocks of nodes, for tokens that come without a time. */
   private static final long CLOCK_MARGIN = 10_000;
 
-  private static final long PAUSE_MILLIS = 50;
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final NodeSide node;
   private final Duration wait;
@@ -82,12 +81,8 @@ final class Histories {
   }
 
   private CompletionStage<Boolean> decidable(List<Stamp> pending, long deadline) {
-    if (!decidability(pending).contains(false) || System.nanoTime() - deadline >= 0) {
-      return completedFuture(true);
-    }
-    return new CompletableFuture<Boolean>()
-        .completeOnTimeout(true, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-        .thenCompose(later -> decidable(pending, deadline));
+    return Polling.until(
+        () -> completedFuture(!decidability(pending).contains(false)), PAUSE, deadline);
   }
 
   /** Returns, for each pending stamp of an open partition, whether it can be judged now. */

@@ -83,24 +83,28 @@ record HistoryCheck(
       long here = Math.min(lsn, held.get(origin));
       boolean isGone = here < lsn && (isFinal || partition.hasWholeLog(origin));
       boolean isEvent = areEvents && here == entry.getValue();
-      CompletionStage<HistoryCheck> one;
-      if (partition.isGivenUp(at(origin, entry.getValue()))) {
-        one = completedFuture(lost(origin, here, true));
-      } else {
-        one =
-            (here == 0
-                    ? completedFuture(new LogMatch(0, false))
-                    : partition.match(origin, here, stamp.time()))
-                .thenApply(
-                    match ->
-                        isGone || match.isReused() || (isEvent && match.lastEvent() < here)
-                            ? lost(origin, match.lastEvent(), false)
-                            // A cut-off may be no event, so neither result names it.
-                            : here == lsn
-                                ? known(at(origin, match.lastEvent()))
-                                : pending(new Stamp(at(origin, entry.getValue()), stamp.time())));
+      VersionVector named = at(origin, entry.getValue());
+      if (partition.isGivenUp(named)) {
+        all = all.thenApply(before -> before.and(lost(origin, here, true)));
+        continue;
       }
-      all = all.thenCombine(one, HistoryCheck::and);
+      CompletionStage<LogMatch> matched =
+          here == 0
+              ? completedFuture(new LogMatch(0, false))
+              : partition.match(origin, here, stamp.time());
+      all =
+          all.thenCombine(
+              matched,
+              (before, match) -> {
+                if (isGone || match.isReused() || (isEvent && match.lastEvent() < here)) {
+                  return before.and(lost(origin, match.lastEvent(), false));
+                }
+                // A cut-off may be no event, so neither result names it.
+                return before.and(
+                    here == lsn
+                        ? known(at(origin, match.lastEvent()))
+                        : pending(new Stamp(named, stamp.time())));
+              });
     }
     return all;
   }

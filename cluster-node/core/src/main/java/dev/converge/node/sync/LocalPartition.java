@@ -87,7 +87,7 @@ final class LocalPartition implements HostedPartition {
   }
 
   private @Nullable Map<String, VersionVector> newestBetween(VersionVector from, VersionVector to) {
-    if (Checkpoint.rowsBetween(from, to) > MISSED_ROWS) {
+    if (Logs.rowsBetween(from, to) > MISSED_ROWS) {
       return null;
     }
     Map<String, VersionVector> newest = new LinkedHashMap<>();

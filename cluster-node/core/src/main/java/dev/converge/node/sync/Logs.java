@@ -8,7 +8,7 @@ import dev.converge.pekko.partition.PartitionLayout;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The assignment of log positions to partitions. */
+/** Operations on log positions, such as their assignment to partitions. */
 final class Logs {
   private Logs() {}
 
@@ -28,6 +28,13 @@ final class Logs {
                 VersionVector.empty().with(origin, lsn),
                 VersionVector::merge));
     return parts;
+  }
+
+  /** Counts the rows of all logs that {@code to} covers and {@code from} does not. */
+  static long rowsBetween(VersionVector from, VersionVector to) {
+    long[] rows = {0};
+    to.forEach((origin, lsn) -> rows[0] += Math.max(0, lsn - from.get(origin)));
+    return rows[0];
   }
 
   /** Returns whether a log belongs to one of the partitions by its name. */

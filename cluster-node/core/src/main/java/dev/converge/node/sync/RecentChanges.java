@@ -233,7 +233,7 @@ final class RecentChanges implements RowListener {
   /** Gives up, returning false, after as many steps as there are rows behind {@code place}. */
   private boolean walkWanted(
       VersionVector place, Wanted want, String after, int limit, List<String> changed) {
-    long steps = Checkpoint.rowsBetween(place, upTo) - want.keys().size();
+    long steps = Logs.rowsBetween(place, upTo) - want.keys().size();
     if (steps < 0) {
       return false;
     }

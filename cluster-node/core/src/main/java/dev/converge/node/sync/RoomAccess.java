@@ -87,7 +87,7 @@ final class RoomAccess {
 
   private void admit(DeniedJoins.Join join) {
     rooms.take(join.session(), join.presence());
-    join.session().roomChanged(join.room());
+    join.session().state().roomChanged(join.room());
   }
 
   private CompletionStage<Boolean> mayRead(User user, String room) {

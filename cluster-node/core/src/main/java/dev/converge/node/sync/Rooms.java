@@ -75,7 +75,7 @@ final class Rooms {
     }
     String user = session.who().user().map(User::id).orElse(null);
     Peer self = new Peer(session.device(), session.hello().run(), state, user);
-    session.joined(room);
+    session.state().joined(room);
     CallerQuota.Holding memory = reserve(session, room, state);
     if (memory == null) {
       leave(session, room);
@@ -102,7 +102,7 @@ final class Rooms {
     if (dropped != null) {
       leave(session, dropped);
     }
-    if (session.end() != null) {
+    if (session.state().end() != null) {
       leaveAll(session); // it has ended meanwhile, and nobody else would take it out
     }
     tell(room, session);
@@ -162,7 +162,7 @@ final class Rooms {
     }
     if (roomsOf(session).contains(room)) {
       leave(session, room);
-      session.evicted(room);
+      session.state().evicted(room);
     }
     return member == null ? null : member.peer().state();
   }
@@ -191,13 +191,16 @@ final class Rooms {
     synchronized (this) {
       members = List.copyOf(local.getOrDefault(room, Map.of()).keySet());
     }
-    members.stream().filter(member -> member != except).forEach(member -> member.roomChanged(room));
+    members.stream()
+        .filter(member -> member != except)
+        .forEach(member -> member.state().roomChanged(room));
   }
 
   /** Takes the rooms that have changed for a session. A slow reader gets the newest list only. */
   List<Frame> news(OpenSession session) {
     List<Frame> news = new ArrayList<>();
     session
+        .state()
         .takeChangedRooms()
         .forEach(
             (room, isEvicted) ->

@@ -110,7 +110,7 @@ final class ScopeIndex implements ManagedFile.Open {
         follow(log.getKey(), log.getValue());
       }
     }
-    return Checkpoint.rowsBetween(progress.upTo(), held);
+    return Logs.rowsBetween(progress.upTo(), held);
   }
 
   private void follow(ReplicaId origin, long held) throws SQLException {

@@ -73,7 +73,7 @@ final class SessionFrames {
     }
     Work work = open.with(session -> session.take(frame));
     if (work instanceof Work.Run run) {
-      open.writing(exchange.answered);
+      open.lastBatch().begin(exchange.answered);
       return upstream.write(open, run.write(), exchange.size);
     }
     if (work instanceof Work.Send send) {
@@ -167,17 +167,17 @@ final class SessionFrames {
             changes ->
                 // A state that overtakes the verdicts cannot be taken, and would be fetched again.
                 got.delay() > 0 && !changes.items().isEmpty()
-                    ? open.afterWrites().thenApply(done -> changes)
+                    ? open.lastBatch().afterAnswer().thenApply(done -> changes)
                     : completedFuture(changes))
         .thenApply(changes -> withNews(open, changes, decisions));
   }
 
   private List<Frame> withNews(OpenSession open, Frame.Changes changes, long decisionsBefore) {
-    Frame.Problem end = open.end();
+    Frame.Problem end = open.state().end();
     if (end != null && !end.equals(Gateway.STOPS)) {
       return List.of(end);
     }
-    List<Frame> answer = new ArrayList<>(open.hasLink() ? List.of() : rooms.news(open));
+    List<Frame> answer = new ArrayList<>(open.state().hasLink() ? List.of() : rooms.news(open));
     boolean followsVerdicts = open.hasSentVerdicts();
     List<WriteName> safe =
         open.with(

@@ -213,7 +213,7 @@ final class Sessions {
       count.accept(open.size());
     }
     remember(session.activity());
-    session.end(why);
+    session.state().end(why);
     rooms.leaveAll(session);
   }
 

@@ -29,6 +29,7 @@ public final class SyncLink {
       new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   private final AtomicBoolean isProgressDue = new AtomicBoolean();
+  private final Runnable wakeUp = this::wake;
   private final Gateway gateway;
   private final Principal who;
   private final String transport;
@@ -97,7 +98,7 @@ public final class SyncLink {
   void carry(OpenSession open) {
     OpenSession before = session;
     session = open;
-    open.attach(this, transport);
+    open.state().attach(wakeUp, transport);
     if (before != null && before != open) {
       release(before);
     }
@@ -129,7 +130,7 @@ public final class SyncLink {
       return completedFuture(Optional.empty());
     }
     OpenSession open = session;
-    Frame.Problem end = open == null ? null : open.end();
+    Frame.Problem end = open == null ? null : open.state().end();
     if (end != null) {
       isClosed = true;
       return completedFuture(Optional.of(List.of(end)));
@@ -145,7 +146,7 @@ public final class SyncLink {
         : completedFuture(Optional.of(news));
   }
 
-  void wake() {
+  private void wake() {
     woken.complete(null);
   }
 
@@ -160,7 +161,7 @@ public final class SyncLink {
   }
 
   private void release(OpenSession open) {
-    if (open.detach(this)) {
+    if (open.state().detach(wakeUp)) {
       gateway.rooms().leaveAll(open);
     }
   }

@@ -12,7 +12,9 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /** The log of sessions. Each line has the session's id, which the device logs too. */
 final class SyncLog {
-  private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
+  /** The manual gives this name. */
+  private static final Logger LOG = LoggerFactory.getLogger("dev.converge.node.sync.Gateway");
+
   private static final int LONGEST = 300;
 
   private SyncLog() {}

@@ -147,7 +147,7 @@ final class Upstream {
       }
     }
     SyncLog.decided(open, verdicts, now);
-    open.decided(verdicts);
+    open.state().decided(verdicts);
     watch(open);
     return new Frame.Verdicts(write.batch(), verdicts, open.with(GatewaySession::takeNews));
   }
@@ -164,16 +164,16 @@ final class Upstream {
 
   private void watch(OpenSession open, PartitionSide partition, SessionToken rows) {
     int number = partition.id().number();
-    if (!open.startWatching(number)) {
+    if (!open.waits().startWatching(number)) {
       return;
     }
     partition
         .safe(rows, SAFE_LIMIT)
         .whenComplete(
             (done, error) -> {
-              open.stopWatching(number);
+              open.waits().stopWatching(number);
               if (error == null) {
-                open.safe(rows);
+                open.state().safe(rows);
                 watch(open);
               }
             });

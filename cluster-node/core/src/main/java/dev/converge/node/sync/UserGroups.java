@@ -14,6 +14,8 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Polling;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,7 @@ public final class UserGroups implements AutoCloseable {
   /** How long a request waits for memberships that its device has seen at another node. */
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long PAUSE_MILLIS = 25;
+  private static final Duration PAUSE = Duration.ofMillis(25);
 
   /**
    * A user with all groups.
@@ -101,9 +103,8 @@ public final class UserGroups implements AutoCloseable {
    * @param seen the stamps of the device's access token
    */
   CompletionStage<Member> member(User user, List<Stamp> seen) {
-    return CompletableFuture.allOf()
-        .thenCompose(now -> await(seen, System.nanoTime() + WAIT_NANOS))
-        .thenCompose(present -> grants(user.id()))
+    return Polling.until(() -> has(seen), PAUSE, System.nanoTime() + WAIT_NANOS)
+        .thenCompose(has -> has ? grants(user.id()) : CompletableFuture.failedFuture(behind()))
         .thenApply(grants -> new Member(user.with(grants.groups()), grants.at()));
   }
 
@@ -116,7 +117,7 @@ public final class UserGroups implements AutoCloseable {
     }
   }
 
-  private CompletionStage<Boolean> await(List<Stamp> seen, long deadline) {
+  private CompletionStage<Boolean> has(List<Stamp> seen) {
     requireContact(rules);
     CompletionStage<Boolean> hasAll = completedFuture(true);
     for (Stamp stamp : seen) {
@@ -126,19 +127,13 @@ public final class UserGroups implements AutoCloseable {
         hasAll = hasAll.thenCombine(index.has(rows.getKey(), own), Boolean::logicalAnd);
       }
     }
-    return hasAll.thenCompose(has -> has ? completedFuture(true) : awaitAgain(seen, deadline));
+    return hasAll;
   }
 
-  private CompletionStage<Boolean> awaitAgain(List<Stamp> seen, long deadline) {
-    if (System.nanoTime() - deadline >= 0) {
-      throw new EntityUnavailableException(
-          "this node has not received the user's latest memberships yet; retry, or use another"
-              + " node",
-          null);
-    }
-    return new CompletableFuture<Boolean>()
-        .completeOnTimeout(true, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-        .thenCompose(later -> await(seen, deadline));
+  private static EntityUnavailableException behind() {
+    return new EntityUnavailableException(
+        "this node has not received the user's latest memberships yet; retry, or use another node",
+        null);
   }
 
   private CompletionStage<Grants> grants(String user) {

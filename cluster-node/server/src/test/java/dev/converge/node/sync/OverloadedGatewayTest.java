@@ -206,10 +206,11 @@ class OverloadedGatewayTest {
         .filter(open -> open.id().equals(growing))
         .forEach(
             open ->
-                open.decided(
-                    IntStream.rangeClosed(1, 5_000)
-                        .mapToObj(n -> Verdict.applied(new WriteName("r", n), place))
-                        .toList()));
+                open.state()
+                    .decided(
+                        IntStream.rangeClosed(1, 5_000)
+                            .mapToObj(n -> Verdict.applied(new WriteName("r", n), place))
+                            .toList()));
 
     sessions.expire(now);
     assertThat(sessions.all()).extracting(OpenSession::id).containsExactly(small);
