@@ -2,6 +2,8 @@ package dev.converge.node.cli;
 
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

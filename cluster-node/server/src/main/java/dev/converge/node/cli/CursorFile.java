@@ -1,5 +1,7 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.TerminalText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

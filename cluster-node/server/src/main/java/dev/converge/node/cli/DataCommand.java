@@ -1,6 +1,9 @@
 package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.TerminalText;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -6,6 +6,8 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.store.StoreException;
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -11,6 +11,8 @@ import dev.converge.edge.client.View;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.store.StoreException;
+import dev.converge.node.cli.common.Columns;
+import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import java.nio.charset.StandardCharsets;

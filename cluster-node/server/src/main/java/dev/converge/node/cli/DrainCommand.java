@@ -1,7 +1,10 @@
 package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.converge.node.cli.NodeClient.Answer;
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.NodeClient;
+import dev.converge.node.cli.common.NodeClient.Answer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

@@ -2,6 +2,8 @@ package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.cli.common.Columns;
+import dev.converge.node.cli.common.TerminalText;
 import dev.converge.node.json.Json;
 import java.time.Instant;
 import java.time.ZoneOffset;

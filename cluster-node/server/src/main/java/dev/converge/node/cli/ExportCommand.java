@@ -2,6 +2,8 @@ package dev.converge.node.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.transfer.Endpoint;
 import dev.converge.node.cli.transfer.Exporter;
 import dev.converge.node.cli.transfer.FileFormat;

@@ -3,6 +3,7 @@ package dev.converge.node.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.cli.DataClient.Response;
 import dev.converge.node.cli.DataClient.UnavailableException;
+import dev.converge.node.cli.common.CommandFailedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,9 @@
 package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.cli.common.Columns;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.TerminalText;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.cli.common.CommandFailedException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,6 +1,7 @@
 package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.cli.common.CommandFailedException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,5 +1,7 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.transfer.ImportOptions;
 import dev.converge.node.cli.transfer.Importer;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.cli.common.CommandFailedException;
 import picocli.CommandLine.Command;
 
 /** Prints the entities of a type. */

@@ -1,6 +1,8 @@
 package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.TerminalText;
 import dev.converge.node.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,6 +1,9 @@
 package dev.converge.node.cli;
 
 import dev.converge.node.ConvergeNode;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.probe.ProbeCommand;
+import dev.converge.node.cli.status.StatusCommand;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.lifecycle.NodeRunner;
 import dev.converge.node.lifecycle.StartupException;
@@ -95,7 +98,7 @@ public final class Main {
         .addSubcommand(new NodeCommand(node));
   }
 
-  static CommandLine commandLine(Class<?> mainClass, NodeRunner node) {
+  public static CommandLine commandLine(Class<?> mainClass, NodeRunner node) {
     CommandLine line = nodeCommands(mainClass, node);
     line.addSubcommand(ExampleCommand.withExamples());
     for (String name : DATA_COMMANDS) {

@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;

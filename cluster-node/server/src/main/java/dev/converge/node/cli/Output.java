@@ -1,5 +1,6 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.cli.common.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

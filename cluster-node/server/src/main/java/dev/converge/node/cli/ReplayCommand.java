@@ -1,6 +1,7 @@
 package dev.converge.node.cli;
 
 import dev.converge.engine.fold.FoldException;
+import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.EntitiesConfig;
 import dev.converge.node.config.InvalidConfigException;

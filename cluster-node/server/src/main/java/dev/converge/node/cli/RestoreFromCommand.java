@@ -4,6 +4,8 @@ import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
 import dev.converge.node.backup.Restoring;
 import dev.converge.node.backup.SplitPreview;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.TerminalText;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;

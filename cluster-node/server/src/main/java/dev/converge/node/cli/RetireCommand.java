@@ -2,7 +2,10 @@ package dev.converge.node.cli;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.cli.NodeClient.Answer;
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.NodeClient;
+import dev.converge.node.cli.common.NodeClient.Answer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

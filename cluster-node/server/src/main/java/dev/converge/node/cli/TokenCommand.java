@@ -1,5 +1,7 @@
 package dev.converge.node.cli;
 
+import dev.converge.node.cli.common.Columns;
+import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.security.WholeFiles;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;

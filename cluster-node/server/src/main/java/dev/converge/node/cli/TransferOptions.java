@@ -1,7 +1,11 @@
 package dev.converge.node.cli;
 
 import dev.converge.edge.client.shell.ShownAddress;
-import dev.converge.node.cli.NodeClient.Answer;
+import dev.converge.node.cli.common.Addresses;
+import dev.converge.node.cli.common.CommandFailedException;
+import dev.converge.node.cli.common.NodeClient;
+import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.TerminalText;
 import dev.converge.node.cli.transfer.Endpoint;
 import dev.converge.node.cli.transfer.Terminal;
 import dev.converge.node.cli.transfer.TransferException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
+import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.local.FreePorts;
 import java.nio.file.Path;
 import java.util.Random;

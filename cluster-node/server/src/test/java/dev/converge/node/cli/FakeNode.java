@@ -21,7 +21,7 @@ import java.util.concurrent.CountDownLatch;
  * Looks like a node from outside: lock, health, the view of the cluster, and a file that counts its
  * starts. The settings {@code fake.fails} and {@code fake.hangs} make it misbehave.
  */
-final class FakeNode implements RunningNode {
+public final class FakeNode implements RunningNode {
   private final HttpServer server;
   private final DataFolderLock lock;
   private final boolean hangs;
@@ -33,7 +33,7 @@ final class FakeNode implements RunningNode {
     this.hangs = hangs;
   }
 
-  static FakeNode start(NodeConfig config, Config raw) throws StartupException {
+  public static FakeNode start(NodeConfig config, Config raw) throws StartupException {
     if (raw.hasPath("fake.fails")) {
       throw new StartupException(raw.getString("fake.fails"));
     }

@@ -1,7 +1,7 @@
 package dev.converge.node.cli;
 
-import static dev.converge.node.cli.WatchedNode.INCREMENT;
-import static dev.converge.node.cli.WatchedNode.LIMIT;
+import static dev.converge.node.cli.status.WatchedNode.INCREMENT;
+import static dev.converge.node.cli.status.WatchedNode.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -15,6 +15,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.FirstStart;
 import dev.converge.node.RestartingNode;
 import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.cli.status.WatchedNode;
 import dev.converge.node.config.DatabaseConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;

@@ -1,0 +1,210 @@
+package dev.converge.node.cli.common;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.NoAnswerException;
+import dev.converge.node.security.Authorities;
+import dev.converge.pekko.threads.Failures;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands' adapter for {@link ConvergeClient}: applies their options, and turns failures into
+ * messages that name the option to change.
+ */
+public final class NodeClient {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration CONNECT = Duration.ofSeconds(3);
+
+  private final Duration limit;
+  private final HttpClient http;
+  private final Optional<String> token;
+
+  /**
+   * An answer, whatever it says.
+   *
+   * @param body JSON's null if it is no JSON
+   */
+  public record Answer(int status, JsonNode body) {
+    public boolean isSuccess() {
+      return status >= 200 && status < 300;
+    }
+
+    /** Returns the detail of the problem document. */
+    public String detail() {
+      String detail = body.path("detail").asText("unexpected HTTP status " + status);
+      return status == 401
+          ? detail + " (pass a token with --token-file or CONVERGE_TOKEN)"
+          : detail;
+    }
+  }
+
+  /**
+   * Creates a client.
+   *
+   * @param limit how long it waits for an answer
+   * @param token who asks; empty for nobody
+   * @param authorities of the nodes' certificates, as a PEM file; empty for those of the JVM
+   * @throws CommandFailedException if the file cannot be read
+   */
+  NodeClient(Duration limit, Optional<String> token, Optional<Path> authorities)
+      throws CommandFailedException {
+    this.limit = limit;
+    this.token = token;
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
+    if (authorities.isPresent()) {
+      try {
+        builder.sslContext(Authorities.trusting(authorities.get()));
+      } catch (IOException e) {
+        throw new CommandFailedException("Cannot read the CA certificates: " + e.getMessage());
+      }
+    }
+    this.http = builder.build();
+  }
+
+  /** Returns a builder for a client of {@code node} alone, with the command's options. */
+  public ConvergeClient.Builder builder(URI node) {
+    return ConvergeClient.builder()
+        .nodes(List.of(node))
+        .http(http)
+        .token(token.orElse(""))
+        .timeout(limit)
+        .attemptTimeout(limit);
+  }
+
+  /** Fails with an {@link IOException} whose message is for people, if the node does not answer. */
+  public CompletableFuture<Answer> getAsync(URI node, String path) {
+    return call(node, "GET", path, null);
+  }
+
+  /** Calls {@link #getAsync} and waits for the answer. */
+  public Answer get(URI node, String path) throws IOException {
+    return await(getAsync(node, path));
+  }
+
+  /** Sends {@code body}; otherwise as {@link #get}. */
+  public Answer post(URI node, String path, JsonNode body) throws IOException {
+    return await(call(node, "POST", path, body));
+  }
+
+  /**
+   * Streams the body of a response.
+   *
+   * @throws IOException if the node does not answer, or something else than 200; the message says
+   *     why
+   */
+  public InputStream download(URI node, String path) throws IOException {
+    HttpResponse<InputStream> response =
+        await(send(node, "GET", path, null, BodyHandlers.ofInputStream()));
+    if (response.statusCode() != 200) {
+      try (InputStream body = response.body()) {
+        throw new IOException(
+            "returned an error: " + answer(response.statusCode(), body.readAllBytes()).detail());
+      }
+    }
+    return response.body();
+  }
+
+  /**
+   * Sends a request with headers and waits for the complete response, whatever its status.
+   *
+   * @throws IOException if the node does not respond; its cause is the client's exception
+   */
+  public HttpResponse<byte[]> exchange(
+      URI node, String method, String path, Map<String, String> headers, @Nullable JsonNode body)
+      throws IOException {
+    CompletableFuture<HttpResponse<byte[]>> response =
+        builder(node)
+            .build()
+            .send(method, path, headers, body, BodyHandlers.ofByteArray())
+            .toCompletableFuture();
+    try {
+      // The client's timeout covers only the headers, and a node can also stall in the body.
+      return response.orTimeout(2 * limit.toMillis(), TimeUnit.MILLISECONDS).join();
+    } catch (CompletionException e) {
+      throw new IOException(reason(e), Failures.cause(e));
+    }
+  }
+
+  private CompletableFuture<Answer> call(
+      URI node, String method, String path, @Nullable JsonNode body) {
+    return send(node, method, path, body, BodyHandlers.ofByteArray())
+        .thenApply(response -> answer(response.statusCode(), response.body()));
+  }
+
+  private <T> CompletableFuture<HttpResponse<T>> send(
+      URI node,
+      String method,
+      String path,
+      @Nullable JsonNode body,
+      HttpResponse.BodyHandler<T> handler) {
+    // The connections belong to the shared HttpClient, so this client needs no closing.
+    return builder(node)
+        .build()
+        .send(method, path, body, handler)
+        .toCompletableFuture()
+        .exceptionally(
+            error -> {
+              throw new CompletionException(new IOException(reason(error), error));
+            });
+  }
+
+  private static Answer answer(int status, byte[] body) {
+    try {
+      return new Answer(status, JSON.readTree(body));
+    } catch (IOException e) {
+      return new Answer(status, JSON.nullNode());
+    }
+  }
+
+  private static <T> T await(CompletableFuture<T> answer) throws IOException {
+    try {
+      return answer.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException io) {
+        throw io;
+      }
+      throw e;
+    }
+  }
+
+  private String reason(Throwable e) {
+    Throwable cause = Failures.cause(e);
+    Throwable inner = cause.getCause();
+    if (cause instanceof NoAnswerException && inner != null) {
+      cause = inner;
+    }
+    if (cause instanceof HttpTimeoutException || cause instanceof TimeoutException) {
+      return "did not respond within " + limit.toSeconds() + " s";
+    }
+    if (cause instanceof ConnectException) {
+      return "is unreachable: connection failed; check the URL and that the node is running";
+    }
+    if (cause instanceof SSLHandshakeException) {
+      return "is not trusted: "
+          + cause.getMessage()
+          + "; pass its CA certificate with --ca or CONVERGE_CA";
+    }
+    String message = cause.getMessage();
+    return "did not respond: " + (message == null ? cause.getClass().getSimpleName() : message);
+  }
+}

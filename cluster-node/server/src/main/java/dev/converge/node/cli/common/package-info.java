@@ -1,0 +1,5 @@
+/** What the commands share: node addresses, requests, failures and terminal output. */
+@NullMarked
+package dev.converge.node.cli.common;
+
+import org.jspecify.annotations.NullMarked;

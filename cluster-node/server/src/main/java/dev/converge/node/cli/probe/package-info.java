@@ -1,0 +1,5 @@
+/** The {@code probe} command, which measures a cluster as a client or a device does. */
+@NullMarked
+package dev.converge.node.cli.probe;
+
+import org.jspecify.annotations.NullMarked;

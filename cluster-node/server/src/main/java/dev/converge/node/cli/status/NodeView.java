@@ -1,0 +1,74 @@
+package dev.converge.node.cli.status;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The status of one node, as seen from outside. */
+sealed interface NodeView {
+  /** Returns the URL that was queried. */
+  URI url();
+
+  /** Returns whether it answers and is ready. */
+  default boolean isWell() {
+    return this instanceof Answering a && a.ready();
+  }
+
+  /**
+   * A node that answers.
+   *
+   * @param cause why it is not ready; empty if it is, or if its version does not say
+   */
+  record Answering(
+      URI url,
+      String self,
+      boolean ready,
+      String cause,
+      String leader,
+      List<Member> members,
+      Optional<Replicas> replicas)
+      implements NodeView {}
+
+  /** A node that does not answer, with the reason. */
+  record Silent(URI url, String reason) implements NodeView {}
+
+  /** A node's report on a member of its cluster. */
+  record Member(String replica, String status, boolean reachable) {}
+
+  /**
+   * A node's report on the set of replicas.
+   *
+   * @param refusesWrites why it takes no commands, if it takes none
+   * @param heldBackBy whom finality waits for
+   * @param proposals changes that are being decided
+   * @param notes what an operator should know
+   * @param forms how far an upgrade is
+   */
+  record Replicas(
+      long epoch,
+      String phase,
+      Optional<String> refusesWrites,
+      List<Replica> members,
+      long finalityLagMillis,
+      List<String> heldBackBy,
+      List<String> proposals,
+      List<String> notes,
+      Forms forms) {}
+
+  /**
+   * The format versions that nodes write and read.
+   *
+   * @param written the highest that is written
+   * @param isHeld whether this node holds back a higher one
+   * @param read the highest that each replica reads, by its name
+   */
+  record Forms(int written, boolean isHeld, Map<String, Integer> read) {}
+
+  /**
+   * A node's report on a replica.
+   *
+   * @param lag how many rows of all logs it has not confirmed
+   */
+  record Replica(String name, boolean reachable, long lag) {}
+}

@@ -1,0 +1,224 @@
+package dev.converge.node.cli.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.edge.client.shell.HttpTransport;
+import dev.converge.edge.client.shell.Transport;
+import dev.converge.node.ConvergeNode;
+import dev.converge.node.FirstStart;
+import dev.converge.node.RestartingNode;
+import dev.converge.node.cli.Main;
+import dev.converge.node.cli.local.FreePorts;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.Peer;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** A probe of two nodes, which at times do not hear each other. */
+@Tag("integration")
+class ProbeCommandTest {
+  @TempDir private static Path folder;
+  private static final List<ConvergeNode> NODES = new ArrayList<>();
+  private static List<String> urls = List.of();
+  private static int freePort;
+
+  private final StringWriter out = new StringWriter();
+
+  @BeforeAll
+  static void start() throws Exception {
+    int port = FreePorts.row(6, new Random());
+    freePort = port + 4;
+    Peer one = new Peer("node-1", at(port), at(port + 1));
+    Peer two = new Peer("node-2", at(port + 2), at(port + 3));
+    urls = List.of("http://" + one.http(), "http://" + two.http());
+    for (Peer self : List.of(one, two)) {
+      NODES.add(
+          ConvergeNode.start(
+              NodeConfig.builder(self.name())
+                  .dataDir(folder.resolve(self.name()))
+                  .http(self.http())
+                  .remote(self.remote())
+                  .peers(List.of(self.equals(one) ? two : one))
+                  .faultsEnabled(true)
+                  .build(),
+              FirstStart.of(self, List.of(one, two))));
+    }
+  }
+
+  private static Endpoint at(int port) {
+    return new Endpoint("127.0.0.1", port);
+  }
+
+  @AfterAll
+  static void stop() {
+    NODES.parallelStream().forEach(ConvergeNode::stop);
+  }
+
+  private int probe(String... more) {
+    CommandLine line = Main.commandLine(Main.class, RestartingNode::start);
+    line.setOut(new PrintWriter(out, true));
+    line.setErr(new PrintWriter(out, true));
+    List<String> args = new ArrayList<>(List.of("probe"));
+    urls.forEach(url -> args.addAll(List.of("--url", url)));
+    args.addAll(List.of(more));
+    return line.execute(args.toArray(String[]::new));
+  }
+
+  @Test
+  void eachPairIsMeasuredAndPrometheusIsTold() throws Exception {
+    assertThat(probe("--limit", "30s", "--metrics", String.valueOf(freePort)))
+        .as(out.toString())
+        .isZero();
+    String table = out.toString();
+    assertThat(table.lines().filter(line -> line.contains("sent its initial state after")))
+        .hasSize(2);
+    assertThat(table.lines().filter(line -> line.matches(".* (key|entity) +\\d+ ms .*\\d+ ms.*")))
+        .hasSize(4);
+    assertThat(get("http://127.0.0.1:" + freePort + "/metrics"))
+        .contains(
+            String.format(
+                "converge_probe_visible_seconds_count{from=\"%s\",to=\"%s\",what=\"entity\"} 1",
+                urls.get(0), urls.get(1)));
+  }
+
+  @Test
+  void whatIsNotVisibleInTimeIsExitCodeOne() {
+    NODES.get(0).faults().cut(Set.of("node-2"));
+    try {
+      assertThat(probe("--limit", "300ms", "--every", "1s")).isEqualTo(1);
+      assertThat(out.toString()).contains("not within 300 ms");
+    } finally {
+      NODES.get(0).faults().heal();
+    }
+  }
+
+  private static String get(String url) throws Exception {
+    return HttpClient.newHttpClient()
+        .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+        .body();
+  }
+
+  private static DeviceProbe devices(String name, Duration limit, BooleanSupplier isLost) {
+    return new DeviceProbe(
+        urls.stream().map(URI::create).toList(),
+        node ->
+            new LossyTransport(new HttpTransport(List.of(node.toString()), null, 30_000), isLost),
+        name,
+        limit,
+        new ProbeMetrics());
+  }
+
+  @Test
+  void devicesMeasureColdStartReconnectAndVisibility() throws Exception {
+    int port = freePort + 1;
+    assertThat(probe("--device", "--limit", "60s", "--metrics", String.valueOf(port)))
+        .as("%s", out)
+        .isZero();
+    assertThat(out.toString().lines().filter(line -> line.matches("\\S+( +\\d+ ms){5}")))
+        .hasSize(2);
+    assertThat(
+            get("http://127.0.0.1:" + port + "/metrics")
+                .replace(urls.get(0), "one")
+                .replace(urls.get(1), "two")
+                .replace("\"", ""))
+        .contains(
+            "converge_probe_device_sync_seconds_count{node=one,what=cold-start} 1",
+            "converge_probe_device_sync_seconds_count{node=two,what=reconnect} 1",
+            "converge_probe_visible_seconds_count{from=two,to=one,what=device} 1");
+  }
+
+  @Test
+  void devicesThatLoseMessagesCountOnceAndLeaveOneCounterAndOneName() throws Exception {
+    Random random = new Random(1);
+    AtomicInteger lost = new AtomicInteger();
+    try (DeviceProbe probe =
+        devices(
+            "lossy",
+            Duration.ofSeconds(60),
+            () -> random.nextInt(10) == 0 && lost.incrementAndGet() > 0)) {
+      for (int i = 0; i < 2; i++) {
+        ProbeRound round = probe.next();
+        assertThat(round.isWell()).as("%s", round).isTrue();
+      }
+    }
+    assertThat(lost).hasPositiveValue();
+    assertThat(get(urls.get(0) + "/v1/entities/counter/lossy")).contains("{\"value\":4}");
+    assertThat(get(urls.get(0) + "/v1/entities/counter")).containsOnlyOnce("lossy");
+    assertThat(get(urls.get(0) + "/v1/devices")).containsOnlyOnce("lossy");
+  }
+
+  @Test
+  void aDeviceDoesNotTakeAnotherWriteForOneFromBehindACut() throws Exception {
+    NODES.get(0).faults().cut(Set.of("node-2"));
+    try (DeviceProbe probe = devices("cut", Duration.ofMillis(700), () -> false)) {
+      ProbeRound round = probe.next();
+      assertThat(round.isWell()).isFalse();
+      assertThat(round.lines().subList(1, 3)).allMatch(row -> row.contains("failed"));
+    } finally {
+      NODES.get(0).faults().heal();
+    }
+  }
+
+  @Test
+  void aRevokedProbeIsExitCodeOneAndSaysWhy() throws Exception {
+    for (String url : urls) {
+      HttpClient.newHttpClient()
+          .send(
+              HttpRequest.newBuilder(URI.create(url + "/v1/devices/out")).DELETE().build(),
+              BodyHandlers.discarding());
+    }
+    assertThat(probe("--device", "--name", "out", "--limit", "60s")).isEqualTo(1);
+    assertThat(out.toString()).contains("cold-start: revoked");
+  }
+
+  @Test
+  void aBrokersPasswordIsNotShown() throws Exception {
+    Transport lost = new LossyTransport(new HttpTransport(urls, null, 1_000), () -> true);
+    try (DeviceProbe probe =
+        new DeviceProbe(
+            List.of(URI.create("mqtt://probe:secret@127.0.0.1:1")),
+            node -> lost,
+            "p",
+            Duration.ofMillis(50),
+            new ProbeMetrics())) {
+      assertThat(probe.next().toString())
+          .contains("127.0.0.1:1, cold-start")
+          .doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void optionsThatFitNoDeviceAreRefused() {
+    assertThat(probe("--loss", "5")).isEqualTo(2);
+    assertThat(probe("--device", "--name", "a.b")).isEqualTo(2);
+    assertThat(probe("--device", "--ca", "missing.crt")).isEqualTo(1);
+    assertThat(out.toString())
+        .contains("requires --device", "--name with --device", "missing.crt")
+        .doesNotContain("\tat ");
+  }
+
+  @Test
+  void aTimeWithoutAUnitIsRefused() {
+    assertThat(probe("--every", "10")).isEqualTo(2);
+    assertThat(out.toString()).contains("must be a duration such as 500ms or 10s, not 10");
+  }
+}
