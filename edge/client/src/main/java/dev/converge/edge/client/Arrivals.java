@@ -10,20 +10,22 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The preparation of received states for the machine, which has neither the store nor the types.
  */
 final class Arrivals {
   private final DeviceStore store;
-  private final DeviceTypes types;
+  private final Function<String, @Nullable EngineView<?, ?, ?>> types;
 
   /** States that wait for a verdict, and the connection on which they came. */
   private final List<Frame> held = new ArrayList<>();
 
   private long heldLink;
 
-  Arrivals(DeviceStore store, DeviceTypes types) {
+  Arrivals(DeviceStore store, Function<String, @Nullable EngineView<?, ?, ?>> types) {
     this.store = store;
     this.types = types;
   }
@@ -66,7 +68,7 @@ final class Arrivals {
   }
 
   private boolean isSequencePatch(EntityState item) {
-    EngineView<?, ?, ?> type = types.find(item.type());
+    EngineView<?, ?, ?> type = types.apply(item.type());
     return item.patch() != null && type != null && type.isSequence();
   }
 
@@ -89,7 +91,7 @@ final class Arrivals {
   }
 
   private EntityState readable(EntityState state) {
-    EngineView<?, ?, ?> type = types.find(state.type());
+    EngineView<?, ?, ?> type = types.apply(state.type());
     String problem = type == null ? null : type.unreadable(state);
     return problem == null
         ? state

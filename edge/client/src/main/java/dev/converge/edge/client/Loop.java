@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Does what the machine says: one step at a time, each stored before anything is sent or told. */
 final class Loop implements Transport.Listener {
@@ -80,11 +81,11 @@ final class Loop implements Transport.Listener {
     this.self = self;
     this.store = store;
     this.transport = transport;
-    this.arrivals = new Arrivals(store, types);
+    this.arrivals = new Arrivals(store, types::find);
     this.listener = listener;
     this.state = load();
-    this.log = new SyncLog(state.self().device());
-    this.tokenWatch = supplied == null ? null : new TokenWatch(supplied, settings, this);
+    this.log = new SyncLog(LoggerFactory.getLogger(EdgeClient.class), state.self().device());
+    this.tokenWatch = supplied == null ? null : new TokenWatch(supplied, settings, () -> state().phase(), () -> take(new Input.NewToken()));
   }
 
   private DeviceState load() {

@@ -18,6 +18,7 @@ record Splice(int index, int delete, JsonNode insert) {
    * Returns the command that makes this edit by the ids of elements, whatever else has changed.
    *
    * @throws IllegalArgumentException if the positions are beyond the end
+   * @throws CommandRefusedException if the type refuses the edit
    */
   JsonNode byIds(EngineView<?, ?, ?>.Stack shown, String author) {
     ObjectNode splice =
@@ -28,13 +29,9 @@ record Splice(int index, int delete, JsonNode insert) {
             .put("author", author)
             .set(insert.isTextual() ? "text" : "elements", insert);
     ObjectNode merge = Json.object().put("command", "merge");
-    try {
-      for (JsonNode event : shown.preview(splice)) {
-        merge.set("runs", event.get("runs"));
-        merge.set("deletions", event.get("deletions"));
-      }
-    } catch (CommandRefusedException e) {
-      throw new RefusedException(RefusedException.COMMAND, String.valueOf(e.getMessage()));
+    for (JsonNode event : shown.preview(splice)) {
+      merge.set("runs", event.get("runs"));
+      merge.set("deletions", event.get("deletions"));
     }
     return merge;
   }

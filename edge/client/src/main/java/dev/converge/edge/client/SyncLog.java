@@ -11,13 +11,14 @@ import org.slf4j.LoggerFactory;
 
 /** The log of a device's syncs. Each line has the id of the session, as those of the gateway do. */
 final class SyncLog {
-  private static final Logger LOG = LoggerFactory.getLogger(EdgeClient.class);
+  private final Logger log;
   private final String device;
   private String session = "-";
   private String node = "-";
   private boolean isStorageFailing;
 
-  SyncLog(String device) {
+  SyncLog(Logger log, String device) {
+    this.log = log;
     this.device = device;
   }
 
@@ -25,9 +26,9 @@ final class SyncLog {
     if (frame instanceof Frame.Welcome welcome) {
       session = welcome.sync();
       node = welcome.node();
-      LOG.debug("{} connected", this);
+      log.debug("{} connected", this);
     } else if (frame instanceof Frame.Reset reset) {
-      LOG.warn(
+      log.warn(
           "{} is reloading all states: {}",
           this,
           reset.kept() == null ? "they differ from the cluster's" : "the cluster has lost history");
@@ -37,17 +38,17 @@ final class SyncLog {
   /** Logs the first failure of the store since the last successful sync. */
   void storageFailed(StoreException failure) {
     if (!isStorageFailing) {
-      LOG.error("{} cannot use its storage and will retry: {}", this, failure.getMessage());
+      log.error("{} cannot use its storage and will retry: {}", this, failure.getMessage());
     }
     isStorageFailing = true;
   }
 
   void told(News news) {
     if (news instanceof News.Synced synced && synced.error() != null) {
-      LOG.debug("{} interrupted: {}", this, Json.text(synced.error()));
+      log.debug("{} interrupted: {}", this, Json.text(synced.error()));
     } else if (news instanceof News.Synced synced) {
       isStorageFailing = false;
-      LOG.debug(
+      log.debug(
           "{} up={} down={} conflicts={} refused={} convergence_timestamp={}",
           this,
           synced.uploaded(),
@@ -56,12 +57,12 @@ final class SyncLog {
           synced.refused(),
           Instant.now());
     } else if (news instanceof News.Stopped stopped) {
-      LOG.warn("{} stopped: {}", this, stopped.problem().code());
+      log.warn("{} stopped: {}", this, stopped.problem().code());
     } else if (news instanceof News.Moved moved
         && (moved.write().rule() != null || moved.write().conflict() != null)) {
       Queued write = moved.write();
       // As JSON: a reason may quote what users wrote.
-      LOG.debug(
+      log.debug(
           "{} write={} status={} seen={} why={}",
           this,
           write.name(),

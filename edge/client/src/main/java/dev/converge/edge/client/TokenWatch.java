@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,18 +20,20 @@ import org.jspecify.annotations.Nullable;
 final class TokenWatch {
   private final BearerToken token;
   private final Settings settings;
-  private final Loop loop;
+  private final Supplier<Phase> phase;
+  private final Runnable reconnect;
   private final ScheduledThreadPoolExecutor timer = Threads.single("converge-token");
 
   private List<Filter> denied = List.of();
   private int checks;
   private @Nullable ScheduledFuture<?> next;
 
-  /** Creates a watch for the token that the loop's transport uses. */
-  TokenWatch(BearerToken token, Settings settings, Loop loop) {
+  /** Creates a watch for the transport's token; {@code reconnect} runs when it has changed. */
+  TokenWatch(BearerToken token, Settings settings, Supplier<Phase> phase, Runnable reconnect) {
     this.token = token;
     this.settings = settings;
-    this.loop = loop;
+    this.phase = phase;
+    this.reconnect = reconnect;
   }
 
   /** Takes the denials of a welcome. The back-off continues if a new token has changed nothing. */
@@ -54,8 +57,8 @@ final class TokenWatch {
 
   private void check() {
     // A reconnection would interrupt a sync, and an offline device gets a new token anyway.
-    if (loop.state().phase() == Phase.IDLE && token.hasChanged()) {
-      loop.take(new Input.NewToken());
+    if (phase.get() == Phase.IDLE && token.hasChanged()) {
+      reconnect.run();
     }
     schedule();
   }

@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import dev.converge.pekko.CommandRefusedException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -167,7 +168,12 @@ final class Writes {
     synchronized (loop) {
       loop.requireOpen();
       EngineView<?, ?, ?>.Stack stack = shown.of(name, types.get(name.type())).stack;
-      JsonNode merge = splice.byIds(stack, loop.state().self().author());
+      JsonNode merge;
+      try {
+        merge = splice.byIds(stack, loop.state().self().author());
+      } catch (CommandRefusedException e) {
+        throw new RefusedException(RefusedException.COMMAND, String.valueOf(e.getMessage()));
+      }
       List<Splice> halves = Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
       if (halves.isEmpty()) {
         // A string needs no check beyond that of its conversion, and keystrokes should be cheap.
