@@ -12,6 +12,8 @@ import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.shell.FileClient;
 import dev.converge.edge.client.store.FileStore;
 import dev.converge.edge.client.store.StoreException;
+import dev.converge.edge.client.threads.Callbacks;
+import dev.converge.edge.client.threads.Threads;
 import dev.converge.node.entity.PathEdit;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

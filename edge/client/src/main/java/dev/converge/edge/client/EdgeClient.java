@@ -19,6 +19,8 @@ import dev.converge.edge.client.store.FileStore;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.SqliteStore;
 import dev.converge.edge.client.store.StoreException;
+import dev.converge.edge.client.threads.Callbacks;
+import dev.converge.edge.client.threads.Listeners;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.WriteName;

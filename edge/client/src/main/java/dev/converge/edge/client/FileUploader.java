@@ -4,6 +4,7 @@ import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.shell.FileClient;
 import dev.converge.edge.client.store.FileStore;
+import dev.converge.edge.client.threads.Threads;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,9 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.query.Condition;
+import dev.converge.edge.client.query.Index;
+import dev.converge.edge.client.query.JsonOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -12,13 +12,17 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Self;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.SyncError;
+import dev.converge.edge.client.shell.Arrivals;
 import dev.converge.edge.client.shell.BearerToken;
+import dev.converge.edge.client.shell.SyncLog;
+import dev.converge.edge.client.shell.TokenWatch;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.DeviceStore;
 import dev.converge.edge.client.store.KeyTable;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StoreException;
+import dev.converge.edge.client.threads.Threads;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayDeque;
@@ -85,7 +89,11 @@ final class Loop implements Transport.Listener {
     this.listener = listener;
     this.state = load();
     this.log = new SyncLog(LoggerFactory.getLogger(EdgeClient.class), state.self().device());
-    this.tokenWatch = supplied == null ? null : new TokenWatch(supplied, settings, () -> state().phase(), () -> take(new Input.NewToken()));
+    this.tokenWatch =
+        supplied == null
+            ? null
+            : new TokenWatch(
+                supplied, settings, () -> state().phase(), () -> take(new Input.NewToken()));
   }
 
   private DeviceState load() {

@@ -3,6 +3,8 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.query.Condition;
+import dev.converge.edge.client.query.JsonOrder;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;

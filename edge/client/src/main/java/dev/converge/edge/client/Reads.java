@@ -10,6 +10,7 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.client.threads.Callbacks;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.pekko.SessionToken;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package dev.converge.edge.client;
 
 import dev.converge.edge.client.IndexPlan.Range;
+import dev.converge.edge.client.query.Index;
+import dev.converge.edge.client.query.JsonOrder;
 import dev.converge.edge.client.store.KeyTable;
 import java.util.ArrayList;
 import java.util.HashMap;

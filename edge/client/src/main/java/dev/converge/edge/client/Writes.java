@@ -1,6 +1,5 @@
 package dev.converge.edge.client;
 
-import dev.converge.pekko.CommandRefusedException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -10,8 +9,11 @@ import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.SealedDocument;
+import dev.converge.edge.client.threads.Callbacks;
 import dev.converge.edge.client.view.EngineView;
+import dev.converge.edge.client.view.Splice;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.CommandRefusedException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

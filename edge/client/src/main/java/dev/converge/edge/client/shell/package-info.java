@@ -1,4 +1,4 @@
-/** Connections to gateways. */
+/** Connections to gateways, and what happens to their messages outside the state machine. */
 @NullMarked
 package dev.converge.edge.client.shell;
 

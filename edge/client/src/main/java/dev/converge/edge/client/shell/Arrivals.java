@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.shell;
 
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The preparation of received states for the machine, which has neither the store nor the types.
  */
-final class Arrivals {
+public final class Arrivals {
   private final DeviceStore store;
   private final Function<String, @Nullable EngineView<?, ?, ?>> types;
 
@@ -25,7 +25,7 @@ final class Arrivals {
 
   private long heldLink;
 
-  Arrivals(DeviceStore store, Function<String, @Nullable EngineView<?, ?, ?>> types) {
+  public Arrivals(DeviceStore store, Function<String, @Nullable EngineView<?, ?, ?>> types) {
     this.store = store;
     this.types = types;
   }
@@ -34,7 +34,7 @@ final class Arrivals {
    * Returns the messages to process now. The patch for an edit of a text can overtake the verdict
    * of that edit. The machine would have to drop it and fetch the whole text, so it waits here.
    */
-  List<List<Frame>> inOrder(long link, List<Frame> message, DeviceState state) {
+  public List<List<Frame>> inOrder(long link, List<Frame> message, DeviceState state) {
     if (link != heldLink) {
       held.clear();
       heldLink = link;
@@ -73,7 +73,7 @@ final class Arrivals {
   }
 
   /** Applies patches, and puts a problem in place of each state that cannot be decoded. */
-  Frame prepare(Frame frame) {
+  public Frame prepare(Frame frame) {
     if (frame instanceof Frame.Changes changes) {
       List<EntityState> items = new ArrayList<>(Patches.applied(changes, store::state).items());
       for (int i = 0; i < items.size(); i++) {

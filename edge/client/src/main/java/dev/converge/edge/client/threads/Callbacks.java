@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.threads;
 
 import dev.converge.engine.fold.UserCode;
 import java.util.ArrayDeque;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * The thread on which the application's code runs: listeners, conflict rules, and the stages that
  * depend on futures. It ends by itself when idle. Thread-safe.
  */
-final class Callbacks {
+public final class Callbacks {
   private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
   private static final long CHECK_MILLIS = 50;
 
@@ -30,7 +30,7 @@ final class Callbacks {
   private boolean isWatched;
 
   /** Runs a callback after the earlier ones, and logs what it throws. */
-  void run(Runnable callback) {
+  public void run(Runnable callback) {
     runner.execute(
         () -> {
           busy = Thread.currentThread();
@@ -55,7 +55,7 @@ final class Callbacks {
    * Completes a future after the earlier callbacks. While one of those waits, possibly for this
    * very future, another thread completes it.
    */
-  synchronized void complete(Runnable completion) {
+  public synchronized void complete(Runnable completion) {
     completions.add(completion);
     run(
         () -> {
@@ -70,7 +70,7 @@ final class Callbacks {
    * Fails futures. Those without dependent stages cannot block, so they share one task: a task for
    * each write of a long queue could exhaust a small heap.
    */
-  void failAll(Collection<? extends CompletableFuture<?>> futures, Throwable cause) {
+  public void failAll(Collection<? extends CompletableFuture<?>> futures, Throwable cause) {
     List<CompletableFuture<?>> unobserved = new ArrayList<>();
     for (CompletableFuture<?> future : futures) {
       if (future.getNumberOfDependents() == 0) {
@@ -108,7 +108,7 @@ final class Callbacks {
   }
 
   /** Stops logging. Callbacks and completions that are due still run. */
-  void close() {
+  public void close() {
     isClosed = true;
   }
 }

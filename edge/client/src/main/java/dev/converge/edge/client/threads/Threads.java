@@ -1,16 +1,16 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.threads;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The client's background threads. */
-final class Threads {
+public final class Threads {
   private static final long IDLE_SECONDS = 5;
 
   private Threads() {}
 
   /** Creates an executor with one daemon thread, which exists only while there are tasks. */
-  static ScheduledThreadPoolExecutor single(String name) {
+  public static ScheduledThreadPoolExecutor single(String name) {
     ScheduledThreadPoolExecutor executor =
         new ScheduledThreadPoolExecutor(
             1,

@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.CanonicalJson;
@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** A condition of a query, in a form from which an index can tell which keys to read. */
-sealed interface Condition {
+public sealed interface Condition {
   boolean matches(JsonNode value);
 
   /**

@@ -1,9 +1,8 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.view.EngineView;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandRefusedException;
 import java.util.List;
@@ -13,14 +12,14 @@ import java.util.List;
  *
  * @param insert a string or an array
  */
-record Splice(int index, int delete, JsonNode insert) {
+public record Splice(int index, int delete, JsonNode insert) {
   /**
    * Returns the command that makes this edit by the ids of elements, whatever else has changed.
    *
    * @throws IllegalArgumentException if the positions are beyond the end
    * @throws CommandRefusedException if the type refuses the edit
    */
-  JsonNode byIds(EngineView<?, ?, ?>.Stack shown, String author) {
+  public JsonNode byIds(EngineView<?, ?, ?>.Stack shown, String author) {
     ObjectNode splice =
         Json.object()
             .put("command", "splice")
@@ -37,7 +36,7 @@ record Splice(int index, int delete, JsonNode insert) {
   }
 
   /** Returns two smaller edits with the same effect; none if this one cannot be split. */
-  List<Splice> halves() {
+  public List<Splice> halves() {
     String text = insert.asText();
     int length = insert.isTextual() ? text.codePointCount(0, text.length()) : insert.size();
     if (length < 2 && delete < 2) {

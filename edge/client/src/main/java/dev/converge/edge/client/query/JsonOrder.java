@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -8,15 +8,15 @@ import java.math.BigDecimal;
  * The order of values in queries, which the browser client shares ({@code
  * edge/vectors/queries.json}), and ASCII keys that sort in the same order.
  */
-final class JsonOrder {
+public final class JsonOrder {
   /** Ends a key. It sorts before every other character of a key. */
-  static final char END = ' ';
+  public static final char END = ' ';
 
   /** Sorts after every character of a key. */
-  static final char BEYOND = '~';
+  public static final char BEYOND = '~';
 
   /** The {@linkplain #kind kind} of null, which is the last one. */
-  static final char NULL = 'f';
+  public static final char NULL = 'f';
 
   /** Gives every exponent of a {@link BigDecimal}, and its negation, eleven digits. */
   private static final long EXPONENT_BIAS = 50_000_000_000L;
@@ -24,7 +24,7 @@ final class JsonOrder {
   private JsonOrder() {}
 
   /** Returns the value at a dotted path; JSON null if it is missing. */
-  static JsonNode at(JsonNode value, String path) {
+  public static JsonNode at(JsonNode value, String path) {
     JsonNode found = find(value, path);
     return found.isMissingNode() ? NullNode.instance : found;
   }
@@ -41,7 +41,7 @@ final class JsonOrder {
   }
 
   /** Returns a letter that ranks numbers, strings, booleans, arrays, objects and then null. */
-  static char kind(JsonNode value) {
+  public static char kind(JsonNode value) {
     if (value.isNumber()) {
       return 'a';
     }
@@ -58,7 +58,7 @@ final class JsonOrder {
   }
 
   /** Compares two values. All arrays are equal in this order, and so are all objects. */
-  static int compare(JsonNode a, JsonNode b) {
+  public static int compare(JsonNode a, JsonNode b) {
     if (kind(a) != kind(b)) {
       return Character.compare(kind(a), kind(b));
     }
@@ -71,7 +71,7 @@ final class JsonOrder {
   }
 
   /** Returns a key that sorts as {@link #compare} does, also when other keys are appended. */
-  static String key(JsonNode value) {
+  public static String key(JsonNode value) {
     StringBuilder key = new StringBuilder().append(kind(value));
     if (value.isNumber()) {
       append(value.decimalValue().stripTrailingZeros(), key);
@@ -103,7 +103,7 @@ final class JsonOrder {
   }
 
   /** Returns ASCII that sorts like the UTF-16 units of a string, which SQLite's UTF-8 does not. */
-  static String escaped(String text) {
+  public static String escaped(String text) {
     StringBuilder ascii = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
       char unit = text.charAt(i);

@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.shell;
 
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
@@ -7,22 +7,21 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.node.json.Json;
 import java.time.Instant;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The log of a device's syncs. Each line has the id of the session, as those of the gateway do. */
-final class SyncLog {
+public final class SyncLog {
   private final Logger log;
   private final String device;
   private String session = "-";
   private String node = "-";
   private boolean isStorageFailing;
 
-  SyncLog(Logger log, String device) {
+  public SyncLog(Logger log, String device) {
     this.log = log;
     this.device = device;
   }
 
-  void received(Frame frame) {
+  public void received(Frame frame) {
     if (frame instanceof Frame.Welcome welcome) {
       session = welcome.sync();
       node = welcome.node();
@@ -36,14 +35,14 @@ final class SyncLog {
   }
 
   /** Logs the first failure of the store since the last successful sync. */
-  void storageFailed(StoreException failure) {
+  public void storageFailed(StoreException failure) {
     if (!isStorageFailing) {
       log.error("{} cannot use its storage and will retry: {}", this, failure.getMessage());
     }
     isStorageFailing = true;
   }
 
-  void told(News news) {
+  public void told(News news) {
     if (news instanceof News.Synced synced && synced.error() != null) {
       log.debug("{} interrupted: {}", this, Json.text(synced.error()));
     } else if (news instanceof News.Synced synced) {

@@ -1,9 +1,8 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.shell;
 
-import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Phase;
 import dev.converge.edge.client.core.Settings;
-import dev.converge.edge.client.shell.BearerToken;
+import dev.converge.edge.client.threads.Threads;
 import dev.converge.edge.protocol.Filter;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A poll of the application's token supplier, with back-off, while a subscription is denied. It has
  * its own thread, because the supplier may block. Thread-safe.
  */
-final class TokenWatch {
+public final class TokenWatch {
   private final BearerToken token;
   private final Settings settings;
   private final Supplier<Phase> phase;
@@ -29,7 +28,8 @@ final class TokenWatch {
   private @Nullable ScheduledFuture<?> next;
 
   /** Creates a watch for the transport's token; {@code reconnect} runs when it has changed. */
-  TokenWatch(BearerToken token, Settings settings, Supplier<Phase> phase, Runnable reconnect) {
+  public TokenWatch(
+      BearerToken token, Settings settings, Supplier<Phase> phase, Runnable reconnect) {
     this.token = token;
     this.settings = settings;
     this.phase = phase;
@@ -37,7 +37,7 @@ final class TokenWatch {
   }
 
   /** Takes the denials of a welcome. The back-off continues if a new token has changed nothing. */
-  synchronized void welcomed(List<Filter> nowDenied) {
+  public synchronized void welcomed(List<Filter> nowDenied) {
     if (!nowDenied.equals(denied)) {
       denied = nowDenied;
       checks = 0;
@@ -63,7 +63,7 @@ final class TokenWatch {
     schedule();
   }
 
-  synchronized void close() {
+  public synchronized void close() {
     timer.shutdownNow();
   }
 }

@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.threads;
 
 import dev.converge.edge.client.core.News;
 import java.util.List;
@@ -8,21 +8,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The application's listeners. Thread-safe. */
-final class Listeners {
+public final class Listeners {
   private final List<Consumer<News>> listeners = new CopyOnWriteArrayList<>();
   private final Callbacks callbacks;
 
-  Listeners(Callbacks callbacks) {
+  public Listeners(Callbacks callbacks) {
     this.callbacks = callbacks;
   }
 
-  Runnable add(Consumer<News> listener) {
+  public Runnable add(Consumer<News> listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
   }
 
   /** Runs {@code refresh} now and after relevant news, once for all that has piled up. */
-  Runnable watch(Predicate<News> isRelevant, Runnable refresh) {
+  public Runnable watch(Predicate<News> isRelevant, Runnable refresh) {
     AtomicBoolean isDue = new AtomicBoolean(true);
     AtomicBoolean isStopped = new AtomicBoolean();
     Runnable once =
@@ -46,7 +46,7 @@ final class Listeners {
     };
   }
 
-  void tell(News news) {
+  public void tell(News news) {
     callbacks.run(
         () -> listeners.forEach(listener -> callbacks.guard(() -> listener.accept(news))));
   }

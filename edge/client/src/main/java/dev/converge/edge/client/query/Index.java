@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -12,16 +12,16 @@ import java.util.TreeSet;
  *
  * @param number distinguishes the indexes of a type
  */
-record Index(int number, List<String> paths) {
+public record Index(int number, List<String> paths) {
   /** The suffix of a path that has one key for each element of an array. */
-  static final String ELEMENTS = "[]";
+  public static final String ELEMENTS = "[]";
 
   /** The most characters in the key of one value. */
   static final int LONGEST = 1_024;
 
   private static final int MAX_PATHS = 8;
 
-  Index {
+  public Index {
     paths = List.copyOf(paths);
     if (paths.isEmpty()
         || paths.size() > MAX_PATHS
@@ -35,16 +35,16 @@ record Index(int number, List<String> paths) {
   }
 
   /** Returns the start of the keys that are in order. */
-  String prefix() {
+  public String prefix() {
     return Integer.toString(number) + JsonOrder.END;
   }
 
   /** Returns the start of the keys of entities with a long value, which every query must read. */
-  String overflow() {
+  public String overflow() {
     return number + "!" + JsonOrder.END;
   }
 
-  List<String> keys(String id, JsonNode state) {
+  public List<String> keys(String id, JsonNode state) {
     List<String> keys = new ArrayList<>(List.of(prefix()));
     for (String path : paths) {
       List<String> longer = new ArrayList<>();

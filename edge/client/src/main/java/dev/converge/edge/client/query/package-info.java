@@ -1,0 +1,5 @@
+/** The order of JSON values, and the conditions and index keys of queries on a device. */
+@NullMarked
+package dev.converge.edge.client.query;
+
+import org.jspecify.annotations.NullMarked;
