@@ -8,7 +8,7 @@ import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
-import dev.converge.edge.client.core.Moment;
+import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;

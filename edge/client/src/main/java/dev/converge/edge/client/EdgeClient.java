@@ -9,7 +9,7 @@ import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
-import dev.converge.edge.client.core.Self;
+import dev.converge.edge.client.core.value.Self;
 import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.Damage;

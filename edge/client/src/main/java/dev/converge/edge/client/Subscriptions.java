@@ -4,7 +4,7 @@ import dev.converge.edge.client.core.Area;
 import dev.converge.edge.client.core.EntityIds;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
-import dev.converge.edge.client.core.Known;
+import dev.converge.edge.client.core.value.Known;
 import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.edge.protocol.Filter;

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.core.value.ClusterFacts;
+import dev.converge.edge.client.core.value.Known;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.protocol.WriteItem.Corrected;
 
 /** A write's creation time, in cluster time. */

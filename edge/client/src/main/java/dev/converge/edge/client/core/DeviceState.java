@@ -1,6 +1,10 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.edge.client.core.value.ClusterFacts;
+import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.Moment;
+import dev.converge.edge.client.core.value.Self;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.pekko.SessionToken;

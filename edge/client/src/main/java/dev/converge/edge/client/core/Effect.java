@@ -1,6 +1,7 @@
 package dev.converge.edge.client.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.protocol.Checksum;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -32,12 +33,12 @@ public sealed interface Effect {
    * @param checkpoint the new one; empty for none, null if it is unchanged
    * @param finalTo see {@link DeviceState#finalTo}
    * @param lastSync when a sync was last through, by the device's clock; 0: as before
-   * @param matches the {@link Known#isMatch} of entities, stored after their states
+   * @param matches the {@code Known.isMatch} of entities, stored after their states
    * @param facts the new ones, or null
    * @param scrubbed the writes whose commands are to be replaced by an empty object
    * @param mustScrub whether the bytes of what is deleted must not remain in the files. That holds
    *     for erased states in any case
-   * @param groups the {@link Known#groups} of entities, stored after their states; empty to delete
+   * @param groups the {@code Known.groups} of entities, stored after their states; empty to delete
    */
   record Save(
       @Nullable Queued made,

@@ -1,6 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
+import dev.converge.edge.client.core.value.Self;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;

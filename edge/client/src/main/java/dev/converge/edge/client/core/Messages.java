@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.core.value.Self;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentSet;
+import dev.converge.edge.client.core.value.Known;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import java.util.ArrayDeque;

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.core.value.Moment;
+
 /**
  * The sharing of a link between uploads and downloads, so that neither starves the other.
  *

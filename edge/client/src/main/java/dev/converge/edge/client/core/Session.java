@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.crdt.persistent.PersistentSet;
+import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.protocol.Frame;
 
 /**

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.client.core.value.Moment;
+
 /**
  * The size of messages in one direction, adapted so that an exchange takes about two seconds: long
  * enough to fill a thin link, short enough that a cut loses little and an urgent write need not

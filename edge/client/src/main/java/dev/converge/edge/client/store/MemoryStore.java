@@ -2,12 +2,12 @@ package dev.converge.edge.client.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Area;
-import dev.converge.edge.client.core.ClusterFacts;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.client.core.value.ClusterFacts;
+import dev.converge.edge.client.core.value.Known;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;

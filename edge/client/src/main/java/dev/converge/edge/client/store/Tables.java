@@ -1,14 +1,14 @@
 package dev.converge.edge.client.store;
 
 import dev.converge.edge.client.core.Area;
-import dev.converge.edge.client.core.ClusterFacts;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
-import dev.converge.edge.client.core.Known;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
-import dev.converge.edge.client.core.Tokens;
+import dev.converge.edge.client.core.value.ClusterFacts;
+import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.Tokens;
 import dev.converge.edge.client.store.SqlDatabase.Row;
 import dev.converge.edge.protocol.WriteName;
 import java.util.HashMap;

@@ -1,6 +1,8 @@
 package dev.converge.edge.client.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.value.Moment;
+import dev.converge.edge.client.core.value.Self;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;

@@ -3,10 +3,10 @@ package dev.converge.edge.client.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.core.ClusterFacts;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
-import dev.converge.edge.client.core.Known;
+import dev.converge.edge.client.core.value.ClusterFacts;
+import dev.converge.edge.client.core.value.Known;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.protocol.Frame;
 import java.io.File;

@@ -3,9 +3,9 @@ package dev.converge.edge.client.store;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.edge.client.core.ClusterFacts;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.json.Json;

@@ -1,4 +1,4 @@
-package dev.converge.edge.client.core;
+package dev.converge.edge.client.core.value;
 
 /**
  * The time and randomness available to a step.

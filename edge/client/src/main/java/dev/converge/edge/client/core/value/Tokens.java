@@ -1,4 +1,4 @@
-package dev.converge.edge.client.core;
+package dev.converge.edge.client.core.value;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;

@@ -1,4 +1,4 @@
-package dev.converge.edge.client.core;
+package dev.converge.edge.client.core.value;
 
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
@@ -42,27 +42,27 @@ public record ClusterFacts(
         history, user, commandLimit, next, subject, owner, fileLimit, isGrowing);
   }
 
-  ClusterFacts growing(boolean is) {
+  public ClusterFacts growing(boolean is) {
     return is == isGrowing
         ? this
         : new ClusterFacts(history, user, commandLimit, access, subject, owner, fileLimit, is);
   }
 
-  ClusterFacts history(String next) {
+  public ClusterFacts history(String next) {
     return new ClusterFacts(next, user, commandLimit, access, subject, owner, fileLimit, isGrowing);
   }
 
-  ClusterFacts ownedBy(String next) {
+  public ClusterFacts ownedBy(String next) {
     return new ClusterFacts(
         history, user, commandLimit, access, subject, next, fileLimit, isGrowing);
   }
 
-  ClusterFacts withoutUser() {
+  public ClusterFacts withoutUser() {
     return new ClusterFacts(history, null, commandLimit, access, null, owner, fileLimit, isGrowing);
   }
 
   /** Takes a welcome that names no other user. It drops a user that was only a token's name. */
-  ClusterFacts welcomed(Frame.Welcome welcome) {
+  public ClusterFacts welcomed(Frame.Welcome welcome) {
     int limit = welcome.limits().item();
     long file = welcome.limits().file();
     if (!welcome.can().contains(Capabilities.SUBJECTS)) {

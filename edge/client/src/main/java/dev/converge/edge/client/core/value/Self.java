@@ -1,4 +1,4 @@
-package dev.converge.edge.client.core;
+package dev.converge.edge.client.core.value;
 
 import java.util.Collections;
 import java.util.Map;

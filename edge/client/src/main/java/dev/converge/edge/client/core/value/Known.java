@@ -1,4 +1,4 @@
-package dev.converge.edge.client.core;
+package dev.converge.edge.client.core.value;
 
 import dev.converge.pekko.SessionToken;
 import java.util.List;
@@ -9,16 +9,16 @@ import java.util.List;
  * @param seen which events are in the confirmed state; nothing if there is none
  * @param time of the newest of them
  * @param isBehind whether a gateway may have something newer that is covered by the checkpoint
- * @param isMatch whether it is wanted only as long as it meets the conditions of an {@link Area}
+ * @param isMatch whether it is wanted only as long as it meets the conditions of an {@code Area}
  * @param groups those of the user's groups that may read the state; empty without access rules
  */
 public record Known(
     SessionToken seen, long time, boolean isBehind, boolean isMatch, List<String> groups) {
   /** In an area, and not written up to the checkpoint. */
-  static final Known ABSENT = new Known(SessionToken.EMPTY, 0, false);
+  public static final Known ABSENT = new Known(SessionToken.EMPTY, 0, false);
 
   /** Wanted, and not here. */
-  static final Known NOTHING = new Known(SessionToken.EMPTY, 0, true);
+  public static final Known NOTHING = new Known(SessionToken.EMPTY, 0, true);
 
   /** Creates one that is wanted without conditions. */
   public Known(SessionToken seen, long time, boolean isBehind) {
