@@ -101,12 +101,15 @@ public record Service<Q, R>(
     region.serve(
         name,
         call ->
-            CompletableFuture.supplyAsync(() -> request.decode(call.bytes()), executor)
-                .thenCompose(
-                    value ->
-                        handler
-                            .handle(call, value)
-                            .thenApplyAsync(it -> result(new BinaryWriter(), value, it), executor))
+            CompletableFuture.completedFuture(call)
+                .thenComposeAsync(
+                    same -> {
+                      Q value = request.decode(call.bytes());
+                      return handler
+                          .handle(call, value)
+                          .thenApplyAsync(it -> result(new BinaryWriter(), value, it), executor);
+                    },
+                    executor)
                 .exceptionally(error -> failure(BinaryWriter::new, error)));
   }
 
