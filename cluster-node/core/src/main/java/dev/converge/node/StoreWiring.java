@@ -61,6 +61,7 @@ final class StoreWiring {
       NodeConfig config, StorageWiring storage, ReplicationWiring replication, Lifetime life) {
     RegionStore store =
         new RegionStore(
+            storage.partitions().region().orElseThrow(),
             storage.partitions(),
             new RegionStore.Settings(
                 config.name(),

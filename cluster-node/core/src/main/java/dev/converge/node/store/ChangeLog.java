@@ -20,13 +20,13 @@ final class ChangeLog {
 
   private static final int LEAST_NAMES = 1 << 12;
 
-  /** A reader's place: after {@code count} changes of an opening. */
+  /** A reader's place: after {@code count} changes of an opening. Defines a message format. */
   record Token(long opening, long count) {
     static final Token NONE = new Token(0, 0);
   }
 
   /**
-   * The changes after a token.
+   * The changes after a token. The components define a message format.
    *
    * @param isComplete false if the log does not reach back to it, so that any key may have changed
    */

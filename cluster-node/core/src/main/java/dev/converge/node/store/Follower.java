@@ -1,7 +1,10 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.time.Duration;
@@ -9,10 +12,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +25,8 @@ import org.slf4j.LoggerFactory;
  * goes back. If the poll cannot resume, as after a move, all subscribed keys are read again, and
  * the {@link Audience} reports those that differ. Thread-safe; the state belongs to the lane.
  */
-final class Follower {
+final class Follower implements Subscription.Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
-  private static final String SERVICE = "store-changes/1";
   private static final Duration POLL = Duration.ofSeconds(10);
 
   /** Changes that follow each other more closely are reported together. */
@@ -35,7 +37,23 @@ final class Follower {
   /** Subscriptions end after an outage of this length, instead of silently going stale. */
   private static final Duration OUTAGE_LIMIT = Duration.ofSeconds(30);
 
+  /** An outage may begin at the end of a poll's wait. */
+  private static final Subscription.Timing TIMING =
+      new Subscription.Timing(COALESCING, RETRY, POLL.plus(OUTAGE_LIMIT));
+
   private static final int PAGE = 500;
+
+  private static final Wire<ChangeLog.Token> TOKEN =
+      Wire.of(ChangeLog.Token.class, Wire.FIXED64.at("opening"), Wire.NATURAL.at("count"));
+
+  private static final Service<ChangeLog.Token, ChangeLog.News> CHANGES =
+      Service.of(
+              "store-changes/1",
+              Delivery.POLL,
+              TOKEN,
+              Wire.of(ChangeLog.News.class, TOKEN.at("next")))
+          .withTimeout(Region.DEFAULT_TIMEOUT.plus(POLL))
+          .withErrors(StoreWire.ERRORS);
 
   /** The listing of a prefix, for a new subscription or for all. */
   private static final class Scan {
@@ -51,10 +69,11 @@ final class Follower {
   }
 
   private final int partition;
-  private final StoreCalls calls;
+  private final ShareLocator shares;
   private final RegionReads reads;
   private final RegionLists lists;
   private final SerialExecutor lane;
+  private final Subscription polls;
   private final Audience audience = new Audience();
 
   /** The keys to read, each with the subscriptions that wait for its first value. */
@@ -62,33 +81,33 @@ final class Follower {
 
   private final Deque<Scan> scans = new ArrayDeque<>();
   private ChangeLog.Token token = ChangeLog.Token.NONE;
-  private boolean isPolling;
   private boolean isReading;
 
-  /** When the poll and the reads last succeeded or began, in the lane's milliseconds. */
-  private long polledAt;
-
+  /** When the reads last succeeded or began, in the lane's milliseconds. */
   private long readAt;
 
   Follower(
-      int partition, StoreCalls calls, RegionReads reads, RegionLists lists, SerialExecutor lane) {
+      int partition,
+      ShareLocator shares,
+      RegionReads reads,
+      RegionLists lists,
+      SerialExecutor lane) {
     this.partition = partition;
-    this.calls = calls;
+    this.shares = shares;
     this.reads = reads;
     this.lists = lists;
     this.lane = lane;
+    polls = new Subscription(this, TIMING, lane);
   }
 
   /** Registers the hosts' side of the poll. */
-  static void serve(StoreCalls calls) {
-    calls.serve(
-        SERVICE,
-        (share, in) -> {
-          ChangeLog.Token after = token(in);
-          return share
-              .whileOpen(share.changes.await(after, POLL))
-              .thenApply(hasNews -> out -> write(out, share.changes.after(after)));
-        });
+  static void serve(ShareLocator shares) {
+    shares.serve(
+        CHANGES,
+        (share, token) ->
+            share
+                .whileOpen(share.changes.await(token, POLL))
+                .thenApplyAsync(hasNews -> share.changes.after(token), shares.executor));
   }
 
   void add(Watch watch) {
@@ -100,11 +119,7 @@ final class Follower {
           } else {
             mark(watch.name).add(watch);
           }
-          if (!isPolling) {
-            isPolling = true;
-            polledAt = lane.millis();
-            poll();
-          }
+          polls.start();
           startReading();
         });
     watch.ended().thenRun(() -> lane.execute(() -> remove(watch)));
@@ -123,27 +138,17 @@ final class Follower {
     return due.computeIfAbsent(key, it -> new ArrayList<>(0));
   }
 
-  private void poll() {
+  @Override
+  public boolean isInterested() {
     if (audience.isEmpty()) {
-      isPolling = false;
-      token = ChangeLog.Token.NONE;
-      return;
+      token = ChangeLog.Token.NONE; // changes are missed until the next start
     }
-    calls
-        .await(partition, SERVICE, write(new BinaryWriter(), token), POLL)
-        .thenApply(Follower::news)
-        .whenCompleteAsync(
-            (news, error) -> {
-              if (error == null) {
-                polledAt = lane.millis();
-                take(news);
-              } else {
-                // The outage may have begun at the end of the poll's wait.
-                failed(polledAt + POLL.toMillis(), error);
-              }
-              lane.later(error == null ? COALESCING : RETRY, this::poll);
-            },
-            lane);
+    return !audience.isEmpty();
+  }
+
+  @Override
+  public CompletionStage<?> poll() {
+    return CHANGES.call(shares.region, partition, token).thenAcceptAsync(this::take, lane);
   }
 
   private void take(ChangeLog.News news) {
@@ -179,7 +184,7 @@ final class Follower {
       readAt = lane.millis();
       lane.execute(this::read);
     } catch (RuntimeException e) {
-      failed(readAt, e);
+      failed(Failures.cause(e), lane.millis() - readAt > OUTAGE_LIMIT.toMillis());
       lane.later(RETRY, this::read);
     }
   }
@@ -190,7 +195,7 @@ final class Follower {
       return;
     }
     List<String> keys =
-        StoreCalls.join(lists.names(partition, List.of(scan.prefix), scan.after, PAGE, false))
+        Stages.join(lists.names(partition, List.of(scan.prefix), scan.after, PAGE, false))
             .stream()
             .map(RegionLists.Listed::key)
             .toList();
@@ -209,7 +214,7 @@ final class Follower {
     int done = 0;
     while (done < keys.size()) {
       for (DistributedData.Change change :
-          StoreCalls.join(reads.first(partition, keys.subList(done, keys.size())))) {
+          Stages.join(reads.first(partition, keys.subList(done, keys.size())))) {
         List<Watch> waiting = new ArrayList<>(newcomers);
         waiting.addAll(Objects.requireNonNullElse(due.remove(change.key()), List.of()));
         audience.tell(change, waiting);
@@ -218,36 +223,21 @@ final class Follower {
     }
   }
 
-  private void failed(long since, Throwable error) {
-    if (lane.millis() - since > OUTAGE_LIMIT.toMillis() && !audience.isEmpty()) {
+  /** Reports a failed poll or read. */
+  @Override
+  public void failed(Throwable cause, boolean isPastDeadline) {
+    if (isPastDeadline && !audience.isEmpty()) {
       LOG.warn(
           "ending the subscriptions to the store in partition {}: {}",
           partition,
-          Failures.cause(error).getMessage());
+          cause.getMessage());
       audience.all().forEach(Watch::close);
     }
   }
 
   /** Stops reading. The caller ends the subscriptions. */
   void close() {
+    polls.close();
     lane.close();
-  }
-
-  private static BinaryWriter write(BinaryWriter out, ChangeLog.Token token) {
-    return out.writeLong(token.opening()).writeVarint(token.count());
-  }
-
-  private static ChangeLog.Token token(BinaryReader in) {
-    return new ChangeLog.Token(in.readLong(), in.readNatural());
-  }
-
-  private static void write(BinaryWriter out, ChangeLog.News news) {
-    write(out, news.next()).writeBoolean(news.isComplete());
-    StoreWire.writeAll(out, news.keys(), out::writeString);
-  }
-
-  private static ChangeLog.News news(BinaryReader in) {
-    return new ChangeLog.News(
-        token(in), in.readBoolean(), new LinkedHashSet<>(StoreWire.readAll(in, in::readString)));
   }
 }

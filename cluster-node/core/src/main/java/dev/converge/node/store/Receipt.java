@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +7,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * What a host reports of a write that it has applied. With it, any later host of the partition can
- * wait until other regions have the write.
+ * wait until other regions have the write. The components define a message format.
  *
  * @param isSaved false if it is unknown whether the write was committed
  * @param regions the size of the replica set; 1 if the write waits for no other region
@@ -44,22 +42,5 @@ record Receipt(boolean isSaved, int regions, int bucket, long base, ByteString d
               }
             });
     return first[0] - 1;
-  }
-
-  BinaryWriter write(BinaryWriter out) {
-    return out.writeBoolean(isSaved)
-        .writeVarint(regions)
-        .writeVarint(bucket)
-        .writeVarint(base)
-        .writeBytes(delta.toArrayUnsafe());
-  }
-
-  static Receipt read(BinaryReader in) {
-    return new Receipt(
-        in.readBoolean(),
-        in.readInt(Integer.MAX_VALUE),
-        in.readInt(Buckets.COUNT - 1),
-        in.readNatural(),
-        ByteString.fromArrayUnsafe(in.readBytes()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -95,13 +96,13 @@ public final class RecentRequests<T> {
       Name name, Function<@Nullable T, CompletionStage<T>> run, ToLongFunction<T> size) {
     long now = nanoTime.getAsLong();
     Known<T> mine = new Known<T>(name.fingerprint(), new CompletableFuture<>(), null, now, 0);
-    return ReplicatedStore.attempt(
+    return Failures.attempt(
         () -> {
           Known<T> before = begin(name, mine);
           if (before != null && before.unfinished() == null) {
             return before.outcome();
           }
-          ReplicatedStore.attempt(() -> run.apply(before == null ? null : before.unfinished()))
+          Failures.attempt(() -> run.apply(before == null ? null : before.unfinished()))
               .whenComplete(
                   (result, error) -> {
                     if (error == null) {

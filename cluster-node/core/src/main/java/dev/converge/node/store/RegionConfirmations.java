@@ -1,8 +1,10 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,20 +14,30 @@ import java.util.concurrent.CompletionStage;
  * it neither delays a handover nor fails because of one. Thread-safe.
  */
 final class RegionConfirmations {
-  private static final String SERVICE = "store-confirm/1";
+  private record Confirm(Receipt receipt, Consistency consistency) {}
 
-  private final StoreCalls calls;
+  private static final Service<Confirm, Empty> CONFIRM =
+      Service.of(
+              "store-confirm/1",
+              Delivery.POLL,
+              Wire.of(
+                  Confirm.class,
+                  StoreWire.RECEIPT.at("receipt"),
+                  StoreWire.CONSISTENCY.at("consistency")),
+              Wire.EMPTY)
+          .withErrors(StoreWire.ERRORS);
 
-  RegionConfirmations(StoreCalls calls) {
-    this.calls = calls;
-    calls.serve(SERVICE, RegionConfirmations::serve);
+  private final ShareLocator shares;
+
+  RegionConfirmations(ShareLocator shares) {
+    this.shares = shares;
+    shares.serve(CONFIRM, RegionConfirmations::serve);
   }
 
-  private static CompletionStage<StoreCalls.Response> serve(StoreShare share, BinaryReader in) {
-    Receipt receipt = Receipt.read(in);
+  private static CompletionStage<Empty> serve(StoreShare share, Confirm request) {
     return share
-        .whileOpen(share.store.confirm(receipt, StoreWire.consistency(in)))
-        .thenApply(done -> out -> {});
+        .whileOpen(share.store.confirm(request.receipt(), request.consistency()))
+        .thenApply(done -> Empty.VALUE);
   }
 
   /** Returns a write's result once it has reached its level, as {@link DistributedData} does. */
@@ -45,10 +57,10 @@ final class RegionConfirmations {
   }
 
   private CompletionStage<Void> confirm(Receipt receipt, Consistency consistency, Object result) {
-    int partition = Buckets.partitionOf(receipt.bucket(), calls.count);
-    BinaryWriter request = StoreWire.write(receipt.write(new BinaryWriter()), consistency);
-    return calls
-        .await(partition, SERVICE, request, consistency.timeout())
+    int partition = Buckets.partitionOf(receipt.bucket(), shares.count);
+    return CONFIRM
+        .withTimeout(CONFIRM.timeout().plus(consistency.timeout()))
+        .call(shares.region, partition, new Confirm(receipt, consistency))
         .handle(
             (done, error) -> {
               if (error == null) {

@@ -3,6 +3,10 @@ package dev.converge.node.store;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -11,50 +15,65 @@ import java.util.concurrent.CompletionStage;
 
 /** The rows of a region's store, read from the hosts a few buckets at a time. Thread-safe. */
 final class RegionExport {
-  private static final String SERVICE = "store-export/1";
-
   /** A response ends with the bucket that takes it beyond this size. */
   private static final int RESPONSE_BYTES = 2 << 20;
 
   /** A backup outlasts the failover of a partition. */
   private static final Duration WAIT = Duration.ofSeconds(25);
 
-  private final StoreCalls calls;
+  /** The encoded rows from the requested bucket up to {@code next}. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Page(int next, byte[] rows) {}
 
-  RegionExport(StoreCalls calls) {
-    this.calls = calls;
-    calls.serve(SERVICE, RegionExport::serve);
+  /** The components of {@link StoreRow} define a message format. */
+  private static final Wire<StoreRow> ROW =
+      Wire.of(
+          StoreRow.class,
+          StoreWire.BUCKET.at("bucket"),
+          new Wire<Integer>(BinaryWriter::writeByte, BinaryReader::readByte).at("kind"));
+
+  private static final Service<Integer, Page> EXPORT =
+      Service.of(
+              "store-export/1",
+              Delivery.POLL,
+              StoreWire.BUCKET,
+              Wire.of(Page.class, StoreWire.upTo(Buckets.COUNT).at("next"), Wire.REST.at("rows")))
+          .withTimeout(Region.DEFAULT_TIMEOUT.plus(WAIT))
+          .withErrors(StoreWire.ERRORS);
+
+  private final ShareLocator shares;
+
+  RegionExport(ShareLocator shares) {
+    this.shares = shares;
+    shares.serve(EXPORT, RegionExport::serve);
   }
 
   /** Gives all rows in the order of their buckets. Each bucket is from one moment. Blocks. */
   void each(StoreExport.Taker taker) throws IOException {
     int bucket = 0;
     while (bucket < Buckets.COUNT) {
-      int partition = Buckets.partitionOf(bucket, calls.count);
-      BinaryWriter request = new BinaryWriter().writeVarint(bucket);
-      BinaryReader in = StoreCalls.join(calls.await(partition, SERVICE, request, WAIT));
-      bucket = in.readInt(Buckets.COUNT);
-      while (in.remaining() > 0) {
-        taker.take(new StoreRow(in.readInt(Buckets.COUNT - 1), in.readByte(), in.readBytes()));
+      int partition = Buckets.partitionOf(bucket, shares.count);
+      Page page = Stages.join(EXPORT.call(shares.region, partition, bucket));
+      bucket = page.next();
+      BinaryReader rows = Wire.reader(page.rows());
+      while (rows.remaining() > 0) {
+        taker.take(ROW.read(rows));
       }
     }
   }
 
-  private static CompletionStage<StoreCalls.Response> serve(StoreShare share, BinaryReader in) {
+  private static CompletionStage<Page> serve(StoreShare share, int first) {
     BinaryWriter rows = new BinaryWriter();
-    int bucket = in.readInt(Buckets.COUNT - 1);
+    int bucket = first;
     for (; share.buckets.contains(bucket) && rows.size() < RESPONSE_BYTES; bucket++) {
       try {
         StoreExport.rowsOf(
-            bucket,
-            share.store.local().bucket(bucket).shared().state(),
-            row -> rows.writeVarint(row.bucket()).writeByte(row.kind()).writeBytes(row.body()));
+            bucket, share.store.local().bucket(bucket).shared().state(), it -> ROW.write(rows, it));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
     share.requireServing();
-    int next = bucket;
-    return CompletableFuture.completedFuture(out -> out.writeVarint(next).writeRaw(rows));
+    return CompletableFuture.completedFuture(new Page(bucket, rows.toByteArray()));
   }
 }

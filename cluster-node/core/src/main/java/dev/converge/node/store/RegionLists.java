@@ -1,9 +1,10 @@
 package dev.converge.node.store;
 
 import dev.converge.crdt.Variant;
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,8 +17,6 @@ import java.util.stream.IntStream;
 
 /** Lists of keys, merged from all partitions. A missing partition fails the list. Thread-safe. */
 final class RegionLists {
-  private static final String SERVICE = "store-list/1";
-
   /** The most names in a response. */
   private static final int MOST = 1_000;
 
@@ -36,13 +35,23 @@ final class RegionLists {
    */
   record Listed(String key, List<String> types, long bytes) {}
 
-  private final StoreCalls calls;
+  private record Query(List<String> prefixes, String after, int limit, boolean withSizes) {}
+
+  private static final Service<Query, List<Listed>> LIST =
+      Service.of(
+              "store-list/1",
+              Delivery.REPEATABLE,
+              Wire.of(Query.class, StoreWire.upTo(MOST).at("limit")),
+              Wire.of(Listed.class, Wire.NATURAL.at("bytes")).list())
+          .withErrors(StoreWire.ERRORS);
+
+  private final ShareLocator shares;
   private final RegionReads reads;
 
-  RegionLists(StoreCalls calls, RegionReads reads) {
-    this.calls = calls;
+  RegionLists(ShareLocator shares, RegionReads reads) {
+    this.shares = shares;
     this.reads = reads;
-    calls.serve(SERVICE, RegionLists::serve);
+    shares.serve(LIST, RegionLists::serve);
   }
 
   /** See {@link RegionStore#page}. */
@@ -76,9 +85,9 @@ final class RegionLists {
   private CompletionStage<List<Listed>> merged(
       List<String> prefixes, String after, int limit, boolean withSizes, List<Listed> found) {
     int missing = limit - found.size();
-    int each = (int) Math.min(Math.min(missing, MOST), 2L * missing / calls.count + SPARE);
-    return StoreCalls.all(
-            IntStream.range(0, calls.count)
+    int each = (int) Math.min(Math.min(missing, MOST), 2L * missing / shares.count + SPARE);
+    return Stages.all(
+            IntStream.range(0, shares.count)
                 .mapToObj(partition -> names(partition, prefixes, after, each, withSizes)))
         .thenComposeAsync(
             parts -> {
@@ -98,47 +107,25 @@ final class RegionLists {
                   ? CompletableFuture.completedFuture(found)
                   : merged(prefixes, end.get().key(), limit, withSizes, found);
             },
-            calls.executor);
+            shares.executor);
   }
 
   /** Returns the first keys of one partition after {@code after}. */
   CompletionStage<List<Listed>> names(
       int partition, List<String> prefixes, String after, int limit, boolean withSizes) {
-    BinaryWriter request = new BinaryWriter();
-    StoreWire.writeAll(request, prefixes, request::writeString)
-        .writeString(after)
-        .writeVarint(limit)
-        .writeBoolean(withSizes);
-    return calls
-        .read(partition, SERVICE, request)
-        .thenApply(
-            in ->
-                StoreWire.readAll(
-                    in,
-                    () ->
-                        new Listed(
-                            in.readString(),
-                            StoreWire.readAll(in, in::readString),
-                            in.readNatural())));
+    return LIST.call(shares.region, partition, new Query(prefixes, after, limit, withSizes));
   }
 
-  private static CompletionStage<StoreCalls.Response> serve(StoreShare share, BinaryReader in) {
-    List<String> prefixes = StoreWire.readAll(in, in::readString);
-    String after = in.readString();
-    int limit = in.readInt(MOST);
-    boolean withSizes = in.readBoolean();
-    List<Entry> entries = new ArrayList<>();
-    for (String prefix : prefixes) {
-      entries.addAll(share.store.local().keys(prefix, after, limit - entries.size()));
+  private static CompletionStage<List<Listed>> serve(StoreShare share, Query query) {
+    List<Listed> listed = new ArrayList<>();
+    for (String prefix : query.prefixes()) {
+      int missing = query.limit() - listed.size();
+      for (Entry entry : share.store.local().keys(prefix, query.after(), missing)) {
+        long bytes = query.withSizes() ? SizeGuard.estimate(entry.value().causal().store()) : 0;
+        listed.add(new Listed(entry.key(), entry.types(), bytes));
+      }
     }
-    return share.committed(
-        out -> StoreWire.writeAll(out, entries, entry -> write(out, entry, withSizes)),
-        share.buckets.stream());
-  }
-
-  private static void write(BinaryWriter out, Entry entry, boolean withSize) {
-    StoreWire.writeAll(out.writeString(entry.key()), entry.types(), out::writeString)
-        .writeVarint(withSize ? SizeGuard.estimate(entry.value().causal().store()) : 0);
+    return share.committed(listed, share.buckets.stream());
   }
 
   private static CompletionStage<List<Entry>> withoutValues(List<Listed> page) {
@@ -149,8 +136,8 @@ final class RegionLists {
   /** Reads the values; a key that was deleted since it was listed is left out. */
   private CompletionStage<List<Entry>> withValues(List<Listed> page) {
     Map<Integer, List<String>> byPartition =
-        page.stream().map(Listed::key).collect(Collectors.groupingBy(calls::partitionOf));
-    return StoreCalls.all(
+        page.stream().map(Listed::key).collect(Collectors.groupingBy(shares::partitionOf));
+    return Stages.all(
             byPartition.entrySet().stream()
                 .map(part -> entries(part.getKey(), part.getValue(), new ArrayList<>())))
         .thenApply(

@@ -10,6 +10,10 @@ import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.store.RecentRequests.Name;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  * same results and receipts. The memory stays behind when a partition moves. Thread-safe.
  */
 final class RegionOperations {
-  private static final String SERVICE = "store-write/1";
-  private static final String CHECK = "store-check-name/1";
-
   /** How long a partition without a host can delay the rest of a named batch. */
   private static final long CHECK_MILLIS = 1_000;
 
@@ -58,20 +60,57 @@ final class RegionOperations {
    */
   private record Results(ByteString bytes, boolean isKept) {}
 
-  private final StoreCalls calls;
+  /** An operation in a request. Empty JSON deletes the key. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Change(String key, byte[] json) {}
+
+  private record Write(
+      Optional<Name> name,
+      boolean isBatch,
+      boolean isAwaited,
+      long valueChars,
+      List<Change> changes) {}
+
+  /** An applied operation in a response. The JSON is empty if the value is left out. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Reply(boolean isChange, byte[] json, Receipt receipt) {}
+
+  /** The components of {@link Name} define a message format. */
+  private static final Wire<Name> NAME = Wire.of(Name.class);
+
+  private static final Wire<Reply> REPLY = Wire.of(Reply.class, StoreWire.RECEIPT.at("receipt"));
+
+  /** Responds with bytes that the host can remember: each operation's exception or result. */
+  private static final Service<Write, byte[]> WRITE =
+      Service.of(
+              "store-write/1",
+              Delivery.ONCE,
+              Wire.of(
+                  Write.class,
+                  NAME.optional().at("name"),
+                  Wire.NATURAL.at("valueChars"),
+                  Wire.of(Change.class).list().at("changes")),
+              Wire.BYTES)
+          .withErrors(StoreWire.ERRORS);
+
+  private static final Service<Name, Empty> CHECK =
+      Service.of("store-check-name/1", Delivery.REPEATABLE, NAME, Wire.EMPTY)
+          .withErrors(StoreWire.ERRORS);
+
+  private final ShareLocator shares;
 
   /** For all hosted partitions together, so that its limits are the worker's. */
   private final RecentRequests<Results> recent =
       new RecentRequests<>(System::nanoTime, results -> false);
 
-  RegionOperations(StoreCalls calls) {
-    this.calls = calls;
-    calls.serve(SERVICE, this::serve);
-    calls.serve(
+  RegionOperations(ShareLocator shares) {
+    this.shares = shares;
+    shares.serve(WRITE, this::serve);
+    shares.serve(
         CHECK,
-        (share, in) -> {
-          recent.check(name(share, in));
-          return CompletableFuture.completedFuture(out -> {});
+        (share, name) -> {
+          recent.check(name.part(share.number()));
+          return CompletableFuture.completedFuture(Empty.VALUE);
         });
   }
 
@@ -91,26 +130,26 @@ final class RegionOperations {
     Map<Integer, List<Integer>> byPartition = new TreeMap<>();
     for (RegionStore.Operation operation : operations) {
       byPartition
-          .computeIfAbsent(calls.partitionOf(operation.key()), it -> new ArrayList<>())
+          .computeIfAbsent(shares.partitionOf(operation.key()), it -> new ArrayList<>())
           .add(results.size());
       results.add(new CompletableFuture<>());
     }
     CompletionStage<?> checked =
         name == null || byPartition.size() == 1
             ? CompletableFuture.completedFuture(true)
-            : StoreCalls.all(byPartition.keySet().stream().map(it -> check(it, name)));
+            : Stages.all(byPartition.keySet().stream().map(it -> check(it, name)));
     byPartition.forEach(
         (partition, places) -> {
-          BinaryWriter request = new BinaryWriter().writeBoolean(name != null);
-          if (name != null) {
-            write(request, name);
-          }
-          request.writeBoolean(operations.size() > 1);
-          request.writeBoolean(isAwaited).writeVarint(valueChars);
-          StoreWire.writeAll(request, places, place -> write(request, operations.get(place)));
+          Write request =
+              new Write(
+                  Optional.ofNullable(name),
+                  operations.size() > 1,
+                  isAwaited,
+                  valueChars,
+                  places.stream().map(place -> change(operations.get(place))).toList());
           checked
-              .thenCompose(done -> calls.write(partition, SERVICE, request))
-              .thenApply(in -> StoreWire.reader(in.readBytes()))
+              .thenCompose(done -> WRITE.call(shares.region, partition, request))
+              .thenApply(Wire::reader)
               .thenAccept(in -> places.forEach(place -> read(in, results.get(place))))
               .exceptionally(
                   error -> {
@@ -126,10 +165,10 @@ final class RegionOperations {
    * its other partitions run their operations.
    */
   private CompletionStage<Boolean> check(int partition, Name name) {
-    return calls
-        .read(partition, CHECK, write(new BinaryWriter(), name))
+    return CHECK
+        .call(shares.region, partition, name)
         .handle(
-            (in, error) -> {
+            (done, error) -> {
               if (error != null && Failures.cause(error) instanceof RepeatedRequestException e) {
                 throw e;
               }
@@ -139,25 +178,19 @@ final class RegionOperations {
         .completeOnTimeout(true, CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private static BinaryWriter write(BinaryWriter out, Name name) {
-    return out.writeString(name.key()).writeString(name.fingerprint());
-  }
-
-  private static Name name(StoreShare share, BinaryReader in) {
-    return new Name(in.readString(), in.readString()).part(share.number());
-  }
-
-  private static void write(BinaryWriter out, RegionStore.Operation operation) {
+  private static Change change(RegionStore.Operation operation) {
     JsonNode fields = operation.fields();
-    out.writeString(operation.key()).writeBytes(fields == null ? new byte[0] : Json.write(fields));
+    return new Change(operation.key(), fields == null ? new byte[0] : Json.write(fields));
   }
 
-  private static void read(BinaryReader in, CompletableFuture<Done> result) {
-    if (in.readBoolean()) {
-      RegionStore.Applied applied = new RegionStore.Applied(in.readBoolean(), json(in.readBytes()));
-      result.complete(new Done(applied, Receipt.read(in)));
+  private static void read(BinaryReader in, CompletableFuture<Done> done) {
+    Optional<Throwable> failure = StoreWire.ERRORS.outcome().read(in);
+    if (failure.isPresent()) {
+      done.completeExceptionally(failure.get());
     } else {
-      result.completeExceptionally(StoreWire.failure(in));
+      Reply reply = REPLY.read(in);
+      RegionStore.Applied applied = new RegionStore.Applied(reply.isChange(), json(reply.json()));
+      done.complete(new Done(applied, reply.receipt()));
     }
   }
 
@@ -178,34 +211,32 @@ final class RegionOperations {
     }
   }
 
-  private CompletionStage<StoreCalls.Response> serve(StoreShare share, BinaryReader in) {
+  private CompletionStage<byte[]> serve(StoreShare share, Write request) {
     CompletionStage<Results> results =
-        in.readBoolean()
+        request.name().isPresent()
             ? recent.once(
-                name(share, in),
-                unfinished -> runAll(share, in),
+                request.name().get().part(share.number()),
+                unfinished -> runAll(share, request),
                 it -> it.isKept() ? it.bytes().size() : RecentRequests.NOT_KEPT)
-            : runAll(share, in);
-    return results.thenApply(it -> out -> out.writeBytes(it.bytes().toArrayUnsafe()));
+            : runAll(share, request);
+    return results.thenApply(it -> it.bytes().toArrayUnsafe());
   }
 
-  private CompletionStage<Results> runAll(StoreShare share, BinaryReader in) {
-    boolean isBatch = in.readBoolean();
-    boolean isAwaited = in.readBoolean();
-    long valueChars = in.readNatural();
-    List<CompletionStage<Outcome>> started =
-        StoreWire.readAll(in, () -> run(share, in.readString(), in.readBytes(), isAwaited));
-    return StoreCalls.all(started.stream())
+  private CompletionStage<Results> runAll(StoreShare share, Write request) {
+    Stream<CompletionStage<Outcome>> started =
+        request.changes().stream().map(it -> run(share, it.key(), it.json(), request.isAwaited()));
+    return Stages.all(started)
         .thenApplyAsync(
             outcomes -> {
               BinaryWriter out = new BinaryWriter();
-              Predicate<Outcome> isShown = shown(outcomes, valueChars);
+              Predicate<Outcome> isShown = shown(outcomes, request.valueChars());
               outcomes.forEach(it -> write(out, it, isShown.test(it)));
               boolean isKept =
-                  isBatch || outcomes.stream().anyMatch(it -> it.isChange() || it.value() != null);
+                  request.isBatch()
+                      || outcomes.stream().anyMatch(it -> it.isChange() || it.value() != null);
               return new Results(ByteString.fromArrayUnsafe(out.toByteArray()), isKept);
             },
-            calls.executor);
+            shares.executor);
   }
 
   private static CompletionStage<Outcome> run(
@@ -265,15 +296,11 @@ final class RegionOperations {
   }
 
   private static void write(BinaryWriter out, Outcome outcome, boolean isShown) {
-    Throwable failure = outcome.failure();
-    LazyJson value = outcome.value();
-    out.writeBoolean(failure == null);
-    if (failure != null) {
-      StoreWire.writeFailure(out, failure);
-      return;
+    StoreWire.ERRORS.outcome().write(out, Optional.ofNullable(outcome.failure()));
+    if (outcome.failure() == null) {
+      LazyJson value = outcome.value();
+      byte[] json = value != null && isShown ? Json.write(value.tree()) : new byte[0];
+      REPLY.write(out, new Reply(outcome.isChange(), json, outcome.receipt()));
     }
-    out.writeBoolean(outcome.isChange());
-    out.writeBytes(value != null && isShown ? Json.write(value.tree()) : new byte[0]);
-    outcome.receipt().write(out);
   }
 }

@@ -6,6 +6,8 @@ import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +86,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
   private final int regions;
   private final WorkerThreads threads;
   private final StoreShares shares;
-  private final StoreCalls calls;
+  private final ShareLocator locator;
   private final RegionReads reads;
   private final RegionLists lists;
   private final RegionUpdates updates;
@@ -106,25 +108,29 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
    * @param ended is completed when the worker cannot continue
    */
   public RegionStore(
-      Partitions partitions, Settings settings, int regions, CompletableFuture<Throwable> ended) {
+      Region region,
+      Partitions partitions,
+      Settings settings,
+      int regions,
+      CompletableFuture<Throwable> ended) {
     this.regions = regions;
     this.settings = settings;
     threads = new WorkerThreads(ended);
     shares = new StoreShares(partitions, settings, threads, ended);
     int count = partitions.layout().count();
-    calls = new StoreCalls(partitions.region().orElseThrow(), count, shares, threads.calls());
+    locator = new ShareLocator(region, count, shares, threads.calls());
     order = new Turns<>(threads.calls());
-    reads = new RegionReads(calls);
-    lists = new RegionLists(calls, reads);
-    updates = new RegionUpdates(calls, settings);
-    operations = new RegionOperations(calls);
-    confirmations = new RegionConfirmations(calls);
-    export = new RegionExport(calls);
-    Follower.serve(calls);
+    reads = new RegionReads(locator);
+    lists = new RegionLists(locator, reads);
+    updates = new RegionUpdates(locator, settings);
+    operations = new RegionOperations(locator);
+    confirmations = new RegionConfirmations(locator);
+    export = new RegionExport(locator);
+    Follower.serve(locator);
     for (int partition = 0; partition < count; partition++) {
       SerialExecutor lane =
           threads.following("the store's subscriptions in partition " + partition);
-      followers.add(new Follower(partition, calls, reads, lists, lane));
+      followers.add(new Follower(partition, locator, reads, lists, lane));
     }
   }
 
@@ -141,7 +147,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
 
   /** Returns the partition that holds a key. */
   public int partitionOf(String key) {
-    return calls.partitionOf(key);
+    return locator.partitionOf(key);
   }
 
   @Override
@@ -244,12 +250,12 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
 
   @Override
   public CompletionStage<Optional<Entry>> find(String key, Consistency consistency) {
-    return ReplicatedStore.attempt(() -> reads.find(key, consistency));
+    return Failures.attempt(() -> reads.find(key, consistency));
   }
 
   @Override
   public CompletionStage<Optional<Entry>> find(String key, StoreSession session, Duration timeout) {
-    return ReplicatedStore.attempt(() -> reads.find(key, session, timeout));
+    return Failures.attempt(() -> reads.find(key, session, timeout));
   }
 
   @Override
@@ -265,7 +271,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     Optional<String> next = Optional.of(after);
     while (next.isPresent() && entries.size() < limit) {
       int missing = limit - entries.size();
-      Page page = StoreCalls.join(page(List.of(prefix), next.get(), missing, Long.MAX_VALUE));
+      Page page = Stages.join(page(List.of(prefix), next.get(), missing, Long.MAX_VALUE));
       entries.addAll(page.entries());
       next = page.next();
     }

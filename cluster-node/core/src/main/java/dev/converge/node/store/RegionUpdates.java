@@ -1,7 +1,5 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
@@ -9,6 +7,9 @@ import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +34,6 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class RegionUpdates {
-  private static final String COPY = "store-copy/1";
-  private static final String COMMIT = "store-commit/1";
   private static final int MOST_ATTEMPTS = 20;
   private static final Duration RESERVATION = Duration.ofMillis(500);
 
@@ -47,19 +46,70 @@ final class RegionUpdates {
    * @param opening needed because a host may mint a dot again that its predecessor never committed
    */
   private record Version(long opening, long digest) {
-    BinaryWriter write(BinaryWriter out) {
-      return out.writeLong(opening).writeLong(digest);
-    }
-
-    static Version read(BinaryReader in) {
-      return new Version(in.readLong(), in.readLong());
-    }
-
     static Version of(StoreShare share, Causal<?> value) {
       return new Version(
           share.opening, Digest.mix(Digest.of(value.store())) + Digest.of(value.context()));
     }
   }
+
+  /** The response to a {@link Commit}: a receipt, or a new copy if the value has changed. */
+  private sealed interface Verdict permits Accepted, Copy {}
+
+  private record Accepted(Receipt receipt) implements Verdict {}
+
+  /**
+   * What a mutation would be given at the host.
+   *
+   * @param reservation 0 if the bucket is not reserved
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Copy(Version version, long reservation, long life, byte[] value)
+      implements Verdict {}
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Commit(
+      Key<?> key,
+      Version version,
+      long reservation,
+      boolean isAwaited,
+      boolean isDeletion,
+      byte[] delta) {}
+
+  private static final Wire<Key<?>> KEY =
+      new Wire<Key<?>>(
+          (out, key) -> out.writeString(key.name()).writeString(key.type().name()),
+          in -> Key.of(in.readString(), StoreType.named(in.readString())));
+
+  private static final Wire<Version> VERSION =
+      Wire.of(Version.class, Wire.FIXED64.at("opening"), Wire.FIXED64.at("digest"));
+
+  private static final Wire<Copy> COPIED =
+      Wire.of(
+          Copy.class,
+          VERSION.at("version"),
+          Wire.NATURAL.at("reservation"),
+          Wire.FIXED64.at("life"));
+
+  private static final Wire<Verdict> VERDICT =
+      Wire.<Verdict>oneOf(
+          List.of(
+              COPIED.tagged(0, Copy.class),
+              StoreWire.RECEIPT.as(Accepted::new, Accepted::receipt).tagged(1, Accepted.class)));
+
+  private static final Service<Key<?>, Copy> COPY =
+      Service.of("store-copy/1", Delivery.REPEATABLE, KEY, COPIED).withErrors(StoreWire.ERRORS);
+
+  private static final Service<Commit, Verdict> COMMIT =
+      Service.of(
+              "store-commit/1",
+              Delivery.ONCE,
+              Wire.of(
+                  Commit.class,
+                  KEY.at("key"),
+                  VERSION.at("version"),
+                  Wire.NATURAL.at("reservation")),
+              VERDICT)
+          .withErrors(StoreWire.ERRORS);
 
   /** Leaves a mutation at the host, which then changes nothing. */
   private static final class Declined extends RuntimeException {
@@ -70,7 +120,7 @@ final class RegionUpdates {
     }
   }
 
-  private final StoreCalls calls;
+  private final ShareLocator shares;
   private final RegionStore.Settings settings;
   private final AtomicLong lastReservation = new AtomicLong();
   private final Map<Reservation, CompletableFuture<Boolean>> reservations =
@@ -78,28 +128,28 @@ final class RegionUpdates {
 
   private record Reservation(long opening, long number) {}
 
-  RegionUpdates(StoreCalls calls, RegionStore.Settings settings) {
-    this.calls = calls;
+  RegionUpdates(ShareLocator shares, RegionStore.Settings settings) {
+    this.shares = shares;
     this.settings = settings;
-    calls.serve(COPY, (share, in) -> serveCopy(share, key(in)));
-    calls.serve(COMMIT, (share, in) -> serveCommit(share, key(in), in));
+    shares.serve(COPY, RegionUpdates::serveCopy);
+    shares.serve(COMMIT, (share, commit) -> serveCommit(share, commit.key(), commit));
   }
 
   /** Applies an update. The stage fails only if nothing was changed. */
   <V extends CausalCrdt<V>> CompletionStage<Done<V>> apply(
       Key<V> key, Mutation<V> mutation, boolean isAwaited) {
-    return calls.<Done<V>>hereOrElse(
+    return shares.<Done<V>>hereOrElse(
         key.name(),
         share -> applyHere(share, key, mutation, isAwaited),
         () ->
-            calls
-                .read(calls.partitionOf(key.name()), COPY, request(key))
-                .thenComposeAsync(in -> attempt(key, mutation, isAwaited, in, 1), calls.executor));
+            COPY.call(shares.region, shares.partitionOf(key.name()), key)
+                .thenComposeAsync(
+                    copy -> attempt(key, mutation, isAwaited, copy, 1), shares.executor));
   }
 
   private <V extends CausalCrdt<V>> CompletionStage<Done<V>> applyHere(
       StoreShare share, Key<V> key, Mutation<V> mutation, boolean isAwaited) {
-    Region.Hold hold = calls.hold(share.number());
+    Region.Hold hold = shares.hold(share.number());
     CompletionStage<Done<V>> applied =
         share.inTurn(
             key.name(),
@@ -114,7 +164,7 @@ final class RegionUpdates {
   }
 
   private <V extends CausalCrdt<V>> CompletionStage<Done<V>> attempt(
-      Key<V> key, Mutation<V> mutation, boolean isAwaited, BinaryReader copy, int attempts) {
+      Key<V> key, Mutation<V> mutation, boolean isAwaited, Copy copy, int attempts) {
     if (attempts > MOST_ATTEMPTS) {
       throw new StoreDatabaseException(
           "key '"
@@ -123,28 +173,28 @@ final class RegionUpdates {
               + MOST_ATTEMPTS
               + " attempts to update it; nothing was changed. Retry, or make the mutation faster");
     }
-    BinaryWriter request = Version.read(copy).write(request(key)).writeVarint(copy.readNatural());
-    Writer writer = new Writer(ReplicaId.of(settings.region()), settings.clock(), copy.readLong());
-    V value = StoreWire.value(copy, key);
+    Writer writer = new Writer(ReplicaId.of(settings.region()), settings.clock(), copy.life());
+    V value = StoreWire.decode(key, copy.value());
     V delta = mutation.apply(value, writer);
     V after = value.merge(delta);
-    request.writeBoolean(isAwaited);
-    request.writeBoolean(delta instanceof SequenceValue<?, ?> edit && edit.isDeletion());
-    StoreWire.write(request, key, delta);
-    return calls
-        .write(calls.partitionOf(key.name()), COMMIT, request)
+    boolean isDeletion = delta instanceof SequenceValue<?, ?> edit && edit.isDeletion();
+    byte[] bytes = StoreWire.encode(key, delta);
+    Commit commit =
+        new Commit(key, copy.version(), copy.reservation(), isAwaited, isDeletion, bytes);
+    return COMMIT
+        .call(shares.region, shares.partitionOf(key.name()), commit)
         .<CompletionStage<Done<V>>>handleAsync(
-            (in, error) -> {
+            (verdict, error) -> {
               if (error != null) {
                 return Failures.cause(error) instanceof CallException
                     ? done(after, Receipt.UNKNOWN)
                     : CompletableFuture.failedFuture(error);
               }
-              return in.readBoolean()
-                  ? done(after, Receipt.read(in))
-                  : attempt(key, mutation, isAwaited, in, attempts + 1);
+              return verdict instanceof Accepted accepted
+                  ? done(after, accepted.receipt())
+                  : attempt(key, mutation, isAwaited, (Copy) verdict, attempts + 1);
             },
-            calls.executor)
+            shares.executor)
         .thenCompose(Function.identity());
   }
 
@@ -153,22 +203,14 @@ final class RegionUpdates {
         new Done<>(value, CompletableFuture.completedFuture(receipt)));
   }
 
-  private static BinaryWriter request(Key<?> key) {
-    return new BinaryWriter().writeString(key.name()).writeString(key.type().name());
-  }
-
-  private static Key<?> key(BinaryReader in) {
-    return Key.of(in.readString(), StoreType.named(in.readString()));
-  }
-
   // At the host
 
-  private static CompletionStage<StoreCalls.Response> serveCopy(StoreShare share, Key<?> key) {
+  private static CompletionStage<Copy> serveCopy(StoreShare share, Key<?> key) {
     return CompletableFuture.completedFuture(copy(share, key, 0));
   }
 
   /** Captures what a mutation would be given now, which includes the dots that it must follow. */
-  private static <V extends CausalCrdt<V>> StoreCalls.Response copy(
+  private static <V extends CausalCrdt<V>> Copy copy(
       StoreShare share, Key<V> key, long reservation) {
     List<V> given = new ArrayList<>(1);
     try {
@@ -182,20 +224,19 @@ final class RegionUpdates {
       // The value is captured.
     }
     V value = given.get(0);
-    return out -> {
-      Version.of(share, value.causal()).write(out).writeVarint(reservation);
-      StoreWire.write(out.writeLong(share.store.writer().life()), key, value);
-    };
+    return new Copy(
+        Version.of(share, value.causal()),
+        reservation,
+        share.store.writer().life(),
+        StoreWire.encode(key, value));
   }
 
-  private <V extends CausalCrdt<V>> CompletionStage<StoreCalls.Response> serveCommit(
-      StoreShare share, Key<V> key, BinaryReader in) {
-    Version version = Version.read(in);
+  private <V extends CausalCrdt<V>> CompletionStage<Verdict> serveCommit(
+      StoreShare share, Key<V> key, Commit request) {
+    Version version = request.version();
     CompletableFuture<Boolean> reserved =
-        reservations.remove(new Reservation(version.opening(), in.readNatural()));
-    boolean isAwaited = in.readBoolean();
-    boolean isDeletion = in.readBoolean();
-    V delta = SequenceValue.markedIf(isDeletion, StoreWire.value(in, key));
+        reservations.remove(new Reservation(version.opening(), request.reservation()));
+    V delta = SequenceValue.markedIf(request.isDeletion(), StoreWire.decode(key, request.delta()));
     Mutation<V> ifUnchanged =
         (value, writer) -> {
           if (!Version.of(share, value.causal()).equals(version)) {
@@ -208,12 +249,12 @@ final class RegionUpdates {
     if (reserved == null) {
       written = share.inTurn(key.name(), commit);
     } else {
-      written = ReplicatedStore.attempt(() -> CompletableFuture.completedFuture(commit.get()));
+      written = Failures.attempt(() -> CompletableFuture.completedFuture(commit.get()));
       reserved.complete(true);
     }
     return written
-        .thenCompose(write -> Receipt.of(share, write, isAwaited))
-        .<StoreCalls.Response>thenApply(receipt -> out -> receipt.write(out.writeBoolean(true)))
+        .thenCompose(write -> Receipt.of(share, write, request.isAwaited()))
+        .<Verdict>thenApply(Accepted::new)
         .exceptionallyCompose(
             error ->
                 Failures.cause(error) instanceof Declined
@@ -222,18 +263,18 @@ final class RegionUpdates {
   }
 
   /** Returns a new copy, and keeps the bucket's turn until its delta arrives or time is up. */
-  private CompletionStage<StoreCalls.Response> reserve(StoreShare share, Key<?> key) {
-    CompletableFuture<StoreCalls.Response> response = new CompletableFuture<>();
+  private CompletionStage<Verdict> reserve(StoreShare share, Key<?> key) {
+    CompletableFuture<Verdict> response = new CompletableFuture<>();
     Reservation reservation = new Reservation(share.opening, lastReservation.incrementAndGet());
     share
         .turns
         .run(
             Buckets.of(key.name()),
             () -> {
-              StoreCalls.Response copy = copy(share, key, reservation.number());
+              Copy copy = copy(share, key, reservation.number());
               CompletableFuture<Boolean> used = new CompletableFuture<>();
               reservations.put(reservation, used);
-              response.complete(out -> copy.accept(out.writeBoolean(false)));
+              response.complete(copy);
               return used.completeOnTimeout(false, RESERVATION.toMillis(), TimeUnit.MILLISECONDS);
             })
         .whenComplete(

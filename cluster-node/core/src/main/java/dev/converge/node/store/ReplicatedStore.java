@@ -9,6 +9,7 @@ import dev.converge.node.store.sync.Quorum;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -320,7 +321,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   @Override
   public <V extends CausalCrdt<V>> CompletionStage<V> update(
       Key<V> key, Mutation<V> mutation, Consistency consistency) {
-    return attempt(
+    return Failures.attempt(
         () -> {
           if (mutation instanceof Takeover<V> takeover) {
             TakeoverAttempt.requireSupport(takeover.from().name(), olderMembers.get());
@@ -411,7 +412,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public CompletionStage<Boolean> delete(String key, Consistency consistency) {
-    return attempt(
+    return Failures.attempt(
         () -> {
           int required = required(consistency);
           LocalBucket.Step step = remove(key, required > 1);
@@ -488,7 +489,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public CompletionStage<Optional<Entry>> find(String key, Consistency consistency) {
-    return attempt(
+    return Failures.attempt(
         () -> {
           Key.check(key);
           int required = required(consistency);
@@ -510,7 +511,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public CompletionStage<Optional<Entry>> find(String key, StoreSession session, Duration timeout) {
-    return attempt(
+    return Failures.attempt(
         () -> {
           Key.check(key);
           Set<String> others = new TreeSet<>(session.nodesOf(key));
@@ -556,15 +557,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
               }
               return null;
             });
-  }
-
-  /** Runs an operation, turning a thrown exception into a failed stage. */
-  static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> operation) {
-    try {
-      return operation.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.converge.node.store;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.causal.Causal;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.causal.DotMap;
@@ -12,20 +11,41 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.region.CallException;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.ErrorMapping;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The encodings that the store's calls between workers have in common. */
+/** The formats and the exceptions that the store's calls between workers have in common. */
 final class StoreWire {
+  static final ErrorMapping ERRORS =
+      ErrorMapping.flagged(StoreWire::writeFailure, StoreWire::readFailure, StoreWire::lost);
+
+  static final Wire<Integer> BUCKET = upTo(Buckets.COUNT - 1);
+
+  /** The components of {@link Consistency} define a message format. */
+  static final Wire<Consistency> CONSISTENCY =
+      Wire.of(
+          Consistency.class,
+          Wire.STRING.<Consistency.Level>as(Consistency.Level::valueOf, Enum::name).at("level"));
+
+  static final Wire<Receipt> RECEIPT =
+      Wire.of(
+          Receipt.class,
+          Wire.COUNT.at("regions"),
+          BUCKET.at("bucket"),
+          Wire.NATURAL.at("base"),
+          Wire.BYTES
+              .<ByteString>as(ByteString::fromArrayUnsafe, ByteString::toArrayUnsafe)
+              .at("delta"));
+
   private static final int MISMATCH = 1;
   private static final int LIMIT = 2;
   private static final int NO_RIGHTS = 3;
@@ -39,67 +59,56 @@ final class StoreWire {
 
   private StoreWire() {}
 
-  static BinaryReader reader(byte[] bytes) {
-    return new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+  /** Returns the format of {@link Wire#COUNT}, with a limit on reading. */
+  static Wire<Integer> upTo(int most) {
+    return new Wire<>(Wire.COUNT.writer(), in -> in.readInt(most));
   }
 
-  static <T> BinaryWriter writeAll(BinaryWriter out, Collection<T> all, Consumer<T> each) {
-    out.writeVarint(all.size());
-    all.forEach(each);
-    return out;
+  /** Returns the format of a key's content, which is a bucket without its other keys. */
+  static Wire<Optional<Entry>> entry(String key) {
+    return Wire.BYTES
+        .optional()
+        .<Optional<Entry>>as(
+            bytes -> bytes.flatMap(it -> Entry.of(key, variant(key, it))),
+            entry -> entry.map(StoreWire::bucket));
   }
 
-  static <T> List<T> readAll(BinaryReader in, Supplier<T> each) {
-    List<T> all = new ArrayList<>();
-    for (int left = in.readCount(1); left > 0; left--) {
-      all.add(each.get());
-    }
-    return all;
-  }
-
-  static BinaryWriter write(BinaryWriter out, Consistency consistency) {
-    return out.writeString(consistency.level().name()).writeZigZag(consistency.timeout().toNanos());
-  }
-
-  static Consistency consistency(BinaryReader in) {
-    return new Consistency(
-        Consistency.Level.valueOf(in.readString()), Duration.ofNanos(in.readZigZag()));
-  }
-
-  /** Writes the content of a key, as a bucket without its other keys. */
-  static void write(BinaryWriter out, Optional<Entry> entry) {
-    out.writeBoolean(entry.isPresent());
-    entry.ifPresent(
-        it -> write(out, it.key(), it.value().causal().store(), it.value().causal().context()));
-  }
-
-  static Optional<Entry> entry(BinaryReader in, String key) {
-    return in.readBoolean() ? Entry.of(key, variant(in, key)) : Optional.empty();
-  }
-
-  /** Writes a value or a delta, with its causal context. */
-  static <V extends CausalCrdt<V>> void write(BinaryWriter out, Key<V> key, V value) {
+  /** Encodes a value or a delta, with its causal context. */
+  static <V extends CausalCrdt<V>> byte[] encode(Key<V> key, V value) {
     Causal<?> causal = value.causal();
     DotStore store = causal.store();
-    write(out, key.name(), DotMap.of(key.type().name(), store), causal.context());
+    return bucket(key.name(), DotMap.of(key.type().name(), store), causal.context());
   }
 
-  static <V extends CausalCrdt<V>> V value(BinaryReader in, Key<V> key) {
-    return key.type().causal().at(variant(in, key.name()).causal(), key.type().name());
+  static <V extends CausalCrdt<V>> V decode(Key<V> key, byte[] bytes) {
+    return key.type().causal().at(variant(key.name(), bytes).causal(), key.type().name());
   }
 
-  private static void write(BinaryWriter out, String key, DotStore variant, CausalContext context) {
-    out.writeBytes(
-        BucketCodec.encode(
-            Buckets.TYPE.restoreUnchecked(Causal.of(DotMap.of(key, variant), context))));
+  private static byte[] bucket(Entry entry) {
+    return bucket(entry.key(), entry.value().causal().store(), entry.value().causal().context());
   }
 
-  private static Variant variant(BinaryReader in, String key) {
-    return Variant.type().at(BucketCodec.decode(in.readBytes()).causal(), key);
+  private static byte[] bucket(String key, DotStore variant, CausalContext context) {
+    return BucketCodec.encode(
+        Buckets.TYPE.restoreUnchecked(Causal.of(DotMap.of(key, variant), context)));
+  }
+
+  private static Variant variant(String key, byte[] bucket) {
+    return Variant.type().at(BucketCodec.decode(bucket).causal(), key);
+  }
+
+  /** Only a write keeps its {@link CallException}, which leaves its outcome unknown. */
+  private static Throwable lost(Service<?, ?> service, int partition, Throwable cause) {
+    if (service.delivery() != Delivery.ONCE && cause instanceof CallException lost) {
+      return new PartitionUnavailableException(
+          partition,
+          lost.isUnanswered() ? "its host did not respond" : String.valueOf(lost.getMessage()));
+    }
+    return cause;
   }
 
   /** Writes the failure of an operation that has changed nothing. */
-  static void writeFailure(BinaryWriter out, Throwable error) {
+  private static void writeFailure(BinaryWriter out, Throwable error) {
     Throwable cause = Failures.cause(error);
     out.writeString(String.valueOf(cause.getMessage()));
     if (cause instanceof KeyTypeMismatchException e) {
@@ -123,7 +132,7 @@ final class StoreWire {
     }
   }
 
-  static RuntimeException failure(BinaryReader in) {
+  private static RuntimeException readFailure(BinaryReader in) {
     String message = in.readString();
     return switch (in.readByte()) {
       case MISMATCH ->
