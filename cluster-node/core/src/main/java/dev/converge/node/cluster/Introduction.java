@@ -2,6 +2,7 @@ package dev.converge.node.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.config.NodeConfig;
@@ -12,6 +13,10 @@ import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.peer.PeerTransport;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -37,7 +42,9 @@ final class Introduction {
   private static final Pattern ANNOUNCEMENT =
       Pattern.compile("([A-Za-z0-9._-]{1,64}) ([^\\s/]{1,255}:[0-9]{1,5})");
 
-  private static final String SERVICE = "introduce/1";
+  /** Takes an object with the addresses by node. */
+  private static final Service<JsonNode, Empty> SERVICE =
+      Service.of("introduce/1", Delivery.REPEATABLE, ReplicaCalls.JSON, Wire.EMPTY);
 
   private final NodeConfig config;
   private final Partitions partitions;
@@ -70,7 +77,7 @@ final class Introduction {
 
   /** Begins to accept announcements, and to announce this node on each new connection. */
   void start() {
-    partitions.region().ifPresent(region -> region.serve(SERVICE, this::introduceHere));
+    partitions.region().ifPresent(region -> SERVICE.serve(region, this::introduceHere));
     channel.onReceive(this::received);
     channel.onNewWay(this::overLink);
   }
@@ -121,13 +128,8 @@ final class Introduction {
     Map<String, String> sent = Map.copyOf(addresses);
     ObjectNode request = Json.object();
     sent.forEach(request::put);
-    region
-        .call(
-            partition,
-            SERVICE,
-            Json.write(request),
-            Region.Delivery.REPEATABLE,
-            Region.DEFAULT_TIMEOUT)
+    SERVICE
+        .call(region, partition, request)
         .whenComplete((response, error) -> delivered(partition, error == null ? sent : Map.of()));
   }
 
@@ -141,12 +143,12 @@ final class Introduction {
         });
   }
 
-  private CompletionStage<byte[]> introduceHere(Region.Request request) {
-    Partition partition = partitions.get(request.partition());
-    Json.read(request.bytes())
+  private CompletionStage<Empty> introduceHere(Region.Request call, JsonNode addresses) {
+    Partition partition = partitions.get(call.partition());
+    addresses
         .properties()
         .forEach(entry -> introduce(partition, entry.getKey(), entry.getValue().asText()));
-    return CompletableFuture.completedFuture(new byte[0]);
+    return CompletableFuture.completedFuture(Empty.VALUE);
   }
 
   private boolean needsIntroduction() {

@@ -1,9 +1,11 @@
 package dev.converge.node.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.region.Region.WorkerState;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -19,9 +21,11 @@ import org.slf4j.LoggerFactory;
  */
 final class RegionFaults {
   private static final Logger LOG = LoggerFactory.getLogger(RegionFaults.class);
-  private static final String SERVICE = "faults/1";
   private static final String FACT = "faults";
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Service<String, Empty> SERVICE =
+      Service.of("faults/1", Delivery.ONCE, Wire.REST_STRING, Wire.EMPTY)
+          .withTimeout(Duration.ofSeconds(2));
 
   private final Region region;
   private final Consumer<Set<String>> apply;
@@ -37,11 +41,11 @@ final class RegionFaults {
 
   void start() {
     region.publish(FACT, () -> state);
-    region.serve(
-        SERVICE,
-        request -> {
-          adopt(new String(request.bytes(), UTF_8));
-          return CompletableFuture.completedFuture(new byte[0]);
+    SERVICE.serve(
+        region,
+        (call, changed) -> {
+          adopt(changed);
+          return CompletableFuture.completedFuture(Empty.VALUE);
         });
   }
 
@@ -66,13 +70,13 @@ final class RegionFaults {
   }
 
   private CompletableFuture<?> tell(WorkerState worker, String changed) {
-    return region
-        .callWorker(worker.name(), SERVICE, changed.getBytes(UTF_8), TIMEOUT)
+    return SERVICE
+        .callWorker(region, worker.name(), changed)
         .exceptionally(
             error -> {
               LOG.warn(
                   "{} will apply the simulated fault late: {}", worker.name(), error.toString());
-              return new byte[0];
+              return Empty.VALUE;
             })
         .toCompletableFuture();
   }

@@ -8,6 +8,9 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.membership.MembershipException;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +28,11 @@ import java.util.concurrent.CompletionStage;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class ReplicaCalls {
-  private static final String SERVICE = "replicas/1";
+  static final Wire<JsonNode> JSON = Wire.REST.as(Json::read, Json::write);
+
+  /** An action can wait for other regions, which must not delay a handover. */
+  private static final Service<JsonNode, JsonNode> SERVICE =
+      Service.of("replicas/1", Delivery.POLL, JSON, JSON);
 
   /** Lets the partition's own timeout, which has the better message, come first. */
   private static final Duration GRACE = Duration.ofSeconds(1);
@@ -39,12 +46,10 @@ public final class ReplicaCalls {
 
   /** Registers the host's side. Every worker needs it, also one without the HTTP API. */
   public static void serve(Region region, Partitions partitions) {
-    region.serve(
-        SERVICE,
-        request ->
-            run(partitions.get(request.partition()), Json.read(request.bytes()))
-                .exceptionally(ReplicaCalls::refusal)
-                .thenApply(Json::write));
+    SERVICE.serve(
+        region,
+        (call, request) ->
+            run(partitions.get(call.partition()), request).exceptionally(ReplicaCalls::refusal));
   }
 
   /** Returns those of {@code nodes} that are, or have been, members of a partition's set. */
@@ -83,15 +88,13 @@ public final class ReplicaCalls {
   }
 
   private CompletionStage<JsonNode> call(int partition, ObjectNode request, Duration limit) {
-    byte[] bytes = Json.write(request.put("limit", limit.toMillis()));
-    // An action can wait for other regions, which must not delay a handover.
-    return region
-        .call(partition, SERVICE, bytes, Region.Delivery.POLL, limit.plus(GRACE))
-        .thenApply(ReplicaCalls::response);
+    return SERVICE
+        .withTimeout(limit.plus(GRACE))
+        .call(region, partition, request.put("limit", limit.toMillis()))
+        .thenApply(ReplicaCalls::unlessRefused);
   }
 
-  private static JsonNode response(byte[] bytes) {
-    JsonNode response = Json.read(bytes);
+  private static JsonNode unlessRefused(JsonNode response) {
     if (response.has("refused")) {
       throw new MembershipException(response.path("refused").asText());
     }
@@ -106,7 +109,7 @@ public final class ReplicaCalls {
     throw new CompletionException(cause);
   }
 
-  private static CompletionStage<ObjectNode> run(Partition partition, JsonNode request) {
+  private static CompletionStage<JsonNode> run(Partition partition, JsonNode request) {
     String action = request.path("action").asText();
     Duration limit = Duration.ofMillis(request.path("limit").asLong());
     long incarnation = partition.database().self().incarnation();

@@ -1,17 +1,19 @@
 package dev.converge.node.files;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -26,17 +28,47 @@ import org.slf4j.LoggerFactory;
 final class RegionFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RegionFiles.class);
 
-  /** A file that another region offers. Response: empty. */
-  private static final String OFFER = "file-offer/1";
+  /** A request of {@link PeerFiles} to another region. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Question(String peer, String topic, Duration limit, byte[] bytes) {}
 
-  /** An entity. Response: whether it is erased. */
-  private static final String ERASED = "file-erased/1";
+  private static final Wire<FileKey> KEY =
+      new Wire<>((out, key) -> key.writeTo(out), FileKey::read);
 
-  /** Empty. Response: the regions that the host reaches. */
-  private static final String PEERS = "file-peers/1";
+  private static final Wire<EntityKey> ENTITY = Wire.STRING.as(EntityKey::of, EntityKey::toString);
+  private static final Wire<Duration> MILLIS =
+      Wire.NATURAL.as(Duration::ofMillis, Duration::toMillis);
 
-  /** A region, a topic, a timeout and a request of {@link PeerFiles}. Response: that region's. */
-  private static final String RELAY = "file-relay/1";
+  /** The rest of a message, without a count. */
+  private static final Wire<Set<String>> NAMES =
+      new Wire<>(
+          (out, names) -> names.forEach(out::writeString),
+          in -> {
+            Set<String> names = new TreeSet<>();
+            while (in.remaining() > 0) {
+              names.add(in.readString());
+            }
+            return names;
+          });
+
+  /** Takes a file that another region offers. */
+  private static final Service<FileKey, Empty> OFFER =
+      Service.of("file-offer/1", Delivery.REPEATABLE, KEY, Wire.EMPTY);
+
+  private static final Service<EntityKey, Boolean> ERASED =
+      Service.of("file-erased/1", Delivery.REPEATABLE, ENTITY, Wire.BOOLEAN);
+
+  /** Returns the regions that the host reaches. */
+  private static final Service<Empty, Set<String>> PEERS =
+      Service.of("file-peers/1", Delivery.REPEATABLE, Wire.EMPTY, NAMES);
+
+  /** Returns the other region's response. */
+  private static final Service<Question, byte[]> RELAY =
+      Service.of(
+          "file-relay/1",
+          Delivery.REPEATABLE,
+          Wire.of(Question.class, MILLIS.at("limit")),
+          Wire.REST);
 
   /** The size of the files in a worker's custody. */
   private static final String FACT = "files";
@@ -65,42 +97,15 @@ final class RegionFiles {
       FileStatistics statistics) {
     region.publish(FACT, () -> Long.toString(statistics.ownBytes()));
     statistics.includeRegion(this::bytesElsewhere);
-    region.serve(
-        OFFER,
-        request -> {
-          onOffer.accept(FileKey.read(reader(request.bytes())));
-          return CompletableFuture.completedFuture(new byte[0]);
+    OFFER.serve(
+        region,
+        (call, key) -> {
+          onOffer.accept(key);
+          return completedFuture(Empty.VALUE);
         });
-    region.serve(
-        ERASED,
-        request -> {
-          EntityKey entity = EntityKey.of(reader(request.bytes()).readString());
-          return respond(new BinaryWriter().writeBoolean(isErased.test(entity)));
-        });
-    region.serve(
-        PEERS,
-        request -> {
-          BinaryWriter names = new BinaryWriter();
-          questions.peers().forEach(names::writeString);
-          return respond(names);
-        });
-    region.serve(
-        RELAY,
-        request -> {
-          BinaryReader in = reader(request.bytes());
-          String peer = in.readString();
-          String topic = in.readString();
-          Duration limit = Duration.ofMillis(in.readNatural());
-          return questions.ask(peer, topic, in.readBytes(), limit);
-        });
-  }
-
-  private static BinaryReader reader(byte[] bytes) {
-    return new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
-  }
-
-  private static CompletionStage<byte[]> respond(BinaryWriter response) {
-    return CompletableFuture.completedFuture(response.toByteArray());
+    ERASED.serve(region, (call, entity) -> completedFuture(isErased.test(entity)));
+    PEERS.serve(region, (call, none) -> completedFuture(questions.peers()));
+    RELAY.serve(region, (call, it) -> questions.ask(it.peer(), it.topic(), it.bytes(), it.limit()));
   }
 
   private long bytesElsewhere() {
@@ -112,11 +117,8 @@ final class RegionFiles {
 
   /** Passes an offer to the host of its entity; it can arrive over the link of any partition. */
   void offered(FileKey key) {
-    call(
-            layout.partitionOf(key.entity().id()),
-            OFFER,
-            key.writeTo(new BinaryWriter()),
-            Duration.ZERO)
+    OFFER
+        .call(region, layout.partitionOf(key.entity().id()), key)
         .whenComplete(
             (done, error) -> {
               if (error != null) {
@@ -131,14 +133,12 @@ final class RegionFiles {
   }
 
   private boolean isErased(EntityKey entity) {
-    BinaryWriter request = new BinaryWriter().writeString(entity.toString());
-    return await(call(layout.partitionOf(entity.id()), ERASED, request, Duration.ZERO))
-        .readBoolean();
+    return await(ERASED.call(region, layout.partitionOf(entity.id()), entity));
   }
 
-  private static BinaryReader await(CompletionStage<byte[]> response) {
+  private static <T> T await(CompletionStage<T> response) {
     try {
-      return reader(response.toCompletableFuture().join());
+      return response.toCompletableFuture().join();
     } catch (CompletionException e) {
       throw new FileException(
           FileException.Reason.UNAVAILABLE,
@@ -146,31 +146,18 @@ final class RegionFiles {
     }
   }
 
-  /** Calls a host, whose handler takes up to {@code work}. */
-  private CompletionStage<byte[]> call(
-      int partition, String service, BinaryWriter request, Duration work) {
-    Duration timeout = Region.DEFAULT_TIMEOUT.plus(work);
-    return region.call(
-        partition, service, request.toByteArray(), Region.Delivery.REPEATABLE, timeout);
-  }
-
   /** Asks other regions through a host. Unlike in other implementations, {@link #peers} blocks. */
   private final class Relay implements PeerQuestions {
     @Override
     public Set<String> peers() {
-      BinaryReader in = await(call(RELAYING, PEERS, new BinaryWriter(), Duration.ZERO));
-      Set<String> names = new TreeSet<>();
-      while (in.remaining() > 0) {
-        names.add(in.readString());
-      }
-      return names;
+      return await(PEERS.call(region, RELAYING, Empty.VALUE));
     }
 
     @Override
     public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
-      BinaryWriter request = new BinaryWriter().writeString(peer).writeString(topic);
-      request.writeVarint(limit.toMillis()).writeBytes(question);
-      return call(RELAYING, RELAY, request, limit);
+      return RELAY
+          .withTimeout(Region.DEFAULT_TIMEOUT.plus(limit))
+          .call(region, RELAYING, new Question(peer, topic, limit, question));
     }
 
     @Override

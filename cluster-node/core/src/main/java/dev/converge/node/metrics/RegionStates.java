@@ -11,6 +11,10 @@ import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +39,11 @@ public final class RegionStates {
   /** Lets a status request end within the timeout of {@code converge status}. */
   public static final Duration REPORT_LIMIT = Duration.ofSeconds(2);
 
-  private static final String SERVICE = "status/1";
+  private static final Wire<PartitionReport> REPORT =
+      Wire.REST.as(ReportJson::read, ReportJson::write);
+
+  private static final Service<Empty, PartitionReport> SERVICE =
+      Service.of("status/1", Delivery.REPEATABLE, Wire.EMPTY, REPORT);
 
   private final NodeConfig config;
   private final RegionMember region;
@@ -68,16 +76,15 @@ public final class RegionStates {
     this.health = health;
     FactsSampler facts = new FactsSampler(config, hasHttp, partitions, cluster, health, storeKeys);
     region.publish(WorkerFacts.NAME, () -> facts.sample().write());
-    region.serve(SERVICE, this::report);
+    SERVICE.serve(region, (call, none) -> report(call));
     partitions.onOpen(partition -> openings.incrementAndGet());
   }
 
-  private CompletionStage<byte[]> report(Region.Request request) {
+  private CompletionStage<PartitionReport> report(Region.Request request) {
     int number = request.partition();
     Optional<String> problem =
         Optional.ofNullable(health.get().unavailablePartitions().get(number));
-    return PartitionReport.of(partitions.get(number), problem, request.timeout().dividedBy(2))
-        .thenApply(ReportJson::write);
+    return PartitionReport.of(partitions.get(number), problem, request.timeout().dividedBy(2));
   }
 
   /** Returns the region as its workers last published it. Does not block. */
@@ -109,9 +116,9 @@ public final class RegionStates {
 
   private CompletableFuture<Part> ask(RegionView.Placement placement, Duration limit) {
     PartitionId id = partitions.layout().id(placement.number());
-    return region
-        .call(id.number(), SERVICE, new byte[0], Region.Delivery.REPEATABLE, limit)
-        .thenApply(ReportJson::read)
+    return SERVICE
+        .withTimeout(limit)
+        .call(region, id.number(), Empty.VALUE)
         .thenApply(it -> new Part(it.status(id), Optional.of(it.sample()), it.problem()))
         .exceptionally(error -> missing(id, placement, Failures.cause(error)))
         .toCompletableFuture();

@@ -22,6 +22,9 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.LogEntry;
@@ -51,13 +54,16 @@ public final class Recorder {
    */
   static final int PARTITIONED_VERSION = 2;
 
-  private static final String ENTITY = "recording-entity/1";
-
   /** The most bytes of one entity's lines that pass between workers. */
   private static final int ENTITY_BYTES = 32 << 20;
 
   private static final int PAGE = 500;
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
+
+  /** Takes the key of an entity, and returns its lines. */
+  private static final Service<String, byte[]> ENTITY =
+      Service.of("recording-entity/1", Delivery.REPEATABLE, Wire.REST_STRING, Wire.REST)
+          .withTimeout(READ_LIMIT.plus(Region.DEFAULT_TIMEOUT));
 
   /** An empty line now and then keeps the connection open, and finds a reader that has gone. */
   private static final long HEARTBEAT = Duration.ofSeconds(5).toNanos();
@@ -70,7 +76,7 @@ public final class Recorder {
   public Recorder(Partitions partitions, Collection<HostedType<?, ?, ?>> types) {
     this.partitions = partitions;
     types.forEach(type -> this.types.put(type.type().name(), type));
-    partitions.region().ifPresent(region -> region.serve(ENTITY, this::serve));
+    partitions.region().ifPresent(region -> ENTITY.serve(region, (call, key) -> serve(key)));
   }
 
   /** Tells whether anybody is recording messages. */
@@ -125,12 +131,8 @@ public final class Recorder {
   /** Returns the lines of an entity, from the worker that hosts it. */
   private byte[] fromHost(Region region, String key) throws InterruptedException {
     int partition = partitions.layout().partitionOf(Keys.idOf(key));
-    Duration timeout = READ_LIMIT.plus(Region.DEFAULT_TIMEOUT);
     try {
-      return region
-          .call(partition, ENTITY, key.getBytes(UTF_8), Region.Delivery.REPEATABLE, timeout)
-          .toCompletableFuture()
-          .get();
+      return ENTITY.call(region, partition, key).toCompletableFuture().get();
     } catch (ExecutionException e) {
       ObjectNode last = Json.object().put("type", Keys.typeOf(key)).put("id", Keys.idOf(key));
       last.put("unreadable", String.valueOf(Failures.cause(e).getMessage()));
@@ -139,8 +141,7 @@ public final class Recorder {
   }
 
   /** Reads on a thread of its own; each of a worker's few recordings makes one call at a time. */
-  private CompletionStage<byte[]> serve(Region.Request request) {
-    String key = new String(request.bytes(), UTF_8);
+  private CompletionStage<byte[]> serve(String key) {
     return CompletableFuture.supplyAsync(
         () -> linesOf(key), task -> Daemon.thread("recording", task).start());
   }

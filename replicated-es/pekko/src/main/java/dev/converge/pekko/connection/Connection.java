@@ -37,6 +37,8 @@ final class Connection {
   /**
    * A message that came.
    *
+   * <p>Its components define a message format between workers.
+   *
    * @param channel whom it is for
    * @param bytes what it says
    */

@@ -1,10 +1,11 @@
 package dev.converge.pekko.connection;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.pekko.connection.Connection.Message;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -15,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * memory or wait too long, because peers repeat what is lost. Thread-safe.
  */
 final class Forwarder {
-  static final String SERVICE = "link-forward/1";
-
   /** Messages carry the sender's time, so an older one would look like a wrong clock. */
   static final Duration MAX_AGE = Duration.ofSeconds(1);
 
@@ -24,6 +23,19 @@ final class Forwarder {
   static final long PARTITION_BYTES = 4 << 20;
 
   static final long TOTAL_BYTES = 16 << 20;
+
+  private record Forwarded(String peer, String address, Message message) {}
+
+  private static final Wire<Integer> CHANNEL =
+      new Wire<>((out, channel) -> out.writeVarint(channel), in -> in.readInt(255));
+
+  private static final Service<Forwarded, Empty> SERVICE =
+      Service.of(
+              "link-forward/1",
+              Delivery.REPEATABLE,
+              Wire.of(Forwarded.class, Wire.of(Message.class, CHANNEL.at("channel")).at("message")),
+              Wire.EMPTY)
+          .withTimeout(MAX_AGE);
 
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
@@ -49,14 +61,11 @@ final class Forwarder {
   }
 
   void serve(Receiver receiver) {
-    region.serve(
-        SERVICE,
-        request -> {
-          BinaryReader in = new BinaryReader(request.bytes(), DecodingLimits.INPUT_SIZE);
-          String peer = in.readString();
-          String address = in.readString();
-          receiver.received(peer, address, new Message(in.readInt(255), in.readBytes()));
-          return CompletableFuture.completedFuture(new byte[0]);
+    SERVICE.serve(
+        region,
+        (call, forwarded) -> {
+          receiver.received(forwarded.peer(), forwarded.address(), forwarded.message());
+          return CompletableFuture.completedFuture(Empty.VALUE);
         });
   }
 
@@ -66,10 +75,8 @@ final class Forwarder {
       LOG.debug("dropping a message from {} to partition {}: too many wait", peer, partition);
       return;
     }
-    BinaryWriter out = new BinaryWriter().writeString(peer).writeString(address);
-    byte[] request = out.writeVarint(message.channel()).writeBytes(message.bytes()).toByteArray();
-    region
-        .call(partition, SERVICE, request, Region.Delivery.REPEATABLE, MAX_AGE)
+    SERVICE
+        .call(region, partition, new Forwarded(peer, address, message))
         .whenComplete(
             (response, error) -> {
               release(partition, size);
