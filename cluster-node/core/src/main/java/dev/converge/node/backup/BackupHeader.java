@@ -21,6 +21,8 @@ public record BackupHeader(
   /**
    * What is needed to interpret the events of a partition.
    *
+   * <p>Its components define a message format between workers.
+   *
    * @param level the highest form in which something in it may be written, see {@code
    *     ReplicaState.level}
    * @param documents the first document settings, as they are stored; empty if there are none

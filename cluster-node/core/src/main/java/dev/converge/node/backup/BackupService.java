@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Partition;
@@ -12,9 +11,13 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Daemon;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,15 +32,72 @@ import java.util.function.Supplier;
  * cursor is valid for that instance only. Thread-safe.
  */
 final class BackupService {
-  /** Takes the milliseconds to catch up for, or 0. Returns whether it is joining, else settings. */
-  static final String OPEN = "backup-open/1";
+  record Opened(long instance, BackupHeader.Settings settings) {}
 
-  /** Takes an instance and one of the reads below. Returns whether it is open, and the result. */
-  static final String READ = "backup-read/1";
+  record Read(long instance, Part part) {}
 
-  static final int HOOK_PROGRESS = 0;
-  static final int PAGE = 1;
-  static final int HOOKS = 2;
+  sealed interface Part {}
+
+  /** Its result is a {@link #PROGRESS}. */
+  record HookProgress() implements Part {}
+
+  /** Its result is a {@link #PAGE}. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Page(byte[] cursor, int maxBytes) implements Part {}
+
+  /** Its result is a {@link #VECTOR}. */
+  record Hooks() implements Part {}
+
+  private static final Wire<byte[]> BYTES =
+      new Wire<>(BinaryWriter::writeBytes32, BinaryReader::readBytes32);
+
+  private static final Wire<String> TEXT =
+      BYTES.as(bytes -> new String(bytes, UTF_8), text -> text.getBytes(UTF_8));
+
+  static final Wire<Optional<byte[]>> PROGRESS = BYTES.optional();
+
+  static final Wire<VersionVector> VECTOR =
+      new Wire<>(BackupService::writeVector, BackupService::readVector);
+
+  static final Wire<ExportPage> PAGE =
+      Wire.of(ExportPage.class, BYTES.at("body"), BYTES.at("cursor"), VECTOR.at("held"));
+
+  private static final Wire<Opened> OPENED =
+      Wire.of(
+          Opened.class,
+          Wire.FIXED64.at("instance"),
+          Wire.of(BackupHeader.Settings.class, Wire.FIXED32.at("level"), TEXT.at("documents"))
+              .at("settings"));
+
+  /** Unlike in {@link Wire#optional}, true means empty. */
+  private static final Wire<Optional<Opened>> UNLESS_JOINING =
+      new Wire<>(
+          (out, opened) -> {
+            out.writeBoolean(opened.isEmpty());
+            opened.ifPresent(it -> OPENED.write(out, it));
+          },
+          in -> in.readBoolean() ? Optional.empty() : Optional.of(OPENED.read(in)));
+
+  private static final Wire<Part> PART =
+      Wire.<Part>oneOf(
+          List.of(
+              Wire.of(HookProgress.class).tagged(0, HookProgress.class),
+              Wire.of(Page.class, BYTES.at("cursor"), Wire.FIXED32.at("maxBytes"))
+                  .tagged(1, Page.class),
+              Wire.of(Hooks.class).tagged(2, Hooks.class)));
+
+  /** Takes the milliseconds to catch up for, or 0. Returns empty while the partition is joining. */
+  static final Service<Long, Optional<Opened>> OPEN =
+      Service.of("backup-open/1", Delivery.POLL, Wire.FIXED64, UNLESS_JOINING);
+
+  /** Returns the encoded result of the part, or empty if the instance has closed. */
+  static final Service<Read, Optional<byte[]>> READ =
+      Service.of(
+              "backup-read/1",
+              Delivery.REPEATABLE,
+              Wire.of(Read.class, Wire.FIXED64.at("instance"), PART.at("part")),
+              Wire.REST.optional())
+          .withTimeout(Duration.ofMinutes(1));
 
   private final Partitions partitions;
   private final Map<JournalDatabase, Long> instances =
@@ -48,12 +108,12 @@ final class BackupService {
   }
 
   void addTo(Region region) {
-    region.serve(OPEN, this::open);
-    region.serve(READ, request -> blocking(() -> read(request)));
+    OPEN.serve(region, (call, millis) -> open(partitions.get(call.partition()), millis));
+    READ.serve(region, (call, read) -> blocking(() -> read(call.partition(), read)));
   }
 
   /** Starts a thread for each request; a backup makes few, and each reads up to a megabyte. */
-  private static CompletionStage<byte[]> blocking(Supplier<byte[]> work) {
+  private static <T> CompletionStage<T> blocking(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, task -> Daemon.thread("backup-page", task).start());
   }
 
@@ -62,58 +122,45 @@ final class BackupService {
         partition.database(), first -> ThreadLocalRandom.current().nextLong());
   }
 
-  private CompletionStage<byte[]> open(Region.Request request) {
-    Partition partition = partitions.get(request.partition());
-    long millis = reader(request.bytes()).readLong();
+  private CompletionStage<Optional<Opened>> open(Partition partition, long millis) {
     return partition
         .replicas()
         .status()
         .thenCompose(
             status -> {
               if (status.phase().equals("joining")) {
-                return CompletableFuture.completedFuture(
-                    new BinaryWriter().writeBoolean(true).toByteArray());
+                return CompletableFuture.completedFuture(Optional.<Opened>empty());
               }
               CompletionStage<Void> ready =
                   millis > 0
                       ? partition.replicas().catchUp(Duration.ofMillis(millis))
                       : CompletableFuture.allOf();
-              return ready.thenCompose(done -> blocking(() -> settings(partition)));
+              return ready.thenCompose(done -> blocking(() -> opened(partition)));
             });
   }
 
-  private byte[] settings(Partition partition) {
+  private Optional<Opened> opened(Partition partition) {
     BackupHeader.Settings settings = BackupExport.Source.of(partition, partitions).settings();
-    BinaryWriter out = new BinaryWriter().writeBoolean(false);
-    out.writeLong(instanceOf(partition));
-    out.writeFixed32(settings.level());
-    return out.writeBytes32(settings.documents().getBytes(UTF_8)).toByteArray();
+    return Optional.of(new Opened(instanceOf(partition), settings));
   }
 
-  private byte[] read(Region.Request request) {
-    Partition partition = partitions.get(request.partition());
-    BinaryReader in = reader(request.bytes());
-    byte[] closed = new BinaryWriter().writeBoolean(false).toByteArray();
-    if (in.readLong() != instanceOf(partition)) {
-      return closed;
+  private Optional<byte[]> read(int number, Read read) {
+    Partition partition = partitions.get(number);
+    if (read.instance() != instanceOf(partition)) {
+      return Optional.empty();
     }
     BackupSource source = BackupExport.Source.of(partition, partitions);
-    BinaryWriter out = new BinaryWriter().writeBoolean(true);
-    int what = in.readByte();
-    switch (what) {
-      case HOOK_PROGRESS -> {
-        Optional<byte[]> progress = source.hookProgress();
-        out.writeBoolean(progress.isPresent());
-        progress.ifPresent(out::writeBytes32);
-      }
-      case PAGE -> {
-        ExportPage page = source.page(in.readBytes32(), in.readFixed32());
-        writeVector(out.writeBytes32(page.body()).writeBytes32(page.cursor()), page.held());
-      }
-      case HOOKS -> writeVector(out, source.hooks());
-      default -> throw in.malformed("unknown backup request " + what);
+    byte[] result = result(source, read.part());
+    return source.isIntact() ? Optional.of(result) : Optional.empty();
+  }
+
+  private static byte[] result(BackupSource source, Part part) {
+    if (part instanceof Page page) {
+      return PAGE.encode(source.page(page.cursor(), page.maxBytes()));
     }
-    return source.isIntact() ? out.toByteArray() : closed;
+    return part instanceof Hooks
+        ? VECTOR.encode(source.hooks())
+        : PROGRESS.encode(source.hookProgress());
   }
 
   private static void writeVector(BinaryWriter out, VersionVector vector) {
@@ -125,15 +172,11 @@ final class BackupService {
         });
   }
 
-  static VersionVector readVector(BinaryReader in) {
+  private static VersionVector readVector(BinaryReader in) {
     Map<ReplicaId, Long> entries = new TreeMap<>();
     for (int left = in.readFixed32(); left > 0; left--) {
       entries.put(ReplicaId.parse(in.readModifiedUtf8()), in.readLong());
     }
     return VersionVector.of(entries);
-  }
-
-  static BinaryReader reader(byte[] bytes) {
-    return new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
   }
 }

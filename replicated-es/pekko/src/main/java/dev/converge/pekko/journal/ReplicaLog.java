@@ -144,6 +144,8 @@ public interface ReplicaLog {
   /**
    * A page of all that is stored here, for a replica that joins.
    *
+   * <p>Its components define a message format between workers.
+   *
    * @param body part of it, for {@link #importPage}
    * @param cursor where the next page begins; empty after the last
    * @param held with the last page: {origin → LSN} that all pages together hold, else empty
