@@ -3,6 +3,8 @@ package dev.converge.node.http;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.threads.Failures;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +18,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * caller's limits, but only this one knows its own backlog, so admission control runs again.
  * Thread-safe.
  */
-final class ForwardedRequests implements Region.Handler {
+final class ForwardedRequests implements Service.Handler<RequestEnvelope, ResponseEnvelope> {
+  /** Each call sets its own delivery and timeout. */
+  static final Service<RequestEnvelope, ResponseEnvelope> SERVICE =
+      Service.of("http/1", Delivery.ONCE, RequestEnvelope.WIRE, ResponseEnvelope.WIRE);
+
   private final Forwarding.Worker worker;
   private final Map<String, Router.Route> routes;
   private final AdmissionControl admission;
@@ -39,21 +45,17 @@ final class ForwardedRequests implements Region.Handler {
       Map<String, Router.Route> routes,
       AdmissionControl admission,
       CallerLimits callers) {
-    worker
-        .region()
-        .serve(Forwarding.SERVICE, new ForwardedRequests(worker, routes, admission, callers));
+    SERVICE.serve(worker.region(), new ForwardedRequests(worker, routes, admission, callers));
   }
 
   @Override
-  public CompletionStage<byte[]> handle(Region.Request request) {
-    RequestEnvelope envelope = RequestEnvelope.decode(request.bytes());
+  public CompletionStage<ResponseEnvelope> handle(Region.Request request, RequestEnvelope envelope) {
     int partition = request.partition();
     return CompletableFuture.completedFuture(envelope)
         .thenCompose(it -> admitted(it, partition))
         .thenCompose(response -> worker.bodies().begin(response, envelope.caller()))
         .exceptionallyCompose(
-            error -> worker.bodies().begin(problem(error, partition), envelope.caller()))
-        .thenApply(ResponseEnvelope::encode);
+            error -> worker.bodies().begin(problem(error, partition), envelope.caller()));
   }
 
   private static HttpResponse problem(Throwable error, int partition) {

@@ -5,6 +5,7 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.Map;
@@ -29,8 +30,6 @@ public final class Forwarding {
 
   /** For a node that is not a worker. */
   public static final Forwarding NONE = new Forwarding(null);
-
-  static final String SERVICE = "http/1";
 
   /** Repairs take no timeout; this one is just within that of the HTTP server. */
   private static final Duration OPERATOR_TIMEOUT = Duration.ofSeconds(125);
@@ -161,18 +160,14 @@ public final class Forwarding {
         route.workload() == Workload.OPERATOR
             ? OPERATOR_TIMEOUT
             : call.duration("timeout", worker.askTimeout()).multipliedBy(2).plusSeconds(1);
-    byte[] request = RequestEnvelope.of(call, route, worker.spans().current(), body).encode();
+    RequestEnvelope request = RequestEnvelope.of(call, route, worker.spans().current(), body);
     boolean isRead = route.method().equals("GET");
     long deadline = System.nanoTime() + timeout.toNanos();
     Region region = worker.region();
-    return region
-        .call(
-            partition,
-            SERVICE,
-            request,
-            isRead && isRepeatable ? Region.Delivery.REPEATABLE : Region.Delivery.ONCE,
-            timeout)
-        .thenApply(ResponseEnvelope::decode)
+    return ForwardedRequests.SERVICE
+        .withDelivery(isRead && isRepeatable ? Delivery.REPEATABLE : Delivery.ONCE)
+        .withTimeout(timeout)
+        .call(region, partition, request)
         .exceptionallyCompose(
             error ->
                 isRepeatable
@@ -187,11 +182,12 @@ public final class Forwarding {
 
   /** Repeats a write whose host was lost. A refusal now says nothing about the first attempt. */
   private static CompletionStage<ResponseEnvelope> again(
-      Region region, int partition, byte[] request, long deadline, CallException first) {
+      Region region, int partition, RequestEnvelope request, long deadline, CallException first) {
     Duration left = Duration.ofNanos(deadline - System.nanoTime());
-    return region
-        .call(partition, SERVICE, request, Region.Delivery.REPEATABLE, left)
-        .thenApply(ResponseEnvelope::decode)
+    return ForwardedRequests.SERVICE
+        .withDelivery(Delivery.REPEATABLE)
+        .withTimeout(left)
+        .call(region, partition, request)
         .handle(
             (response, error) -> {
               if (error != null || response.status() == 429 || response.status() == 503) {

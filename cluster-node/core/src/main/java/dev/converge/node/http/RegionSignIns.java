@@ -1,13 +1,16 @@
 package dev.converge.node.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -18,8 +21,16 @@ import java.util.function.Function;
  * Thread-safe.
  */
 final class RegionSignIns {
-  private static final String FIND = "sign-in/1";
-  private static final String END = "sign-out/1";
+  /** The hash of a cookie. */
+  private static final Wire<ByteBuffer> HASH = Wire.REST.as(ByteBuffer::wrap, RegionSignIns::bytes);
+
+  /** Returns the token of a session, which is empty if there is none. */
+  private static final Service<ByteBuffer, String> FIND =
+      Service.of("sign-in/1", Delivery.ONCE, HASH, Wire.REST_STRING);
+
+  private static final Service<ByteBuffer, Empty> END =
+      Service.of("sign-out/1", Delivery.ONCE, HASH, Wire.EMPTY);
+
   private static final int MAX_COPIES = 1_000;
 
   private final Region region;
@@ -35,17 +46,19 @@ final class RegionSignIns {
   RegionSignIns(
       Region region, Function<ByteBuffer, Optional<String>> find, Consumer<ByteBuffer> end) {
     this.region = region;
-    region.serve(
-        FIND,
-        request ->
-            CompletableFuture.completedFuture(
-                find.apply(ByteBuffer.wrap(request.bytes())).orElse("").getBytes(UTF_8)));
-    region.serve(
-        END,
-        request -> {
-          end.accept(ByteBuffer.wrap(request.bytes()));
-          return CompletableFuture.completedFuture(new byte[0]);
+    FIND.serve(region, (call, hash) -> completedFuture(find.apply(hash).orElse("")));
+    END.serve(
+        region,
+        (call, hash) -> {
+          end.accept(hash);
+          return completedFuture(Empty.VALUE);
         });
+  }
+
+  private static byte[] bytes(ByteBuffer hash) {
+    byte[] bytes = new byte[hash.remaining()];
+    hash.duplicate().get(bytes);
+    return bytes;
   }
 
   /** Returns the beginning of the cookies that this worker issues. */
@@ -62,23 +75,22 @@ final class RegionSignIns {
 
   /** Updates {@link #token} for a cookie. Fails with a {@link Problem} 503 without a response. */
   CompletionStage<Void> refresh(String cookie, ByteBuffer hash) {
-    return call(FIND, cookie, hash).thenAccept(token -> keep(hash, new String(token, UTF_8)));
+    return call(FIND, cookie, hash, "").thenAccept(token -> keep(hash, token));
   }
 
   /** Ends a session that another worker keeps. Fails like {@link #refresh}. */
   CompletionStage<Void> end(String cookie, ByteBuffer hash) {
-    return call(END, cookie, hash).thenRun(() -> keep(hash, ""));
+    return call(END, cookie, hash, Empty.VALUE).thenRun(() -> keep(hash, ""));
   }
 
-  private CompletionStage<byte[]> call(String service, String cookie, ByteBuffer hash) {
+  private <R> CompletionStage<R> call(
+      Service<ByteBuffer, R> service, String cookie, ByteBuffer hash, R withoutWorker) {
     Optional<String> worker = otherWorker(cookie);
     if (worker.isEmpty()) {
-      return CompletableFuture.completedFuture(new byte[0]);
+      return completedFuture(withoutWorker);
     }
-    byte[] request = new byte[hash.remaining()];
-    hash.duplicate().get(request);
-    return region
-        .callWorker(worker.get(), service, request, Region.DEFAULT_TIMEOUT)
+    return service
+        .callWorker(region, worker.get(), hash)
         .exceptionally(
             error -> {
               throw Problem.unavailable(

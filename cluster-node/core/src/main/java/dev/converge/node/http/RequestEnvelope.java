@@ -1,11 +1,9 @@
 package dev.converge.node.http;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.PrincipalJson;
+import dev.converge.pekko.remote.Wire;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +38,13 @@ record RequestEnvelope(
     String caller,
     Map<String, String> trace,
     byte[] body) {
+  private static final Wire<Principal> WHO =
+      Wire.BYTES.as(
+          bytes -> PrincipalJson.read(Json.read(bytes)),
+          principal -> Json.write(PrincipalJson.write(principal)));
+
+  static final Wire<RequestEnvelope> WIRE = Wire.of(RequestEnvelope.class, WHO.at("who"));
+
   /** Credentials, and what describes the connection or the body as it arrived. */
   private static final Set<String> OMITTED =
       Set.of(
@@ -80,45 +85,5 @@ record RequestEnvelope(
         .withMethod(HttpMethods.lookup(method).orElseThrow())
         .addHeaders(all)
         .withEntity(ResponseEnvelope.contentType(contentType), ByteString.fromArrayUnsafe(body));
-  }
-
-  byte[] encode() {
-    BinaryWriter out = new BinaryWriter(body.length + 1_024);
-    out.writeString(method).writeString(pattern).writeString(uri);
-    write(out, path);
-    write(out, query);
-    write(out, headers);
-    out.writeString(contentType).writeBytes(Json.write(PrincipalJson.write(who)));
-    write(out.writeString(caller), trace);
-    return out.writeBytes(body).toByteArray();
-  }
-
-  static RequestEnvelope decode(byte[] bytes) {
-    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
-    return new RequestEnvelope(
-        in.readString(),
-        in.readString(),
-        in.readString(),
-        readMap(in),
-        readMap(in),
-        readMap(in),
-        in.readString(),
-        PrincipalJson.read(Json.read(in.readBytes())),
-        in.readString(),
-        readMap(in),
-        in.readBytes());
-  }
-
-  private static void write(BinaryWriter out, Map<String, String> map) {
-    out.writeVarint(map.size());
-    map.forEach((name, value) -> out.writeString(name).writeString(value));
-  }
-
-  private static Map<String, String> readMap(BinaryReader in) {
-    Map<String, String> map = new HashMap<>();
-    for (int left = in.readCount(2); left > 0; left--) {
-      map.put(in.readString(), in.readString());
-    }
-    return map;
   }
 }

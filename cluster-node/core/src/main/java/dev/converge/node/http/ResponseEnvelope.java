@@ -1,8 +1,6 @@
 package dev.converge.node.http;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.pekko.remote.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +37,17 @@ record ResponseEnvelope(
     String rest) {
   static final long STRICT = -2;
   static final long CHUNKED = -1;
+
+  private static final Wire<Integer> STATUS =
+      new Wire<>((out, code) -> out.writeVarint(code), in -> in.readInt(999));
+
+  private static final Wire<HttpHeader> HEADER =
+      new Wire<>(
+          (out, header) -> out.writeString(header.name()).writeString(header.value()),
+          in -> RawHeader.create(in.readString(), in.readString()));
+
+  static final Wire<ResponseEnvelope> WIRE =
+      Wire.of(ResponseEnvelope.class, STATUS.at("status"), HEADER.list().at("headers"));
 
   private static final Map<String, ContentType> COMMON =
       Stream.<ContentType>of(
@@ -84,30 +93,5 @@ record ResponseEnvelope(
         length == CHUNKED
             ? HttpEntities.createChunked(type, all)
             : HttpEntities.create(type, length, all));
-  }
-
-  byte[] encode() {
-    BinaryWriter out = new BinaryWriter(body.length + 512);
-    out.writeVarint(status).writeVarint(headers.size());
-    headers.forEach(header -> out.writeString(header.name()).writeString(header.value()));
-    out.writeString(contentType).writeZigZag(length).writeBytes(body);
-    return out.writeString(worker).writeString(rest).toByteArray();
-  }
-
-  static ResponseEnvelope decode(byte[] bytes) {
-    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
-    int status = in.readInt(999);
-    List<HttpHeader> headers = new ArrayList<>();
-    for (int left = in.readCount(2); left > 0; left--) {
-      headers.add(RawHeader.create(in.readString(), in.readString()));
-    }
-    return new ResponseEnvelope(
-        status,
-        headers,
-        in.readString(),
-        in.readZigZag(),
-        in.readBytes(),
-        in.readString(),
-        in.readString());
   }
 }

@@ -1,9 +1,11 @@
 package dev.converge.node.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.converge.node.http.listener.HttpListener;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
 import java.util.Collections;
@@ -34,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * fast as its client reads, so that neither worker holds a whole body. Thread-safe.
  */
 final class StreamedBodies {
-  private static final String NEXT = "http-body/1";
-  private static final String CANCEL = "http-body-cancel/1";
   private static final int PIECE = 128 << 10;
 
   /** Bounds the memory of bodies whose clients have stopped reading; see {@link #evict}. */
@@ -46,6 +46,14 @@ final class StreamedBodies {
 
   private static final Duration UNREAD = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** Takes the id of a body, and returns its next piece. */
+  private static final Service<String, byte[]> NEXT =
+      Service.of("http-body/1", Delivery.ONCE, Wire.REST_STRING, Wire.REST).withTimeout(TIMEOUT);
+
+  private static final Service<String, Empty> CANCEL =
+      Service.of("http-body-cancel/1", Delivery.ONCE, Wire.REST_STRING, Wire.EMPTY)
+          .withTimeout(TIMEOUT);
 
   private final Region region;
   private final Materializer materializer;
@@ -58,8 +66,8 @@ final class StreamedBodies {
   StreamedBodies(Region region, ActorSystem<?> system) {
     this.region = region;
     this.materializer = HttpListener.materializer(system.classicSystem());
-    region.serve(NEXT, request -> next(new String(request.bytes(), UTF_8)));
-    region.serve(CANCEL, request -> cancel(new String(request.bytes(), UTF_8)));
+    NEXT.serve(region, (call, id) -> next(id));
+    CANCEL.serve(region, (call, id) -> cancel(id));
     system.scheduler().scheduleAtFixedRate(IDLE, IDLE, this::evict, system.executionContext());
   }
 
@@ -143,18 +151,18 @@ final class StreamedBodies {
         : pull(id, body.pieces(), body.caller());
   }
 
-  private CompletionStage<byte[]> cancel(String id) {
+  private CompletionStage<Empty> cancel(String id) {
     Open body = take(id);
     if (body != null) {
       body.pieces().cancel();
     }
-    return CompletableFuture.completedFuture(new byte[0]);
+    return CompletableFuture.completedFuture(Empty.VALUE);
   }
 
   /** Returns the pieces that follow the first one of a response from another worker. */
   Source<ByteString, NotUsed> rest(ResponseEnvelope response) {
     String worker = response.worker();
-    byte[] id = response.rest().getBytes(UTF_8);
+    String id = response.rest();
     AtomicBoolean isStarted = new AtomicBoolean();
     // The body of a HEAD or of a 304 is never read.
     Scheduler.on(materializer.executionContext()::execute)
@@ -162,7 +170,7 @@ final class StreamedBodies {
             UNREAD,
             () -> {
               if (!isStarted.get()) {
-                region.callWorker(worker, CANCEL, id, TIMEOUT);
+                CANCEL.callWorker(region, worker, id);
               }
             });
     return Source.<Boolean, ByteString>unfoldAsync(
@@ -170,11 +178,11 @@ final class StreamedBodies {
             isOver ->
                 isOver
                     ? CompletableFuture.completedFuture(Optional.empty())
-                    : region.callWorker(worker, NEXT, id, TIMEOUT).thenApply(StreamedBodies::step))
+                    : NEXT.callWorker(region, worker, id).thenApply(StreamedBodies::step))
         .watchTermination(
             (none, ended) -> {
               isStarted.set(true);
-              StreamEnd.then(ended, () -> region.callWorker(worker, CANCEL, id, TIMEOUT));
+              StreamEnd.then(ended, () -> CANCEL.callWorker(region, worker, id));
               return none;
             });
   }

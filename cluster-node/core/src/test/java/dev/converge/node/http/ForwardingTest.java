@@ -81,7 +81,8 @@ class ForwardingTest {
 
   private static CompletionStage<byte[]> status(int status) {
     HttpResponse response = HttpResponse.create().withStatus(status);
-    return completedFuture(ResponseEnvelope.of(response, new byte[0], "", "").encode());
+    return completedFuture(
+        ResponseEnvelope.WIRE.encode(ResponseEnvelope.of(response, new byte[0], "", "")));
   }
 
   /** Forwards a write whose first host is lost; a repetition gets {@code second}. */
