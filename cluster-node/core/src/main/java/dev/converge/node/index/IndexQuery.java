@@ -6,6 +6,7 @@ import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -250,7 +251,7 @@ public final class IndexQuery {
     out.writeBoolean(parts.isDescending).writeVarint(parts.limit).writeBoolean(parts.hasStates);
     Position cursor = parts.cursor;
     out.writeString(cursor == null ? "" : cursor.cursor());
-    IndexWire.writeStrings(out, parts.prefixes);
+    Wire.STRING.list().write(out, parts.prefixes);
     SessionToken session = parts.session;
     out.writeBoolean(session != null);
     if (session != null) {
@@ -279,7 +280,7 @@ public final class IndexQuery {
     parts.hasStates = in.readBoolean();
     String cursor = in.readString();
     parts.cursor = cursor.isEmpty() ? null : Position.parse(cursor);
-    parts.prefixes = IndexWire.readStrings(in);
+    parts.prefixes = Wire.STRING.list().read(in);
     if (in.readBoolean()) {
       parts.session = SessionToken.parse(in.readString());
       parts.timeout = Duration.ofMillis(in.readZigZag());

@@ -6,42 +6,120 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.WireFailures;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.ErrorMapping;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
-/**
- * The messages of the index services between workers. A request begins with the index and the
- * query, and a response with its outcome. Pure.
- */
+/** The index services between workers, and their messages. Pure. */
 final class IndexWire {
-  /** The most bytes of states. Response: a slice. */
-  static final String PAGE = "index-page/1";
+  /** The index and the query, with which each request begins. */
+  record Target(String type, List<String> paths, IndexQuery query) {}
 
-  /** Response: the count, and the number of unreadable entities. */
-  static final String COUNT = "index-count/1";
+  /** A request for a slice that ends at {@code maxBytes} of states. */
+  record PageRequest(Target target, long maxBytes) {}
 
-  /** Whether the index must be current, and ids. Response: their keys and markers. */
-  static final String ENTRIES = "index-entries/1";
+  record EntriesRequest(Target target, boolean mustBeCurrent, List<String> ids) {}
 
-  /**
-   * The most bytes of states, and entries. Response: the states of the first ones, at least one.
-   */
-  static final String STATES = "index-states/1";
+  record StatesRequest(Target target, long maxBytes, List<Position> entries) {}
+
+  /** A slice whose states are not parsed; {@code next} has one position at most. */
+  record Page(List<Hit> hits, List<Position> next, long unreadable) {
+    static Page of(Slice slice) {
+      List<Hit> hits = slice.entries().stream().map(Hit::of).toList();
+      return new Page(hits, slice.next().stream().toList(), slice.unreadable());
+    }
+
+    /** Parses the states; see {@link IndexService#findForResponse} for {@code isRaw}. */
+    Slice slice(boolean isRaw) {
+      List<Slice.Entry> entries = hits.stream().map(hit -> hit.entry(isRaw)).toList();
+      return new Slice(entries, next.stream().findFirst(), unreadable);
+    }
+  }
+
+  /** An entry with the JSON of its state, which is empty if the query has no states. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Hit(Position position, byte[] state) {
+    static Hit of(Slice.Entry entry) {
+      JsonNode json = entry.state();
+      return new Hit(entry.position(), json == null ? new byte[0] : Json.show(json));
+    }
+
+    Slice.Entry entry(boolean isRaw) {
+      if (state.length == 0) {
+        return new Slice.Entry(position, null, 0);
+      }
+      return new Slice.Entry(position, isRaw ? IndexSearch.raw(state) : parse(state), state.length);
+    }
+  }
 
   private static final int DONE = 0;
   private static final int BUILDING = 1;
   private static final int FAILED = 2;
+
+  /** Responses do not name the index, so a caller uses {@link #outcome} with its own. */
+  private static final ErrorMapping ERRORS =
+      new ErrorMapping(outcome("", ""), ErrorMapping.Lost.UNCHANGED);
+
+  private static final Wire<IndexQuery> QUERY =
+      new Wire<>((out, query) -> query.writeTo(out), IndexQuery::read);
+
+  private static final Wire<Target> TARGET = Wire.of(Target.class, QUERY.at("query"));
+  private static final Wire<Position> POSITION = Wire.of(Position.class);
+  static final Wire<Optional<byte[]>> STATE = Wire.BYTES.optional();
+
+  /** The rest of a message, without a count. */
+  private static final Wire<List<Optional<byte[]>>> BATCH =
+      new Wire<>(
+          (out, states) -> states.forEach(state -> STATE.write(out, state)),
+          in -> {
+            List<Optional<byte[]>> states = new ArrayList<>();
+            while (in.remaining() > 0) {
+              states.add(STATE.read(in));
+            }
+            return states;
+          });
+
+  static final Service<PageRequest, Page> PAGE =
+      service(
+          "index-page/1",
+          Wire.of(PageRequest.class, TARGET.at("target"), Wire.NATURAL.at("maxBytes")),
+          Wire.of(
+              Page.class,
+              Wire.of(Hit.class, POSITION.at("position")).list().at("hits"),
+              POSITION.list().at("next"),
+              Wire.NATURAL.at("unreadable")));
+
+  static final Service<Target, IndexCount> COUNT =
+      service(
+          "index-count/1",
+          TARGET,
+          Wire.of(IndexCount.class, Wire.NATURAL.at("count"), Wire.NATURAL.at("unreadable")));
+
+  /** Returns the keys and markers of the ids. */
+  static final Service<EntriesRequest, List<Position>> ENTRIES =
+      service(
+          "index-entries/1", Wire.of(EntriesRequest.class, TARGET.at("target")), POSITION.list());
+
+  /** Returns the encoded states of the first entries, at least one. */
+  static final Service<StatesRequest, List<Optional<byte[]>>> STATES =
+      service(
+          "index-states/1",
+          Wire.of(
+              StatesRequest.class,
+              TARGET.at("target"),
+              Wire.NATURAL.at("maxBytes"),
+              POSITION.list().at("entries")),
+          BATCH);
 
   private IndexWire() {}
 
@@ -51,98 +129,31 @@ final class IndexWire {
         JsonMapper.builder().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
   }
 
-  static BinaryReader reader(byte[] bytes) {
-    return new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
+  private static <Q, R> Service<Q, R> service(String name, Wire<Q> request, Wire<R> response) {
+    return Service.of(name, Delivery.REPEATABLE, request, response).withErrors(ERRORS);
   }
 
-  static BinaryWriter request(IndexDefinition index, IndexQuery query) {
-    BinaryWriter out = new BinaryWriter().writeString(index.type().name());
-    writeStrings(out, index.paths());
-    return query.writeTo(out);
+  /** Returns the format of the beginning of each response about an index. */
+  static Wire<Optional<Throwable>> outcome(String type, String index) {
+    return new Wire<>(IndexWire::writeOutcome, in -> readOutcome(in, type, index));
   }
 
-  /** Begins the response to a request that has succeeded. */
-  static BinaryWriter response() {
-    return new BinaryWriter().writeByte(DONE);
-  }
-
-  static BinaryWriter response(Throwable failure) {
-    if (failure instanceof IndexBuildingException building) {
-      return new BinaryWriter().writeByte(BUILDING).writeVarint(building.scanned());
+  private static void writeOutcome(BinaryWriter out, Optional<Throwable> failure) {
+    if (failure.isEmpty()) {
+      out.writeByte(DONE);
+    } else if (failure.get() instanceof IndexBuildingException building) {
+      out.writeByte(BUILDING).writeVarint(building.scanned());
+    } else {
+      WireFailures.write(out.writeByte(FAILED), failure.get());
     }
-    BinaryWriter out = new BinaryWriter().writeByte(FAILED);
-    WireFailures.write(out, failure);
-    return out;
   }
 
-  /** Returns the reader of a response's content, or throws the host's failure. */
-  static BinaryReader content(byte[] response, IndexDefinition index) {
-    BinaryReader in = reader(response);
+  private static Optional<Throwable> readOutcome(BinaryReader in, String type, String index) {
     return switch (in.readInt(FAILED)) {
-      case DONE -> in;
-      case BUILDING ->
-          throw new IndexBuildingException(index.type().name(), index.name(), in.readNatural());
-      default -> throw new CompletionException(WireFailures.read(in));
+      case DONE -> Optional.empty();
+      case BUILDING -> Optional.of(new IndexBuildingException(type, index, in.readNatural()));
+      default -> Optional.of(WireFailures.read(in));
     };
-  }
-
-  static <T> BinaryWriter writeList(
-      BinaryWriter out, List<T> list, BiConsumer<BinaryWriter, T> element) {
-    out.writeVarint(list.size());
-    list.forEach(each -> element.accept(out, each));
-    return out;
-  }
-
-  static <T> List<T> readList(BinaryReader in, Function<BinaryReader, T> element) {
-    List<T> list = new ArrayList<>();
-    for (int left = in.readCount(1); left > 0; left--) {
-      list.add(element.apply(in));
-    }
-    return list;
-  }
-
-  static BinaryWriter writeStrings(BinaryWriter out, List<String> strings) {
-    return writeList(out, strings, BinaryWriter::writeString);
-  }
-
-  static List<String> readStrings(BinaryReader in) {
-    return readList(in, BinaryReader::readString);
-  }
-
-  static void writePosition(BinaryWriter out, Position position) {
-    out.writeBytes(position.key()).writeString(position.id());
-  }
-
-  static Position readPosition(BinaryReader in) {
-    return new Position(in.readBytes(), in.readString());
-  }
-
-  static BinaryWriter writeSlice(BinaryWriter out, Slice slice) {
-    writeList(out, slice.entries(), IndexWire::writeEntry);
-    writeList(out, slice.next().stream().toList(), IndexWire::writePosition);
-    return out.writeVarint(slice.unreadable());
-  }
-
-  private static void writeEntry(BinaryWriter out, Slice.Entry entry) {
-    JsonNode state = entry.state();
-    writePosition(out, entry.position());
-    out.writeBytes(state == null ? new byte[0] : Json.show(state));
-  }
-
-  /** Reads a slice; see {@link IndexService#findForResponse} for {@code isRaw}. */
-  static Slice readSlice(BinaryReader in, boolean isRaw) {
-    List<Slice.Entry> entries = readList(in, each -> readEntry(each, isRaw));
-    Optional<Position> next = readList(in, IndexWire::readPosition).stream().findFirst();
-    return new Slice(entries, next, in.readNatural());
-  }
-
-  private static Slice.Entry readEntry(BinaryReader in, boolean isRaw) {
-    Position position = readPosition(in);
-    byte[] state = in.readBytes();
-    if (state.length == 0) {
-      return new Slice.Entry(position, null, 0);
-    }
-    return new Slice.Entry(position, isRaw ? IndexSearch.raw(state) : parse(state), state.length);
   }
 
   private static JsonNode parse(byte[] state) {

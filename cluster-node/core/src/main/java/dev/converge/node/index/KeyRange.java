@@ -28,6 +28,8 @@ record KeyRange(Position after, Position before) {
   /**
    * A position in an index, which is the same on every node.
    *
+   * <p>Its components define a message format between workers.
+   *
    * @param key the encoded columns
    * @param id the entity; empty for the position before all entries with the key
    */

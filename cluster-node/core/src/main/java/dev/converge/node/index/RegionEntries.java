@@ -1,8 +1,8 @@
 package dev.converge.node.index;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.index.Found.Present;
+import dev.converge.node.index.IndexWire.EntriesRequest;
+import dev.converge.node.index.IndexWire.StatesRequest;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.util.ArrayList;
@@ -35,17 +35,16 @@ final class RegionEntries implements CandidateEntries {
 
   @Override
   public List<Position> of(List<String> ids) {
-    List<CompletableFuture<BinaryReader>> calls = new ArrayList<>();
+    List<CompletableFuture<List<Position>>> calls = new ArrayList<>();
     ids.stream()
         .collect(Collectors.groupingBy(layout::partitionOf))
         .forEach(
             (partition, its) -> {
-              BinaryWriter request = hosts.request().writeBoolean(mustBeCurrent);
-              IndexWire.writeStrings(request, its);
-              calls.add(hosts.call(partition, IndexWire.ENTRIES, request.toByteArray()));
+              EntriesRequest request = new EntriesRequest(hosts.target(), mustBeCurrent, its);
+              calls.add(hosts.call(IndexWire.ENTRIES, partition, request));
             });
     List<Position> entries = new ArrayList<>();
-    calls.forEach(call -> entries.addAll(IndexWire.readList(call.join(), IndexWire::readPosition)));
+    calls.forEach(call -> entries.addAll(call.join()));
     return entries;
   }
 
@@ -68,7 +67,7 @@ final class RegionEntries implements CandidateEntries {
   private final class PartitionStates {
     private final int partition;
     private final List<Position> entries;
-    private CompletableFuture<BinaryReader> batch;
+    private CompletableFuture<Iterator<Optional<byte[]>>> batch;
     private int taken;
 
     PartitionStates(int partition, List<Position> entries) {
@@ -78,22 +77,18 @@ final class RegionEntries implements CandidateEntries {
     }
 
     Optional<Present> next() {
-      if (batch.join().remaining() == 0) {
+      if (!batch.join().hasNext()) {
         batch = fetch(partition, entries.subList(taken, entries.size()));
       }
       taken++;
-      BinaryReader in = batch.join();
-      if (!in.readBoolean()) {
-        return Optional.empty();
-      }
-      Object state = index.decode(in.readBytes());
-      return Optional.of(new Present(state, index.json(state)));
+      Optional<Object> state = batch.join().next().map(index::decode);
+      return state.map(it -> new Present(it, index.json(it)));
     }
   }
 
-  private CompletableFuture<BinaryReader> fetch(int partition, List<Position> entries) {
-    BinaryWriter request = hosts.request().writeVarint(hosts.bytesOfEach());
-    IndexWire.writeList(request, entries, IndexWire::writePosition);
-    return hosts.call(partition, IndexWire.STATES, request.toByteArray());
+  private CompletableFuture<Iterator<Optional<byte[]>>> fetch(
+      int partition, List<Position> entries) {
+    StatesRequest request = new StatesRequest(hosts.target(), hosts.bytesOfEach(), entries);
+    return hosts.call(IndexWire.STATES, partition, request).thenApply(List::iterator);
   }
 }

@@ -1,10 +1,11 @@
 package dev.converge.node.index;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.node.index.IndexWire.PageRequest;
+import dev.converge.node.index.IndexWire.Target;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.remote.ErrorMapping;
+import dev.converge.pekko.remote.Service;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,28 +34,22 @@ final class RegionSearch {
 
   /** Returns the page; see {@link IndexService#findForResponse} for {@code isRaw}. */
   CompletionStage<IndexPage> page(boolean isRaw, Executor parsing) {
-    return fromAll(IndexWire.PAGE, request().writeVarint(bytesOfEach()))
+    return fromAll(IndexWire.PAGE, new PageRequest(target(), bytesOfEach()))
         .thenApplyAsync(
-            responses -> {
-              List<Slice> slices =
-                  responses.stream().map(in -> IndexWire.readSlice(in, isRaw)).toList();
+            pages -> {
+              List<Slice> slices = pages.stream().map(page -> page.slice(isRaw)).toList();
               return Slice.merge(slices, query).page();
             },
             parsing);
   }
 
   CompletionStage<IndexCount> count() {
-    return fromAll(IndexWire.COUNT, request())
+    return fromAll(IndexWire.COUNT, target())
         .thenApply(
-            responses -> {
-              long count = 0;
-              long unreadable = 0;
-              for (BinaryReader in : responses) {
-                count += in.readNatural();
-                unreadable += in.readNatural();
-              }
-              return new IndexCount(count, unreadable);
-            });
+            counts ->
+                new IndexCount(
+                    counts.stream().mapToLong(IndexCount::count).sum(),
+                    counts.stream().mapToLong(IndexCount::unreadable).sum()));
   }
 
   /** Returns the size of the states that one partition may send at a time. */
@@ -62,30 +57,31 @@ final class RegionSearch {
     return Slice.bytesOfOneIn(Math.max(1, partitions.size()));
   }
 
-  /** Begins a request, to which a service adds its arguments. */
-  BinaryWriter request() {
-    return IndexWire.request(index, query);
+  Target target() {
+    return new Target(index.type().name(), index.paths(), query);
   }
 
-  private CompletionStage<List<BinaryReader>> fromAll(String service, BinaryWriter request) {
-    byte[] bytes = request.toByteArray();
-    List<CompletableFuture<BinaryReader>> calls =
-        partitions.stream().map(partition -> call(partition, service, bytes)).toList();
+  private <Q, R> CompletionStage<List<R>> fromAll(Service<Q, R> service, Q request) {
+    List<CompletableFuture<R>> calls =
+        partitions.stream().map(partition -> call(service, partition, request)).toList();
     return CompletableFuture.allOf(calls.toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> calls.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Calls the host of a partition, and returns the content of its response. */
-  CompletableFuture<BinaryReader> call(int partition, String service, byte[] request) {
-    return region
-        .call(partition, service, request, Region.Delivery.REPEATABLE, query.timeout().plus(MARGIN))
-        .exceptionallyCompose(error -> CompletableFuture.failedFuture(explain(partition, error)))
-        .thenApply(response -> IndexWire.content(response, index))
+  <Q, R> CompletableFuture<R> call(Service<Q, R> service, int partition, Q request) {
+    ErrorMapping errors =
+        new ErrorMapping(
+            IndexWire.outcome(index.type().name(), index.name()),
+            (called, number, cause) -> explain(number, cause));
+    return service
+        .withTimeout(query.timeout().plus(MARGIN))
+        .withErrors(errors)
+        .call(region, partition, request)
         .toCompletableFuture();
   }
 
   private Throwable explain(int partition, Throwable error) {
-    return Failures.cause(error) instanceof CallException failed
+    return error instanceof CallException failed
         ? IndexView.unavailable(
             index, "cannot be read in partition " + partition + ": " + failed.getMessage())
         : error;

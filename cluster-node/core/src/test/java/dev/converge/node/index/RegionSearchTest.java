@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.node.entity.CounterType;
+import dev.converge.node.index.IndexWire.Page;
+import dev.converge.node.index.IndexWire.PageRequest;
+import dev.converge.node.index.IndexWire.Target;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityUnavailableException;
@@ -33,8 +37,9 @@ class RegionSearchTest {
       Optional<Position> next, JsonNode state, int... keys) {
     List<Slice.Entry> entries =
         IntStream.of(keys).mapToObj(key -> new Slice.Entry(at(key), state, 0)).toList();
+    PageRequest request = new PageRequest(new Target("counter", INDEX.paths(), QUERY), 1);
     return CompletableFuture.completedFuture(
-        IndexWire.writeSlice(IndexWire.response(), new Slice(entries, next, 1)).toByteArray());
+        IndexWire.PAGE.result(new BinaryWriter(), request, Page.of(new Slice(entries, next, 1))));
   }
 
   private static CompletionStage<byte[]> complete(int... keys) {
@@ -91,7 +96,7 @@ class RegionSearchTest {
   void aPartitionThatIsMissingSilentOrBuildingFailsTheQuery() {
     Throwable missing = new PartitionUnavailableException(1, "it has no host");
     byte[] building =
-        IndexWire.response(new IndexBuildingException("counter", "by-n", 7)).toByteArray();
+        IndexWire.PAGE.failure(BinaryWriter::new, new IndexBuildingException("counter", "by-n", 7));
 
     assertThatThrownBy(() -> page(QUERY, complete(1), CompletableFuture.failedFuture(missing)))
         .hasCause(missing);
