@@ -85,11 +85,10 @@ public final class Edge implements AutoCloseable {
     if (region == null) {
       node = host;
     } else {
-      HostCalls calls = new HostCalls(region);
-      new PartitionServices(calls, host, new DeviceTypes(types))
+      new PartitionServices(region, host, new DeviceTypes(types))
           .start(new EntityCommands(host, conflicts));
-      entries = new RemoteDeviceEntries(calls, entries);
-      node = new RegionNode(host, calls, entries, wallMillis);
+      entries = new RemoteDeviceEntries(region, entries);
+      node = new RegionNode(host, region, entries, wallMillis);
     }
     String name = region == null ? config.name() : region.worker();
     registry = new DeviceRegistry(layout, entries);

@@ -1,11 +1,19 @@
 package dev.converge.node.sync;
 
+import static dev.converge.node.sync.SyncWire.TEXT;
+import static dev.converge.node.sync.SyncWire.TEXT_SET;
+import static dev.converge.node.sync.SyncWire.VARINT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.Verdict.Violation;
 import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteItem.Corrected;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.User;
@@ -16,7 +24,6 @@ import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +31,39 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt of a device's write, on its way from the worker that has the session to the host of
  * its entity. Role, scopes, quotas and size have been checked; rules and schemas apply at the host.
+ * Its components, and those of the records in it, define a message format.
  *
  * @param user with all groups; null for a caller who is not subject to access rules
  * @param refusal set if the write is only to be looked up; see {@link Commands#refuse}
  */
 record ForwardedWrite(
     WriteItem item, RunOptions options, @Nullable User user, @Nullable Refusal refusal) {
+  /** Leaves out the item's context and checksum, which are part of the options by now. */
+  private static final Wire<WriteItem> ITEM =
+      Wire.of(
+          WriteItem.class,
+          Wire.of(WriteName.class, VARINT.at("number")).at("name"),
+          TEXT.at("type"),
+          TEXT.at("id"),
+          Wire.BYTES.<JsonNode>as(FrameCodec::json, FrameCodec::bytes).at("command"),
+          Wire.constant("").at("seen"),
+          Wire.constant(List.of()).at("own"),
+          FIXED64.at("at"),
+          Wire.STRING.<Corrected>as(Corrected::valueOf, Corrected::name).at("how"),
+          FIXED64.at("tried"),
+          Wire.constant("").at("sum"));
+
+  static final Wire<ForwardedWrite> WIRE =
+      Wire.of(
+              ForwardedWrite.class,
+              ITEM.at("item"),
+              Wire.of(User.class, TEXT.at("id"), TEXT_SET.at("groups")).nullableAt("user"),
+              Wire.of(Refusal.class, TEXT.at("rule"), TEXT.at("why")).nullableAt("refusal"))
+          .as(write -> write, ForwardedWrite::withoutRefusedCommand);
+
+  private static final Wire<List<Violation>> VIOLATIONS =
+      Wire.of(Violation.class, TEXT.at("path"), TEXT.at("message")).list();
+
   /** Runs the attempt at the host. Never fails. */
   CompletableFuture<Optional<Verdict>> run(DeviceTypes types, EntityCommands commands) {
     return CompletableFuture.allOf()
@@ -56,74 +90,33 @@ record ForwardedWrite(
     return Optional.of(EntityCommands.undecided(item, why));
   }
 
-  /** Leaves out the item's context and checksum, which are part of the options by now. */
-  static void write(BinaryWriter out, ForwardedWrite write) {
-    WriteItem item = write.item();
-    out.writeString(item.name().run()).writeVarint(item.name().number());
-    SyncWire.text(out, item.type());
-    SyncWire.text(out, item.id());
-    out.writeBytes(FrameCodec.bytes(write.refusal() == null ? item.command() : NullNode.instance));
-    out.writeLong(item.at()).writeString(item.how().name());
-    out.writeZigZag(item.schema()).writeLong(item.tried());
-    Wire.OPTIONS.write(out, write.options());
-    SyncWire.nullable(
-        out,
-        write.user(),
-        (to, user) -> {
-          SyncWire.text(to, user.id());
-          SyncWire.texts(to, user.groups());
-        });
-    SyncWire.nullable(
-        out,
-        write.refusal(),
-        (to, refusal) -> {
-          SyncWire.text(to.writeBoolean(refusal.mayRead()), refusal.rule());
-          SyncWire.text(to, refusal.why());
-        });
+  private ForwardedWrite withoutRefusedCommand() {
+    return refusal == null
+        ? this
+        : new ForwardedWrite(item.withCommand(NullNode.instance), options, user, refusal);
   }
 
-  static ForwardedWrite read(BinaryReader in) {
-    WriteItem item =
-        new WriteItem(
-            new WriteName(in.readString(), in.readVarint()),
-            SyncWire.text(in),
-            SyncWire.text(in),
-            FrameCodec.json(in.readBytes()),
-            "",
-            List.of(),
-            in.readLong(),
-            WriteItem.Corrected.valueOf(in.readString()),
-            (int) in.readZigZag(),
-            in.readLong(),
-            "");
-    return new ForwardedWrite(
-        item,
-        Wire.OPTIONS.read(in),
-        SyncWire.nullable(
-            in, from -> new User(SyncWire.text(from), Set.copyOf(SyncWire.texts(from)))),
-        SyncWire.nullable(
-            in, from -> new Refusal(from.readBoolean(), SyncWire.text(from), SyncWire.text(from))));
+  /** Returns the format of the results of these attempts, which omits their count and names. */
+  static Wire<List<Optional<Verdict>>> verdicts(List<ForwardedWrite> writes) {
+    return new Wire<>(
+        (out, results) -> results.forEach(result -> writeVerdict(out, result)),
+        in -> writes.stream().map(write -> write.readVerdict(in)).toList());
   }
 
-  static void verdict(BinaryWriter out, Optional<Verdict> result) {
+  private static void writeVerdict(BinaryWriter out, Optional<Verdict> result) {
     out.writeBoolean(result.isPresent());
     result.ifPresent(
         verdict -> {
           out.writeString(verdict.is().name());
-          SyncWire.nullable(out, verdict.place(), SyncWire::text);
-          SyncWire.nullable(out, verdict.rule(), SyncWire::text);
-          SyncWire.nullable(out, verdict.why(), SyncWire::text);
-          SyncWire.nullable(out, verdict.conflict(), SyncWire::text);
-          out.writeVarint(verdict.after()).writeVarint(verdict.errors().size());
-          for (Verdict.Violation error : verdict.errors()) {
-            SyncWire.text(out, error.path());
-            SyncWire.text(out, error.message());
-          }
+          TEXT.writeNullable(out, verdict.place());
+          TEXT.writeNullable(out, verdict.rule());
+          TEXT.writeNullable(out, verdict.why());
+          TEXT.writeNullable(out, verdict.conflict());
+          VIOLATIONS.write(out.writeVarint(verdict.after()), verdict.errors());
         });
   }
 
-  /** Reads the result of this attempt. */
-  Optional<Verdict> verdict(BinaryReader in) {
+  private Optional<Verdict> readVerdict(BinaryReader in) {
     if (!in.readBoolean()) {
       return Optional.empty();
     }
@@ -131,12 +124,11 @@ record ForwardedWrite(
         new Verdict(
             item.name(),
             Verdict.Is.valueOf(in.readString()),
-            SyncWire.nullable(in, SyncWire::text),
-            SyncWire.nullable(in, SyncWire::text),
-            SyncWire.nullable(in, SyncWire::text),
-            SyncWire.nullable(in, SyncWire::text),
+            TEXT.readNullable(in),
+            TEXT.readNullable(in),
+            TEXT.readNullable(in),
+            TEXT.readNullable(in),
             in.readVarint(),
-            SyncWire.list(
-                in, from -> new Verdict.Violation(SyncWire.text(from), SyncWire.text(from)))));
+            VIOLATIONS.read(in)));
   }
 }

@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -15,18 +13,5 @@ import java.util.Set;
 record GroupChanges(Set<String> groups, Set<String> users, Set<String> departed) {
   GroupChanges() {
     this(new HashSet<>(), new HashSet<>(), new HashSet<>());
-  }
-
-  static void write(BinaryWriter out, GroupChanges changes) {
-    SyncWire.texts(out, changes.groups());
-    SyncWire.texts(out, changes.users());
-    SyncWire.texts(out, changes.departed());
-  }
-
-  static GroupChanges read(BinaryReader in) {
-    return new GroupChanges(
-        Set.copyOf(SyncWire.texts(in)),
-        Set.copyOf(SyncWire.texts(in)),
-        Set.copyOf(SyncWire.texts(in)));
   }
 }

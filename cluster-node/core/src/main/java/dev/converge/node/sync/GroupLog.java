@@ -1,7 +1,5 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,14 +25,6 @@ final class GroupLog {
    */
   record Token(long index, long number) {
     static final Token NONE = new Token(0, 0);
-
-    void writeTo(BinaryWriter out) {
-      out.writeLong(index).writeVarint(number);
-    }
-
-    static Token read(BinaryReader in) {
-      return new Token(in.readLong(), in.readVarint());
-    }
   }
 
   /**

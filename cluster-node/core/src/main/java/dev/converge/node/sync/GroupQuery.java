@@ -1,12 +1,20 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
+import static dev.converge.node.sync.SyncWire.LISTING;
+import static dev.converge.node.sync.SyncWire.SORTED_TEXTS;
+import static dev.converge.node.sync.SyncWire.TEXT;
+import static dev.converge.node.sync.SyncWire.TEXTS;
+import static dev.converge.node.sync.SyncWire.TEXT_SET;
+import static dev.converge.node.sync.SyncWire.VARINT;
+import static dev.converge.node.sync.SyncWire.WANTED;
+import static dev.converge.pekko.remote.Wire.COUNT;
+
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.GroupSums;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.remote.Wire;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -14,90 +22,61 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** A query of one partition's index of groups, which can be sent to that partition's host. */
+/**
+ * A query of one partition's index of groups, which can be sent to that partition's host. The
+ * components of the queries and of their results define a message format.
+ */
 sealed interface GroupQuery<T> extends GroupFile.Query<T> {
-  /** Writes the query, beginning with a number that {@link #read} tells its kind by. */
-  void writeTo(BinaryWriter out);
+  Wire<GroupQuery<?>> WIRE =
+      Wire.<GroupQuery<?>>oneOf(
+          List.of(
+              OfUser.REQUEST.tagged(1, OfUser.class),
+              All.REQUEST.tagged(2, All.class),
+              Changed.REQUEST.tagged(3, Changed.class),
+              Outside.REQUEST.tagged(4, Outside.class),
+              Sums.REQUEST.tagged(5, Sums.class)));
 
-  void writeResult(BinaryWriter out, T result);
-
-  T readResult(BinaryReader in);
-
-  static GroupQuery<?> read(BinaryReader in) {
-    int kind = in.readByte();
-    return switch (kind) {
-      case 1 -> new OfUser(SyncWire.text(in));
-      case 2 -> new All(groups(in), SyncWire.wanted(in), SyncWire.text(in), SyncWire.count(in));
-      case 3 ->
-          new Changed(
-              groups(in),
-              groups(in),
-              SyncWire.positions(in),
-              SyncWire.wanted(in),
-              SyncWire.wanted(in),
-              SyncWire.text(in),
-              SyncWire.count(in));
-      case 4 -> new Outside(groups(in), SyncWire.texts(in));
-      case 5 -> new Sums(groups(in), SyncWire.wanted(in), SyncWire.list(in, Sums::filter));
-      default -> throw in.malformed("a query of groups has the unknown kind " + kind);
-    };
-  }
-
-  private static Set<String> groups(BinaryReader in) {
-    return Set.copyOf(SyncWire.texts(in));
-  }
+  /** Returns the format of the result. */
+  Wire<T> result();
 
   /** See {@link GroupReads#grants}. */
   record OfUser(String user) implements GroupQuery<GroupReads.Grants> {
+    private static final Wire<OfUser> REQUEST = Wire.of(OfUser.class, TEXT.at("user"));
+    private static final Wire<GroupReads.Grants> RESULT =
+        Wire.of(GroupReads.Grants.class, TEXT_SET.at("groups"));
+
     @Override
     public GroupReads.Grants run(GroupReads reads) throws SQLException {
       return reads.grants(user);
     }
 
     @Override
-    public void writeTo(BinaryWriter out) {
-      SyncWire.text(out.writeByte(1), user);
-    }
-
-    @Override
-    public void writeResult(BinaryWriter out, GroupReads.Grants result) {
-      SyncWire.texts(out, result.groups());
-      SyncWire.positions(out, result.at());
-    }
-
-    @Override
-    public GroupReads.Grants readResult(BinaryReader in) {
-      return new GroupReads.Grants(Set.copyOf(SyncWire.texts(in)), SyncWire.positions(in));
+    public Wire<GroupReads.Grants> result() {
+      return RESULT;
     }
   }
 
   /** See {@link GroupReads#all}. */
   record All(Set<String> groups, Wanted want, String after, int limit)
       implements GroupQuery<Listing> {
+    private static final Wire<All> REQUEST =
+        Wire.of(
+            All.class,
+            TEXT_SET.at("groups"),
+            WANTED.at("want"),
+            TEXT.at("after"),
+            COUNT.at("limit"));
+
     @Override
     public Listing run(GroupReads reads) throws SQLException {
       return reads.all(groups, want, after, limit);
     }
 
     @Override
-    public void writeTo(BinaryWriter out) {
-      SyncWire.texts(out.writeByte(2), groups);
-      SyncWire.wanted(out, want);
-      SyncWire.text(out, after);
-      out.writeVarint(limit);
-    }
-
-    @Override
-    public void writeResult(BinaryWriter out, Listing result) {
-      SyncWire.listing(out, result);
-    }
-
-    @Override
-    public Listing readResult(BinaryReader in) {
-      return SyncWire.listing(in);
+    public Wire<Listing> result() {
+      return LISTING;
     }
   }
 
@@ -124,6 +103,17 @@ sealed interface GroupQuery<T> extends GroupFile.Query<T> {
       String after,
       int limit)
       implements GroupQuery<Proposals> {
+    private static final Wire<Changed> REQUEST =
+        Wire.of(
+            Changed.class,
+            TEXT_SET.at("listed"),
+            TEXT_SET.at("unlisted"),
+            WANTED.at("want"),
+            WANTED.at("lacking"),
+            TEXT.at("after"),
+            COUNT.at("limit"));
+    private static final Wire<Proposals> RESULT = Wire.of(Proposals.class, LISTING.at("listing"));
+
     @Override
     public Proposals run(GroupReads reads) throws SQLException {
       Set<String> all = new HashSet<>(listed);
@@ -137,49 +127,24 @@ sealed interface GroupQuery<T> extends GroupFile.Query<T> {
     }
 
     @Override
-    public void writeTo(BinaryWriter out) {
-      SyncWire.texts(out.writeByte(3), listed);
-      SyncWire.texts(out, unlisted);
-      SyncWire.positions(out, place);
-      SyncWire.wanted(out, want);
-      SyncWire.wanted(out, lacking);
-      SyncWire.text(out, after);
-      out.writeVarint(limit);
-    }
-
-    @Override
-    public void writeResult(BinaryWriter out, Proposals result) {
-      SyncWire.listing(out, result.listing());
-      out.writeBoolean(result.isOlderThanIndex());
-    }
-
-    @Override
-    public Proposals readResult(BinaryReader in) {
-      return new Proposals(SyncWire.listing(in), in.readBoolean());
+    public Wire<Proposals> result() {
+      return RESULT;
     }
   }
 
   /** See {@link GroupReads#outside}. */
   record Outside(Set<String> groups, List<String> keys) implements GroupQuery<List<String>> {
+    private static final Wire<Outside> REQUEST =
+        Wire.of(Outside.class, TEXT_SET.at("groups"), TEXTS.at("keys"));
+
     @Override
     public List<String> run(GroupReads reads) throws SQLException {
       return reads.outside(groups, keys);
     }
 
     @Override
-    public void writeTo(BinaryWriter out) {
-      SyncWire.texts(out.writeByte(4), groups);
-      SyncWire.texts(out, keys);
-    }
-
-    @Override
-    public void writeResult(BinaryWriter out, List<String> result) {
-      SyncWire.texts(out, result);
-    }
-
-    @Override
-    public List<String> readResult(BinaryReader in) {
-      return SyncWire.texts(in);
+    public Wire<List<String>> result() {
+      return TEXTS;
     }
   }
 
@@ -187,6 +152,20 @@ sealed interface GroupQuery<T> extends GroupFile.Query<T> {
   record Sums(Set<String> groups, Wanted want, List<Filter> filters)
       implements GroupQuery<List<Frame.Sum>> {
     private static final long MASK = 0xffff_ffffL;
+
+    /** Leaves out the conditions, which sums ignore. */
+    private static final Wire<Filter> FILTER =
+        Wire.of(
+            Filter.class,
+            TEXT.at("type"),
+            SORTED_TEXTS.at("ids"),
+            TEXT.nullableAt("prefix"),
+            Wire.constant(Map.of()).at("where"));
+
+    private static final Wire<Sums> REQUEST =
+        Wire.of(Sums.class, TEXT_SET.at("groups"), WANTED.at("want"), FILTER.list().at("filters"));
+    private static final Wire<List<Frame.Sum>> RESULT =
+        Wire.of(Frame.Sum.class, TEXT.at("group"), COUNT.at("filter"), VARINT.at("sum")).list();
 
     /** Adds the shares of two partitions. */
     static List<Frame.Sum> add(List<Frame.Sum> some, List<Frame.Sum> others) {
@@ -213,39 +192,9 @@ sealed interface GroupQuery<T> extends GroupFile.Query<T> {
       return sums.sums();
     }
 
-    /** Leaves out the filters' conditions, which sums ignore. */
     @Override
-    public void writeTo(BinaryWriter out) {
-      SyncWire.texts(out.writeByte(5), groups);
-      SyncWire.wanted(out, want);
-      out.writeVarint(filters.size());
-      for (Filter filter : filters) {
-        SyncWire.text(out, filter.type());
-        SyncWire.texts(out, filter.ids());
-        SyncWire.nullable(out, filter.prefix(), SyncWire::text);
-      }
-    }
-
-    private static Filter filter(BinaryReader in) {
-      return new Filter(
-          SyncWire.text(in),
-          new TreeSet<>(SyncWire.texts(in)),
-          SyncWire.nullable(in, SyncWire::text));
-    }
-
-    @Override
-    public void writeResult(BinaryWriter out, List<Frame.Sum> result) {
-      out.writeVarint(result.size());
-      for (Frame.Sum sum : result) {
-        SyncWire.text(out, sum.group());
-        out.writeVarint(sum.filter()).writeVarint(sum.sum());
-      }
-    }
-
-    @Override
-    public List<Frame.Sum> readResult(BinaryReader in) {
-      return SyncWire.list(
-          in, from -> new Frame.Sum(SyncWire.text(from), SyncWire.count(from), from.readVarint()));
+    public Wire<List<Frame.Sum>> result() {
+      return RESULT;
     }
   }
 }

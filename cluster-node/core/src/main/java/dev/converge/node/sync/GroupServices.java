@@ -1,12 +1,19 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
+import static dev.converge.node.sync.SyncWire.STAMP;
+import static dev.converge.node.sync.SyncWire.TEXT_SET;
+import static dev.converge.node.sync.SyncWire.VARINT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.security.access.AccessRules;
-import dev.converge.node.sync.HostCalls.Body;
-import dev.converge.node.sync.HostCalls.Service;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,40 +24,86 @@ import java.util.concurrent.TimeUnit;
 
 /** The hosts' side of {@link RegionGroups}. Thread-safe; nothing blocks. */
 final class GroupServices {
-  /** The time for an index to catch up. */
-  private static final Duration WORK = Duration.ofSeconds(2);
+  /** The position that an index has reached; see {@link GroupLog#index}. */
+  record CaughtUp(long index, VersionVector upTo) {}
 
-  static final Service CATCH_UP = Service.query("groups-catch-up/1", WORK);
-  static final Service VERSION = Service.query("groups-version/1", WORK);
-  static final Service HAS = Service.query("groups-has/1");
-  static final Service QUERY = Service.query("groups-query/1", WORK);
-  static final Service CHANGES = Service.poll("groups-changes/1");
+  /** The version of the grants, and the positions that it covers. */
+  record Version(long grants, VersionVector held) {}
 
-  private interface Handler {
-    CompletionStage<Body> handle(int partition, GroupLog log, BinaryReader request);
+  /** Includes the time for an index to catch up. */
+  private static final Duration CATCH_UP_TIMEOUT = Region.DEFAULT_TIMEOUT.plusSeconds(2);
+
+  private static final Wire<GroupLog.Token> TOKEN =
+      Wire.of(GroupLog.Token.class, FIXED64.at("index"), VARINT.at("number"));
+
+  static final Service<Empty, CaughtUp> CATCH_UP =
+      SyncServices.query(
+              "groups-catch-up/1", Wire.EMPTY, Wire.of(CaughtUp.class, FIXED64.at("index")))
+          .withTimeout(CATCH_UP_TIMEOUT);
+
+  static final Service<Empty, Version> VERSION =
+      SyncServices.query(
+              "groups-version/1", Wire.EMPTY, Wire.of(Version.class, FIXED64.at("grants")))
+          .withTimeout(CATCH_UP_TIMEOUT);
+
+  static final Service<Stamp, Boolean> HAS =
+      SyncServices.query("groups-has/1", STAMP, Wire.BOOLEAN);
+
+  /** The response has the result type of its query. */
+  static final Service<GroupQuery<?>, Object> QUERY =
+      new Service<>(
+          "groups-query/1",
+          Delivery.REPEATABLE,
+          CATCH_UP_TIMEOUT,
+          GroupQuery.WIRE,
+          GroupServices::resultOf,
+          SyncServices.ERRORS);
+
+  /** The components of the token, the page and its changes define the formats. */
+  static final Service<GroupLog.Token, GroupLog.Page> CHANGES =
+      SyncServices.poll(
+          "groups-changes/1",
+          TOKEN,
+          Wire.of(
+              GroupLog.Page.class,
+              TOKEN.at("token"),
+              Wire.of(
+                      GroupChanges.class,
+                      TEXT_SET.at("groups"),
+                      TEXT_SET.at("users"),
+                      TEXT_SET.at("departed"))
+                  .nullableAt("changes")));
+
+  private interface Handler<Q, R> {
+    CompletionStage<R> handle(int partition, GroupLog log, Q request);
   }
 
-  private final HostCalls calls;
+  private final Region region;
   private final GroupFollowers followers;
   private final AccessRules rules;
   private final Executor executor;
   private final Map<Integer, GroupLog> logs = new ConcurrentHashMap<>();
 
-  GroupServices(HostCalls calls, GroupFollowers followers, AccessRules rules, Executor executor) {
-    this.calls = calls;
+  GroupServices(Region region, GroupFollowers followers, AccessRules rules, Executor executor) {
+    this.region = region;
     this.followers = followers;
     this.rules = rules;
     this.executor = executor;
   }
 
+  @SuppressWarnings("unchecked") // the format is applied to the query's own result only
+  private static Wire<Object> resultOf(GroupQuery<?> query) {
+    return (Wire<Object>) query.result();
+  }
+
   /** Indexes the partitions that open on this worker, and registers the services. */
   void start(Partitions partitions) {
     partitions.onOpen(this::attach);
-    serve(CATCH_UP, (partition, log, in) -> catchUp(partition, log));
-    serve(VERSION, (partition, log, in) -> version(partition, log));
-    serve(HAS, (partition, log, in) -> has(partition, SyncWire.stamp(in)));
-    serve(QUERY, (partition, log, in) -> query(partition, GroupQuery.read(in)));
-    serve(CHANGES, (partition, log, in) -> changes(log, GroupLog.Token.read(in)));
+    serve(CATCH_UP, (partition, log, none) -> catchUp(partition, log));
+    serve(VERSION, (partition, log, none) -> version(partition, log));
+    serve(HAS, (partition, log, stamp) -> has(partition, stamp));
+    serve(QUERY, (partition, log, query) -> query(partition, query));
+    serve(CHANGES, (partition, log, token) -> changes(log, token));
   }
 
   private void attach(Partition partition) {
@@ -66,68 +119,55 @@ final class GroupServices {
   }
 
   /** A request during which the partition closes goes to its next host. */
-  private void serve(Service service, Handler handler) {
-    calls.serve(
-        service,
-        (partition, in) -> {
+  private <Q, R> void serve(Service<Q, R> service, Handler<Q, R> handler) {
+    service.serve(
+        region,
+        (call, request) -> {
+          int partition = call.partition();
           GroupLog log = logs.get(partition);
           if (log == null) {
             throw GroupFollowers.unavailable(partition);
           }
           GroupFollower follower = followers.of(partition);
-          CompletionStage<Body> response = handler.handle(partition, log, in);
+          CompletionStage<R> response = handler.handle(partition, log, request);
           return response
               .handle((body, error) -> follower.isClosed())
               .thenCompose(
                   isClosed ->
                       isClosed
-                          ? CompletableFuture.<Body>failedFuture(
-                              GroupFollowers.unavailable(partition))
+                          ? CompletableFuture.<R>failedFuture(GroupFollowers.unavailable(partition))
                           : response);
         });
   }
 
-  private CompletionStage<Body> catchUp(int partition, GroupLog log) {
+  private CompletionStage<CaughtUp> catchUp(int partition, GroupLog log) {
     UserGroups.requireContact(rules);
-    return followers
-        .of(partition)
-        .catchUp()
-        .<Body>thenApply(upTo -> out -> SyncWire.positions(out.writeLong(log.index()), upTo));
+    return followers.of(partition).catchUp().thenApply(upTo -> new CaughtUp(log.index(), upTo));
   }
 
-  private CompletionStage<Body> version(int partition, GroupLog log) {
+  private CompletionStage<Version> version(int partition, GroupLog log) {
     UserGroups.requireContact(rules);
     GroupFollower follower = followers.of(partition);
     VersionVector held = follower.partition().database().held();
-    return follower
-        .catchUpWithGrants()
-        .<Body>thenApply(
-            upTo -> out -> SyncWire.positions(out.writeLong(log.grantsVersion()), held));
+    return follower.catchUpWithGrants().thenApply(upTo -> new Version(log.grantsVersion(), held));
   }
 
-  private CompletionStage<Body> has(int partition, Stamp stamp) {
-    boolean has = followers.has(partition, stamp);
-    return CompletableFuture.<Body>completedFuture(out -> out.writeBoolean(has));
+  private CompletionStage<Boolean> has(int partition, Stamp stamp) {
+    return CompletableFuture.completedFuture(followers.has(partition, stamp));
   }
 
   /** The caller may have caught up with the former host, so an index that is new is waited for. */
-  private <T> CompletionStage<Body> query(int partition, GroupQuery<T> query) {
+  private <T> CompletionStage<Object> query(int partition, GroupQuery<T> query) {
     return followers
         .of(partition)
         .catchUpWithGrants()
         .thenCompose(upTo -> followers.read(partition, query))
-        .<Body>thenApply(result -> out -> query.writeResult(out, result));
+        .<Object>thenApply(result -> result);
   }
 
-  private CompletionStage<Body> changes(GroupLog log, GroupLog.Token token) {
+  private CompletionStage<GroupLog.Page> changes(GroupLog log, GroupLog.Token token) {
     return log.next(token)
-        .completeOnTimeout(false, HostCalls.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApplyAsync(changed -> log.after(token), executor)
-        .<Body>thenApply(
-            page ->
-                out -> {
-                  page.token().writeTo(out);
-                  SyncWire.nullable(out, page.changes(), GroupChanges::write);
-                });
+        .completeOnTimeout(false, SyncServices.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApplyAsync(changed -> log.after(token), executor);
   }
 }

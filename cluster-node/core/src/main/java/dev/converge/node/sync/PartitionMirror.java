@@ -7,6 +7,9 @@ import dev.converge.node.sync.PartitionServices.Header;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.threads.Scheduler;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +35,14 @@ final class PartitionMirror implements AutoCloseable {
   private static final String DEVICES = Keys.key(DeviceEntity.TYPE.name(), "");
 
   private final PartitionId id;
-  private final HostCalls calls;
+  private final Region region;
+  private final AnswerWires answers;
   private final NodeClock clock;
   private final Function<VersionVector, RecentChanges> newRecent;
   private final Executor executor;
   private final PartitionEvents events;
   private final SharedRound<RemotePartition> round;
-  private final PollLoop loop;
+  private final Subscription subscription;
   private final AtomicBoolean wantsFinality = new AtomicBoolean();
 
   /** Guarded by itself. */
@@ -46,7 +50,7 @@ final class PartitionMirror implements AutoCloseable {
 
   private volatile @Nullable RemotePartition current;
 
-  /** Whether the last call has failed. Requests do not wait then; the loop tries again. */
+  /** Whether the last call has failed. Requests do not wait then; the next poll retries. */
   private volatile boolean isDown;
 
   /**
@@ -57,24 +61,26 @@ final class PartitionMirror implements AutoCloseable {
    */
   PartitionMirror(
       PartitionId id,
-      HostCalls calls,
+      Region region,
+      AnswerWires answers,
       NodeClock clock,
       Function<VersionVector, RecentChanges> newRecent,
       Executor executor,
       PartitionEvents events) {
     this.id = id;
-    this.calls = calls;
+    this.region = region;
+    this.answers = answers;
     this.clock = clock;
     this.newRecent = newRecent;
     this.executor = executor;
     this.events = events;
     this.round = new SharedRound<>(this::fetch, executor);
-    this.loop = new PollLoop(this::poll, executor);
+    this.subscription = new Subscription(this::poll, SyncServices.POLLING, Scheduler.on(executor));
   }
 
   /** Begins to follow; completes when the first call has ended. */
   CompletionStage<Boolean> start() {
-    return refresh().whenComplete((done, error) -> loop.start());
+    return refresh().whenComplete((done, error) -> subscription.start());
   }
 
   private CompletionStage<?> poll() {
@@ -83,7 +89,7 @@ final class PartitionMirror implements AutoCloseable {
       return round.next();
     }
     CompletionStage<?> changed = partition.nextChange();
-    // Only the status decides whether the partition is down; a failed poll makes the loop pause.
+    // Only the status decides whether the partition is down; a failed poll delays the next one.
     return changed
         .handle((done, error) -> true)
         .thenCompose(ended -> round.next())
@@ -142,9 +148,9 @@ final class PartitionMirror implements AutoCloseable {
             ? new PartitionStatus.Request(0, new Stamp(none, 0), none, named, finality)
             : before.request(named, finality);
     long askedAt = System.nanoTime();
-    return calls
-        .call(id.number(), PartitionServices.STATUS, request::writeTo)
-        .thenApply(in -> apply(Header.read(in), PartitionStatus.read(in), askedAt))
+    return PartitionServices.STATUS
+        .call(region, id.number(), request)
+        .thenApply(reply -> apply(reply.header(), reply.body(), askedAt))
         .whenComplete(
             (partition, error) -> {
               if (error != null) {
@@ -161,7 +167,8 @@ final class PartitionMirror implements AutoCloseable {
       return before;
     }
     RecentChanges recent = newRecent.apply(status.changes().upTo());
-    RemotePartition next = new RemotePartition(id, this, calls, recent, header, status, askedAt);
+    RemotePartition next =
+        new RemotePartition(id, this, region, answers, recent, header, status, askedAt);
     boolean isReopened = before != null || isDown;
     if (isReopened) {
       current = null;
@@ -206,6 +213,6 @@ final class PartitionMirror implements AutoCloseable {
 
   @Override
   public void close() {
-    loop.close();
+    subscription.close();
   }
 }

@@ -1,11 +1,18 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
+import static dev.converge.node.sync.SyncWire.LISTING;
+import static dev.converge.node.sync.SyncWire.STAMP;
+import static dev.converge.node.sync.SyncWire.TEXT;
+import static dev.converge.node.sync.SyncWire.TEXTS;
+import static dev.converge.node.sync.SyncWire.VARINT;
+import static dev.converge.node.sync.SyncWire.WANTED;
+import static dev.converge.pekko.remote.Wire.COUNT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.sync.HostCalls.Body;
-import dev.converge.node.sync.HostCalls.Service;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -13,6 +20,9 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.WireFailures;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
@@ -25,85 +35,154 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** The host's side of a {@link RemotePartition}. Thread-safe; nothing blocks. */
 final class PartitionServices {
-  static final Service STATUS = Service.query("sync-status/1");
-  static final Service NEXT_CHANGE = Service.poll("sync-next-change/1");
-  static final Service MATCH = Service.query("sync-match/1");
-  static final Service IDS = Service.query("sync-ids/1");
-  static final Service CHANGED = Service.query("sync-changed/1");
-  static final Service READ = Service.query("sync-read/1", Duration.ofSeconds(2));
-  static final Service SAFE =
-      new Service("sync-safe/1", Region.Delivery.POLL, Upstream.SAFE_LIMIT.plusSeconds(5));
-
-  /** A late copy of a refused write could take effect, so the device alone repeats writes. */
-  static final Service WRITE =
-      new Service("sync-write/1", Region.Delivery.ONCE, Region.DEFAULT_TIMEOUT.plusSeconds(2));
-
-  /** A worker that has missed more changed entities than this finds them in the scope index. */
-  private static final int MOST_CHANGES = 20_000;
-
   /**
    * The beginning of every response.
    *
    * @param opening differs each time that the partition opens
    * @param held covers every position in the response, and has a time that none is later than
    */
-  record Header(long opening, Stamp held) {
-    static Header read(BinaryReader in) {
-      return new Header(in.readLong(), SyncWire.stamp(in));
-    }
-  }
+  record Header(long opening, Stamp held) {}
 
-  private interface Handler {
-    CompletionStage<Body> handle(LocalPartition partition, BinaryReader request);
-  }
+  record Reply<R>(Header header, R body) {}
 
-  private final HostCalls calls;
+  record NextChange(long opening, VersionVector place) {}
+
+  record Match(ReplicaId origin, long lsn, long time) {}
+
+  record Ids(String type, String prefix, String after, int limit) {}
+
+  record Changed(VersionVector place, Wanted want, String after, int limit) {}
+
+  record Safe(SessionToken rows, Duration limit) {}
+
+  record Read(String type, String id, ReadLevel level, Duration limit) {}
+
+  sealed interface ReadResult {}
+
+  /** An entity, in the format that {@link AnswerWires} has for its type. */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Found(byte[] answer) implements ReadResult {}
+
+  /** An erasure is a result, because its notice needs the positions in the header. */
+  record Erased(RuntimeException notice) implements ReadResult {}
+
+  private static final Wire<Duration> MILLIS = VARINT.as(Duration::ofMillis, Duration::toMillis);
+  private static final Wire<RuntimeException> NOTICE =
+      new Wire<>(WireFailures::write, WireFailures::read);
+  private static final Wire<Header> HEADER =
+      Wire.of(Header.class, FIXED64.at("opening"), STAMP.at("held"));
+  private static final Wire<ReadResult> READ_RESULT =
+      Wire.<ReadResult>oneOf(
+          List.of(
+              Wire.of(Erased.class, NOTICE.at("notice")).tagged(0, Erased.class),
+              Wire.of(Found.class, Wire.REST.at("answer")).tagged(1, Found.class)));
+
+  static final Service<PartitionStatus.Request, Reply<PartitionStatus>> STATUS =
+      SyncServices.query(
+          "sync-status/1", PartitionStatus.Request.WIRE, reply(PartitionStatus.WIRE));
+
+  static final Service<NextChange, Reply<Empty>> NEXT_CHANGE =
+      SyncServices.poll(
+          "sync-next-change/1",
+          Wire.of(NextChange.class, FIXED64.at("opening")),
+          reply(Wire.EMPTY));
+
+  /** The components of {@link LogMatch} define the format of the response. */
+  static final Service<Match, Reply<LogMatch>> MATCH =
+      SyncServices.query(
+          "sync-match/1",
+          Wire.of(Match.class, VARINT.at("lsn"), FIXED64.at("time")),
+          reply(Wire.of(LogMatch.class, VARINT.at("lastEvent"))));
+
+  static final Service<Ids, Reply<List<String>>> IDS =
+      SyncServices.query(
+          "sync-ids/1",
+          Wire.of(
+              Ids.class, TEXT.at("type"), TEXT.at("prefix"), TEXT.at("after"), COUNT.at("limit")),
+          reply(TEXTS));
+
+  static final Service<Changed, Reply<Optional<Listing>>> CHANGED =
+      SyncServices.query(
+          "sync-changed/1",
+          Wire.of(Changed.class, WANTED.at("want"), TEXT.at("after"), COUNT.at("limit")),
+          reply(LISTING.optional()));
+
+  static final Service<Read, Reply<ReadResult>> READ =
+      SyncServices.query(
+              "sync-read/1",
+              Wire.of(Read.class, TEXT.at("type"), TEXT.at("id"), MILLIS.at("limit")),
+              reply(READ_RESULT))
+          .withTimeout(Region.DEFAULT_TIMEOUT.plusSeconds(2));
+
+  static final Service<Safe, Reply<Empty>> SAFE =
+      SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
+          .withTimeout(Upstream.SAFE_LIMIT.plusSeconds(5));
+
+  /** A late copy of a refused write could take effect, so the device alone repeats writes. */
+  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE =
+      new Service<>(
+          "sync-write/1",
+          Delivery.ONCE,
+          Region.DEFAULT_TIMEOUT.plusSeconds(2),
+          ForwardedWrite.WIRE.list(),
+          writes -> reply(ForwardedWrite.verdicts(writes)),
+          SyncServices.ERRORS);
+
+  /** A worker that has missed more changed entities than this finds them in the scope index. */
+  private static final int MOST_CHANGES = 20_000;
+
+  private final Region region;
   private final LocalNode node;
   private final DeviceTypes types;
+  private final AnswerWires answers = new AnswerWires();
 
-  PartitionServices(HostCalls calls, LocalNode node, DeviceTypes types) {
-    this.calls = calls;
+  PartitionServices(Region region, LocalNode node, DeviceTypes types) {
+    this.region = region;
     this.node = node;
     this.types = types;
   }
 
-  /** Registers the services. */
-  void start(EntityCommands commands) {
-    serve(STATUS, (local, in) -> status(local, PartitionStatus.Request.read(in)));
-    serve(NEXT_CHANGE, this::nextChange);
-    serve(MATCH, PartitionServices::match);
-    serve(IDS, this::ids);
-    serve(CHANGED, PartitionServices::changed);
-    serve(READ, (local, in) -> read(local, typeOf(in), in));
-    serve(SAFE, PartitionServices::safe);
-    serve(WRITE, (local, in) -> write(commands, SyncWire.list(in, ForwardedWrite::read)));
+  private static <R> Wire<Reply<R>> reply(Wire<R> body) {
+    return new Wire<>(
+        (out, it) -> body.write(HEADER.write(out, it.header()), it.body()),
+        in -> new Reply<>(HEADER.read(in), body.read(in)));
   }
 
-  private void serve(Service service, Handler handler) {
-    calls.serve(
-        service,
-        (number, in) ->
+  /** Registers the services. */
+  void start(EntityCommands commands) {
+    serve(STATUS, this::status);
+    serve(NEXT_CHANGE, this::nextChange);
+    serve(MATCH, (local, it) -> local.match(it.origin(), it.lsn(), it.time()));
+    serve(IDS, (local, it) -> local.ids(typeOf(it.type()), it.prefix(), it.after(), it.limit()));
+    serve(CHANGED, (local, it) -> local.changed(it.place(), it.want(), it.after(), it.limit()));
+    serve(READ, (local, it) -> read(local, typeOf(it.type()), it));
+    serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(done -> Empty.VALUE));
+    serve(WRITE, (local, writes) -> write(commands, writes));
+  }
+
+  private <Q, R> void serve(
+      Service<Q, Reply<R>> service, BiFunction<LocalPartition, Q, CompletionStage<R>> handler) {
+    service.serve(
+        region,
+        (call, request) ->
             node.in(
-                number,
+                call.partition(),
                 local ->
-                    CompletableFuture.allOf()
-                        .thenCompose(now -> handler.handle(local, in))
+                    Failures.attempt(() -> handler.apply(local, request))
                         .thenApply(body -> withHeader(local, body))));
   }
 
-  private static Body withHeader(LocalPartition local, Body body) {
-    return out -> {
-      out.writeLong(local.opening());
-      SyncWire.stamp(out, new Stamp(local.held(), local.now()));
-      body.writeTo(out);
-    };
+  private static <R> Reply<R> withHeader(LocalPartition local, R body) {
+    return new Reply<>(new Header(local.opening(), new Stamp(local.held(), local.now())), body);
   }
 
-  private CompletionStage<Body> status(LocalPartition local, PartitionStatus.Request request) {
+  private CompletionStage<PartitionStatus> status(
+      LocalPartition local, PartitionStatus.Request request) {
     node.track();
     local.requireConfirmed();
     if (request.wantsFinality()) {
@@ -126,8 +205,7 @@ final class PartitionServices {
                                 local.newestEvent(),
                                 local.isRolledBack(),
                                 ends,
-                                changes)))
-        .<Body>thenApply(status -> status::writeTo);
+                                changes)));
   }
 
   /** A move loses nothing, but the database may have been put back while no host had it. */
@@ -152,69 +230,39 @@ final class PartitionServices {
         : local.changesInJournal(request.place(), recent.upTo());
   }
 
-  private CompletionStage<Body> nextChange(LocalPartition local, BinaryReader in) {
-    boolean isSameOpening = in.readLong() == local.opening();
+  private CompletionStage<Empty> nextChange(LocalPartition local, NextChange known) {
+    boolean isSameOpening = known.opening() == local.opening();
     CompletableFuture<Void> changed =
-        isSameOpening ? local.recent().nextRow(SyncWire.positions(in)) : CompletableFuture.allOf();
+        isSameOpening ? local.recent().nextRow(known.place()) : CompletableFuture.allOf();
     return changed
-        .completeOnTimeout(null, HostCalls.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .<Body>thenApplyAsync(done -> out -> {}, node.executor());
+        .completeOnTimeout(null, SyncServices.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApplyAsync(done -> Empty.VALUE, node.executor());
   }
 
-  private static CompletionStage<Body> match(LocalPartition local, BinaryReader in) {
+  private <S> CompletionStage<ReadResult> read(
+      LocalPartition local, EntityType<?, ?, S> type, Read read) {
     return local
-        .match(Wire.REPLICA.read(in), in.readVarint(), in.readLong())
-        .<Body>thenApply(
-            match -> out -> out.writeVarint(match.lastEvent()).writeBoolean(match.isReused()));
-  }
-
-  private CompletionStage<Body> ids(LocalPartition local, BinaryReader in) {
-    return local
-        .ids(typeOf(in), SyncWire.text(in), SyncWire.text(in), SyncWire.count(in))
-        .<Body>thenApply(ids -> out -> SyncWire.texts(out, ids));
-  }
-
-  private static CompletionStage<Body> changed(LocalPartition local, BinaryReader in) {
-    return local
-        .changed(SyncWire.positions(in), SyncWire.wanted(in), SyncWire.text(in), SyncWire.count(in))
-        .<Body>thenApply(
-            found -> out -> SyncWire.nullable(out, found.orElse(null), SyncWire::listing));
-  }
-
-  private static CompletionStage<Body> safe(LocalPartition local, BinaryReader in) {
-    return local
-        .safe(SessionToken.of(SyncWire.positions(in)), Duration.ofMillis(in.readVarint()))
-        .<Body>thenApply(done -> out -> {});
-  }
-
-  /** An erasure is a result, because its notice needs the positions in the header. */
-  private <S> CompletionStage<Body> read(
-      LocalPartition local, EntityType<?, ?, S> type, BinaryReader in) {
-    String id = SyncWire.text(in);
-    ReadLevel level = Wire.READ_LEVEL.read(in);
-    return local
-        .read(type, id, level, Duration.ofMillis(in.readVarint()))
-        .<Body>thenApply(answer -> out -> calls.wireOf(type).write(out.writeBoolean(true), answer))
+        .read(type, read.id(), read.level(), read.limit())
+        .<ReadResult>thenApply(answer -> new Found(answers.of(type).encode(answer)))
         .exceptionally(
             error -> {
-              if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
-                throw new CompletionException(Failures.cause(error));
+              if (Failures.cause(error) instanceof EntityErasedException erased) {
+                return new Erased(erased);
               }
-              return out -> WireFailures.write(out.writeBoolean(false), erased);
+              throw new CompletionException(Failures.cause(error));
             });
   }
 
   /** Never fails, as that could be taken to mean that nothing was written. */
-  private CompletionStage<Body> write(EntityCommands commands, List<ForwardedWrite> writes) {
+  private CompletionStage<List<Optional<Verdict>>> write(
+      EntityCommands commands, List<ForwardedWrite> writes) {
     List<CompletableFuture<Optional<Verdict>>> verdicts = new ArrayList<>();
     writes.forEach(write -> verdicts.add(write.run(types, commands)));
     return CompletableFuture.allOf(verdicts.toArray(CompletableFuture[]::new))
-        .<Body>thenApply(
-            done -> out -> verdicts.forEach(one -> ForwardedWrite.verdict(out, one.join())));
+        .thenApply(done -> verdicts.stream().map(CompletableFuture::join).toList());
   }
 
-  private EntityType<?, ?, ?> typeOf(BinaryReader in) {
-    String name = SyncWire.text(in);
+  private EntityType<?, ?, ?> typeOf(String name) {
     HostedType<?, ?, ?> type = types.find(name);
     if (type == null) {
       throw new EntityUnavailableException(

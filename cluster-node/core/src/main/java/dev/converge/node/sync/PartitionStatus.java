@@ -1,17 +1,19 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
+import static dev.converge.node.sync.SyncWire.STAMP;
+import static dev.converge.node.sync.SyncWire.TEXT;
+import static dev.converge.node.sync.SyncWire.VARINT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.remote.Wire;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * What a host tells a worker that follows its partition.
+ * What a host tells a worker that follows its partition. Its components, and those of the records
+ * in it, define a message format.
  *
  * @param isContinuous whether the partition has all that the worker has seen of it, unchanged
  * @param ends of each log that the partition has or that the worker has named
@@ -24,6 +26,16 @@ record PartitionStatus(
     boolean isRolledBack,
     Map<ReplicaId, LogEnd> ends,
     RecentChanges.Delta changes) {
+  static final Wire<PartitionStatus> WIRE =
+      Wire.of(
+          PartitionStatus.class,
+          FIXED64.at("finalTo"),
+          FIXED64.at("newestEvent"),
+          Wire.REPLICA
+              .mapTo(Wire.of(LogEnd.class, VARINT.at("cutOff"), VARINT.at("givenUpAfter")))
+              .at("ends"),
+          Wire.of(RecentChanges.Delta.class, TEXT.mapTo(Wire.VECTOR).nullableAt("newest"))
+              .at("changes"));
 
   /**
    * What the replica set says about one log.
@@ -62,22 +74,8 @@ record PartitionStatus(
       VersionVector place,
       List<ReplicaId> origins,
       boolean wantsFinality) {
-    void writeTo(BinaryWriter out) {
-      out.writeLong(opening);
-      SyncWire.stamp(out, seen);
-      SyncWire.positions(out, place);
-      Wire.REPLICA.list().write(out, origins);
-      out.writeBoolean(wantsFinality);
-    }
-
-    static Request read(BinaryReader in) {
-      return new Request(
-          in.readLong(),
-          SyncWire.stamp(in),
-          SyncWire.positions(in),
-          Wire.REPLICA.list().read(in),
-          in.readBoolean());
-    }
+    static final Wire<Request> WIRE =
+        Wire.of(Request.class, FIXED64.at("opening"), STAMP.at("seen"));
   }
 
   LogEnd endOf(ReplicaId origin) {
@@ -88,48 +86,5 @@ record PartitionStatus(
   PartitionStatus withoutChanges() {
     RecentChanges.Delta none = new RecentChanges.Delta(changes.upTo(), null);
     return new PartitionStatus(isContinuous, finalTo, newestEvent, isRolledBack, ends, none);
-  }
-
-  void writeTo(BinaryWriter out) {
-    out.writeBoolean(isContinuous).writeLong(finalTo).writeLong(newestEvent);
-    out.writeBoolean(isRolledBack).writeVarint(ends.size());
-    ends.forEach(
-        (origin, end) -> {
-          Wire.REPLICA.write(out, origin);
-          out.writeVarint(end.cutOff()).writeVarint(end.givenUpAfter()).writeBoolean(end.isWhole());
-        });
-    SyncWire.positions(out, changes.upTo());
-    Map<String, VersionVector> newest = changes.newest();
-    out.writeBoolean(newest != null);
-    if (newest != null) {
-      out.writeVarint(newest.size());
-      newest.forEach(
-          (key, rows) -> {
-            SyncWire.text(out, key);
-            SyncWire.positions(out, rows);
-          });
-    }
-  }
-
-  static PartitionStatus read(BinaryReader in) {
-    boolean isContinuous = in.readBoolean();
-    long finalTo = in.readLong();
-    long newestEvent = in.readLong();
-    boolean isRolledBack = in.readBoolean();
-    Map<ReplicaId, LogEnd> ends = new HashMap<>();
-    for (int left = SyncWire.count(in); left > 0; left--) {
-      ends.put(
-          Wire.REPLICA.read(in), new LogEnd(in.readVarint(), in.readVarint(), in.readBoolean()));
-    }
-    VersionVector upTo = SyncWire.positions(in);
-    Map<String, VersionVector> newest = null;
-    if (in.readBoolean()) {
-      newest = new LinkedHashMap<>();
-      for (int left = SyncWire.count(in); left > 0; left--) {
-        newest.put(SyncWire.text(in), SyncWire.positions(in));
-      }
-    }
-    RecentChanges.Delta changes = new RecentChanges.Delta(upTo, newest);
-    return new PartitionStatus(isContinuous, finalTo, newestEvent, isRolledBack, ends, changes);
   }
 }

@@ -2,9 +2,12 @@ package dev.converge.node.sync;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.sync.GroupReads.Grants;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.threads.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +27,7 @@ final class RegionGroups implements GroupIndex {
   /** A user's grants in each partition, and the versions that they are not older than. */
   private record Cached(List<Long> versions, List<Grants> parts, Grants all) {}
 
-  private final HostCalls calls;
+  private final Region region;
   private final GroupNews news;
   private final List<Followed> partitions;
   private final Cache<String, Cached> cache =
@@ -35,8 +38,8 @@ final class RegionGroups implements GroupIndex {
               (user, cached) -> 2 + 2 * cached.parts().size() + 2 * cached.all().groups().size())
           .build();
 
-  RegionGroups(HostCalls calls, int partitionCount, Executor executor) {
-    this.calls = calls;
+  RegionGroups(Region region, int partitionCount, Executor executor) {
+    this.region = region;
     this.news = new GroupNews(executor);
     this.partitions =
         IntStream.range(0, partitionCount).mapToObj(it -> new Followed(it, executor)).toList();
@@ -46,7 +49,7 @@ final class RegionGroups implements GroupIndex {
   private final class Followed {
     private final int number;
     private final SharedRound<Long> version;
-    private final PollLoop loop;
+    private final Subscription subscription;
     private final AtomicLong index = new AtomicLong();
     private volatile GroupLog.Token token = GroupLog.Token.NONE;
     private volatile VersionVector held = VersionVector.empty();
@@ -54,28 +57,28 @@ final class RegionGroups implements GroupIndex {
     Followed(int number, Executor executor) {
       this.number = number;
       this.version = new SharedRound<>(this::fetchVersion, executor);
-      this.loop = new PollLoop(this::poll, executor);
+      this.subscription =
+          new Subscription(this::poll, SyncServices.POLLING, Scheduler.on(executor));
     }
 
     private CompletionStage<Long> fetchVersion() {
-      return calls
-          .call(number, GroupServices.VERSION, out -> {})
+      return GroupServices.VERSION
+          .call(region, number, Empty.VALUE)
           .thenApply(
-              in -> {
-                long present = in.readLong();
-                held = SyncWire.positions(in);
-                return present;
+              present -> {
+                held = present.held();
+                return present.grants();
               });
     }
 
     private CompletionStage<?> poll() {
-      return calls
-          .call(number, GroupServices.CHANGES, token::writeTo)
+      return GroupServices.CHANGES
+          .call(region, number, token)
           .thenAccept(
-              in -> {
-                token = GroupLog.Token.read(in);
+              page -> {
+                token = page.token();
                 noteIndex(token.index());
-                GroupChanges changes = SyncWire.nullable(in, GroupChanges::read);
+                GroupChanges changes = page.changes();
                 if (changes == null) {
                   news.allChanged();
                 } else {
@@ -100,17 +103,17 @@ final class RegionGroups implements GroupIndex {
 
   @Override
   public void follow() {
-    partitions.forEach(partition -> partition.loop.start());
+    partitions.forEach(partition -> partition.subscription.start());
   }
 
   @Override
   public CompletionStage<VersionVector> catchUp(int partition) {
-    return calls
-        .call(partition, GroupServices.CATCH_UP, out -> {})
+    return GroupServices.CATCH_UP
+        .call(region, partition, Empty.VALUE)
         .thenApply(
-            in -> {
-              partitions.get(partition).noteIndex(in.readLong());
-              return SyncWire.positions(in);
+            reached -> {
+              partitions.get(partition).noteIndex(reached.index());
+              return reached.upTo();
             });
   }
 
@@ -118,9 +121,7 @@ final class RegionGroups implements GroupIndex {
   public CompletionStage<Boolean> has(int partition, Stamp stamp) {
     return partitions.get(partition).held.covers(stamp.rows())
         ? CompletableFuture.completedFuture(true)
-        : calls
-            .call(partition, GroupServices.HAS, out -> SyncWire.stamp(out, stamp))
-            .thenApply(BinaryReader::readBoolean);
+        : GroupServices.HAS.call(region, partition, stamp);
   }
 
   @Override
@@ -158,12 +159,13 @@ final class RegionGroups implements GroupIndex {
   }
 
   @Override
+  @SuppressWarnings("unchecked") // the response is read in the format of the query's result
   public <T> CompletionStage<T> read(int partition, GroupQuery<T> query) {
-    return calls.call(partition, GroupServices.QUERY, query::writeTo).thenApply(query::readResult);
+    return (CompletionStage<T>) GroupServices.QUERY.call(region, partition, query);
   }
 
   @Override
   public void close() {
-    partitions.forEach(partition -> partition.loop.close());
+    partitions.forEach(partition -> partition.subscription.close());
   }
 }

@@ -6,6 +6,7 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.region.Region;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegionNode implements NodeSide, AutoCloseable {
   private final LocalNode host;
-  private final HostCalls calls;
+  private final Region region;
   private final DeviceEntries entries;
   private final NodeClock clock;
   private volatile List<PartitionMirror> mirrors = List.of();
@@ -36,18 +37,22 @@ final class RegionNode implements NodeSide, AutoCloseable {
    *
    * @param host the partitions that are open on this worker
    */
-  RegionNode(LocalNode host, HostCalls calls, DeviceEntries entries, LongSupplier wallMillis) {
+  RegionNode(LocalNode host, Region region, DeviceEntries entries, LongSupplier wallMillis) {
     this.host = host;
-    this.calls = calls;
+    this.region = region;
     this.entries = entries;
     this.clock = new NodeClock(wallMillis);
   }
 
   void serve(PartitionEvents events) {
+    AnswerWires answers = new AnswerWires();
     mirrors =
         IntStream.range(0, layout().count())
             .mapToObj(layout()::id)
-            .map(id -> new PartitionMirror(id, calls, clock, host::newRecent, executor(), events))
+            .map(
+                id ->
+                    new PartitionMirror(
+                        id, region, answers, clock, host::newRecent, executor(), events))
             .toList();
   }
 
@@ -104,7 +109,7 @@ final class RegionNode implements NodeSide, AutoCloseable {
 
   @Override
   public PartitionUnavailableException unavailable(int number) {
-    return HostCalls.unavailable(number);
+    return SyncServices.unavailable(number);
   }
 
   /**

@@ -1,10 +1,10 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +14,11 @@ import java.util.concurrent.CompletionStage;
  * without partitions has no link. Thread-safe.
  */
 final class RegionQuestions implements PeerQuestions {
-  private static final String SERVICE = "gateway-ask-region/1";
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Ask(String peer, String topic, byte[] question) {}
+
+  private static final Service<Ask, byte[]> ASK =
+      Service.of("gateway-ask-region/1", Delivery.POLL, Wire.of(Ask.class), Wire.REST);
 
   private final Region region;
   private final Set<String> others;
@@ -30,12 +34,8 @@ final class RegionQuestions implements PeerQuestions {
     this.region = region;
     this.others = others;
     this.links = links;
-    region.serve(
-        SERVICE,
-        request -> {
-          BinaryReader in = new BinaryReader(request.bytes(), DecodingLimits.INPUT_SIZE);
-          return links.ask(in.readString(), in.readString(), in.readBytes(), request.timeout());
-        });
+    ASK.serve(
+        region, (call, it) -> links.ask(it.peer(), it.topic(), it.question(), call.timeout()));
   }
 
   @Override
@@ -45,8 +45,7 @@ final class RegionQuestions implements PeerQuestions {
 
   @Override
   public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
-    BinaryWriter out = new BinaryWriter().writeString(peer).writeString(topic).writeBytes(question);
-    return region.call(0, SERVICE, out.toByteArray(), Region.Delivery.POLL, limit);
+    return ASK.withTimeout(limit).call(region, 0, new Ask(peer, topic, question));
   }
 
   @Override

@@ -7,6 +7,10 @@ import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +26,9 @@ import java.util.stream.Collectors;
  * repeated, so a new host needs nothing from the former one. Thread-safe.
  */
 final class RegionRooms {
-  private static final String FROM_WORKER = "rooms-of-worker/1";
-  private static final String FROM_REGION = "rooms-of-region/1";
-  private static final String FROM_HOST = "rooms-of-host/1";
+  private static final Service<byte[], Empty> FROM_WORKER = reports("rooms-of-worker/1");
+  private static final Service<byte[], Empty> FROM_REGION = reports("rooms-of-region/1");
+  private static final Service<byte[], Empty> FROM_HOST = reports("rooms-of-host/1");
   private static final byte[] RECEIVED = new byte[0];
 
   private final Region region;
@@ -58,14 +62,14 @@ final class RegionRooms {
         new RoomReports<>(
             region.worker(),
             (partition, room) -> rooms.localMembers(room),
-            (partition, report) -> callHost(partition, FROM_WORKER, report),
+            (partition, report) -> FROM_WORKER.call(region, partition, report),
             executor);
     // Under one name, so that the reports of a new host replace those of the former one.
     this.toWorkers =
         new RoomReports<>(
             region.name(),
             (worker, room) -> hosted.members(room, from -> !from.equals(new Source(worker, true))),
-            (worker, report) -> region.callWorker(worker, FROM_HOST, report, RoomRelay.LIMIT),
+            (worker, report) -> FROM_HOST.callWorker(region, worker, report),
             executor);
     this.toRegions =
         new RoomReports<>(
@@ -87,17 +91,18 @@ final class RegionRooms {
                 .thenCompose(this::distribute));
   }
 
-  private void serve(String service, Consumer<Report> receiver) {
-    region.serve(
-        service,
-        request -> {
-          receiver.accept(Report.decode(request.bytes()));
-          return CompletableFuture.completedFuture(RECEIVED);
-        });
+  /** A request is an encoded {@link Report}, because its sender fills it up to a size. */
+  private static Service<byte[], Empty> reports(String name) {
+    return Service.of(name, Delivery.ONCE, Wire.REST, Wire.EMPTY).withTimeout(RoomRelay.LIMIT);
   }
 
-  private CompletionStage<byte[]> callHost(int partition, String service, byte[] report) {
-    return region.call(partition, service, report, Region.Delivery.ONCE, RoomRelay.LIMIT);
+  private void serve(Service<byte[], Empty> service, Consumer<Report> receiver) {
+    service.serve(
+        region,
+        (call, report) -> {
+          receiver.accept(Report.decode(report));
+          return CompletableFuture.completedFuture(Empty.VALUE);
+        });
   }
 
   /** Reports all rooms again, before they expire at their hosts. */
@@ -112,13 +117,13 @@ final class RegionRooms {
 
   /** Passes another region's report on, since it can arrive over the link of any partition. */
   private CompletionStage<byte[]> distribute(Report report) {
-    List<CompletableFuture<byte[]>> calls = new ArrayList<>();
+    List<CompletableFuture<Empty>> calls = new ArrayList<>();
     report.rooms().stream()
         .collect(Collectors.groupingBy(room -> layout.partitionOf(room.id())))
         .forEach(
             (partition, own) -> {
               byte[] part = new Report(report.from(), own).encode();
-              calls.add(callHost(partition, FROM_REGION, part).toCompletableFuture());
+              calls.add(FROM_REGION.call(region, partition, part).toCompletableFuture());
             });
     return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
         .handle((done, error) -> RECEIVED);

@@ -1,10 +1,16 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.node.sync.HostCalls.Body;
-import dev.converge.node.sync.HostCalls.Service;
+import static dev.converge.node.sync.SyncWire.TEXT;
+import static dev.converge.node.sync.SyncWire.TEXTS;
+import static dev.converge.node.sync.SyncWire.VARINT;
+import static dev.converge.pekko.remote.Wire.COUNT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -14,89 +20,73 @@ import org.jspecify.annotations.Nullable;
  * token after it was replaced. Thread-safe; nothing blocks.
  */
 final class RemoteDeviceEntries implements DeviceEntries {
-  private static final Service FIND = Service.query("device-find/1");
-  private static final Service NAMES = Service.query("device-names/1");
-  private static final Service CHANGE =
-      new Service("device-change/1", Region.Delivery.ONCE, Region.DEFAULT_TIMEOUT.plusSeconds(5));
+  private record Names(String prefix, String after, int limit) {}
 
-  private final HostCalls calls;
+  private record Run(String device, DeviceEntity.Change change, @Nullable String author) {}
+
+  /** The components of the entry, and of a change, define a message format. */
+  private static final Wire<DeviceRecord> ENTRY =
+      Wire.of(
+          DeviceRecord.class,
+          TEXT.at("hash"),
+          TEXT.at("by"),
+          TEXTS.at("types"),
+          TEXTS.at("writes"),
+          FIXED64.at("until"),
+          VARINT.at("revocations"));
+
+  private static final Service<String, DeviceRecord> FIND =
+      SyncServices.query("device-find/1", TEXT, ENTRY);
+
+  private static final Service<Names, List<String>> NAMES =
+      SyncServices.query(
+          "device-names/1",
+          Wire.of(Names.class, TEXT.at("prefix"), TEXT.at("after"), COUNT.at("limit")),
+          TEXTS);
+
+  private static final Service<Run, Empty> CHANGE =
+      Service.of(
+              "device-change/1",
+              Delivery.ONCE,
+              Wire.of(
+                  Run.class,
+                  TEXT.at("device"),
+                  Wire.of(DeviceEntity.Change.class, ENTRY.nullableAt("enrolled")).at("change"),
+                  TEXT.nullableAt("author")),
+              Wire.EMPTY)
+          .withErrors(SyncServices.ERRORS)
+          .withTimeout(Region.DEFAULT_TIMEOUT.plusSeconds(5));
+
+  private final Region region;
 
   /** Creates the entries of a region, and serves those that are {@code hosted} on this worker. */
-  RemoteDeviceEntries(HostCalls calls, DeviceEntries hosted) {
-    this.calls = calls;
-    calls.serve(
-        FIND,
-        (partition, in) ->
+  RemoteDeviceEntries(Region region, DeviceEntries hosted) {
+    this.region = region;
+    FIND.serve(region, (call, device) -> hosted.find(call.partition(), device));
+    NAMES.serve(
+        region, (call, it) -> hosted.names(call.partition(), it.prefix(), it.after(), it.limit()));
+    CHANGE.serve(
+        region,
+        (call, it) ->
             hosted
-                .find(partition, SyncWire.text(in))
-                .<Body>thenApply(entry -> out -> write(out, entry)));
-    calls.serve(
-        NAMES,
-        (partition, in) ->
-            hosted
-                .names(partition, SyncWire.text(in), SyncWire.text(in), SyncWire.count(in))
-                .<Body>thenApply(names -> out -> SyncWire.texts(out, names)));
-    calls.serve(
-        CHANGE,
-        (partition, in) ->
-            hosted
-                .run(
-                    partition,
-                    SyncWire.text(in),
-                    new DeviceEntity.Change(
-                        SyncWire.nullable(in, RemoteDeviceEntries::read), in.readBoolean()),
-                    SyncWire.nullable(in, SyncWire::text))
-                .<Body>thenApply(done -> out -> {}));
+                .run(call.partition(), it.device(), it.change(), it.author())
+                .thenApply(done -> Empty.VALUE));
   }
 
   @Override
   public CompletionStage<DeviceRecord> find(int partition, String device) {
-    return calls
-        .call(partition, FIND, out -> SyncWire.text(out, device))
-        .thenApply(RemoteDeviceEntries::read);
+    return FIND.call(region, partition, device);
   }
 
   @Override
   public CompletionStage<List<String>> names(
       int partition, String prefix, String after, int limit) {
-    Body request =
-        out -> {
-          SyncWire.text(out, prefix);
-          SyncWire.text(out, after);
-          out.writeVarint(limit);
-        };
-    return calls.call(partition, NAMES, request).thenApply(SyncWire::texts);
+    return NAMES.call(region, partition, new Names(prefix, after, limit));
   }
 
   @Override
   public CompletionStage<?> run(
       int partition, String device, DeviceEntity.Change change, @Nullable String author) {
-    Body request =
-        out -> {
-          SyncWire.text(out, device);
-          SyncWire.nullable(out, change.enrolled(), RemoteDeviceEntries::write);
-          out.writeBoolean(change.replaces());
-          SyncWire.nullable(out, author, SyncWire::text);
-        };
-    return calls.call(partition, CHANGE, request);
-  }
-
-  private static void write(BinaryWriter out, DeviceRecord entry) {
-    SyncWire.text(out, entry.hash());
-    SyncWire.text(out, entry.by());
-    SyncWire.texts(out, entry.types());
-    SyncWire.texts(out, entry.writes());
-    out.writeLong(entry.until()).writeBoolean(entry.revoked()).writeVarint(entry.revocations());
-  }
-
-  private static DeviceRecord read(BinaryReader in) {
-    return new DeviceRecord(
-        SyncWire.text(in),
-        SyncWire.text(in),
-        SyncWire.texts(in),
-        SyncWire.texts(in),
-        in.readLong(),
-        in.readBoolean(),
-        in.readVarint());
+    return CHANGE.call(region, partition, new Run(device, change, author));
   }
 }

@@ -1,26 +1,31 @@
 package dev.converge.node.sync;
 
-import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.node.sync.HostCalls.Body;
-import dev.converge.node.sync.HostCalls.Service;
+import dev.converge.node.sync.PartitionServices.Changed;
+import dev.converge.node.sync.PartitionServices.Erased;
+import dev.converge.node.sync.PartitionServices.Found;
 import dev.converge.node.sync.PartitionServices.Header;
+import dev.converge.node.sync.PartitionServices.Ids;
+import dev.converge.node.sync.PartitionServices.Match;
+import dev.converge.node.sync.PartitionServices.NextChange;
+import dev.converge.node.sync.PartitionServices.Read;
+import dev.converge.node.sync.PartitionServices.Reply;
+import dev.converge.node.sync.PartitionServices.Safe;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.WireFailures;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.remote.Service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -35,7 +40,8 @@ final class RemotePartition implements PartitionSide {
 
   private final PartitionId id;
   private final PartitionMirror mirror;
-  private final HostCalls calls;
+  private final Region region;
+  private final AnswerWires answers;
   private final RecentChanges recent;
   private volatile PartitionStatus status;
   private volatile long confirmedAt;
@@ -54,14 +60,16 @@ final class RemotePartition implements PartitionSide {
   RemotePartition(
       PartitionId id,
       PartitionMirror mirror,
-      HostCalls calls,
+      Region region,
+      AnswerWires answers,
       RecentChanges recent,
       Header header,
       PartitionStatus status,
       long askedAt) {
     this.id = id;
     this.mirror = mirror;
-    this.calls = calls;
+    this.region = region;
+    this.answers = answers;
     this.recent = recent;
     this.opening = header.opening();
     this.seen = header.held();
@@ -93,32 +101,29 @@ final class RemotePartition implements PartitionSide {
   /** Completes when the host has rows that {@link #recent} lacks, or after a few seconds. */
   CompletionStage<?> nextChange() {
     PartitionStatus.Request known = request(List.of(), false);
-    return calls.call(
-        id.number(),
-        PartitionServices.NEXT_CHANGE,
-        out -> SyncWire.positions(out.writeLong(known.opening()), known.place()));
+    return PartitionServices.NEXT_CHANGE.call(
+        region, id.number(), new NextChange(known.opening(), known.place()));
   }
 
   /** Returns a response behind its header. One of a new host waits until its history is checked. */
-  private CompletionStage<BinaryReader> call(Service service, Body request) {
-    return calls
-        .call(id.number(), service, request)
-        .thenCompose(
-            in -> {
-              Header header = Header.read(in);
-              mirror.observe(header);
-              if (accept(header)) {
-                return CompletableFuture.completedFuture(in);
+  private <Q, R> CompletionStage<R> call(Service<Q, Reply<R>> service, Q request) {
+    return service.call(region, id.number(), request).thenCompose(this::checked);
+  }
+
+  private <R> CompletionStage<R> checked(Reply<R> reply) {
+    Header header = reply.header();
+    mirror.observe(header);
+    if (accept(header)) {
+      return CompletableFuture.completedFuture(reply.body());
+    }
+    return mirror
+        .refresh()
+        .thenApply(
+            done -> {
+              if (!mirror.isCurrent(this) || !held().covers(header.held().rows())) {
+                throw SyncServices.unavailable(id.number());
               }
-              return mirror
-                  .refresh()
-                  .thenApply(
-                      done -> {
-                        if (!mirror.isCurrent(this) || !held().covers(header.held().rows())) {
-                          throw HostCalls.unavailable(id.number());
-                        }
-                        return in;
-                      });
+              return reply.body();
             });
   }
 
@@ -131,8 +136,7 @@ final class RemotePartition implements PartitionSide {
 
   /** Runs writes in their order, and returns the result of each. */
   CompletionStage<List<Optional<Verdict>>> write(List<ForwardedWrite> writes) {
-    return call(PartitionServices.WRITE, out -> SyncWire.list(out, writes, ForwardedWrite::write))
-        .thenApply(in -> writes.stream().map(write -> write.verdict(in)).toList());
+    return call(PartitionServices.WRITE, writes);
   }
 
   @Override
@@ -143,7 +147,7 @@ final class RemotePartition implements PartitionSide {
   @Override
   public void requireConfirmed() {
     if (System.nanoTime() - confirmedAt > CONFIRMED_NANOS) {
-      throw HostCalls.unavailable(id.number());
+      throw SyncServices.unavailable(id.number());
     }
   }
 
@@ -200,69 +204,36 @@ final class RemotePartition implements PartitionSide {
 
   @Override
   public CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time) {
-    Body request =
-        out -> {
-          Wire.REPLICA.write(out, origin);
-          out.writeVarint(lsn).writeLong(time);
-        };
-    return call(PartitionServices.MATCH, request)
-        .thenApply(in -> new LogMatch(in.readVarint(), in.readBoolean()));
+    return call(PartitionServices.MATCH, new Match(origin, lsn, time));
   }
 
   @Override
   public CompletionStage<Void> safe(SessionToken rows, Duration limit) {
-    Body request =
-        out -> {
-          SyncWire.positions(out, rows.positions());
-          out.writeVarint(limit.toMillis());
-        };
-    return call(PartitionServices.SAFE, request).thenAccept(in -> {});
+    return call(PartitionServices.SAFE, new Safe(rows, limit)).thenAccept(done -> {});
   }
 
   @Override
   public CompletionStage<List<String>> ids(
       EntityType<?, ?, ?> type, String prefix, String after, int limit) {
-    Body request =
-        out -> {
-          SyncWire.text(out, type.name());
-          SyncWire.text(out, prefix);
-          SyncWire.text(out, after);
-          out.writeVarint(limit);
-        };
-    return call(PartitionServices.IDS, request).thenApply(SyncWire::texts);
+    return call(PartitionServices.IDS, new Ids(type.name(), prefix, after, limit));
   }
 
   @Override
   public CompletionStage<Optional<Listing>> changed(
       VersionVector place, Wanted want, String after, int limit) {
-    Body request =
-        out -> {
-          SyncWire.positions(out, place);
-          SyncWire.wanted(out, want);
-          SyncWire.text(out, after);
-          out.writeVarint(limit);
-        };
-    return call(PartitionServices.CHANGED, request)
-        .thenApply(in -> in.readBoolean() ? Optional.of(SyncWire.listing(in)) : Optional.empty());
+    return call(PartitionServices.CHANGED, new Changed(place, want, after, limit));
   }
 
   @Override
   public <S> CompletionStage<EntityAnswer<S>> read(
       EntityType<?, ?, S> type, String entity, ReadLevel level, Duration limit) {
-    Body request =
-        out -> {
-          SyncWire.text(out, type.name());
-          SyncWire.text(out, entity);
-          Wire.READ_LEVEL.write(out, level);
-          out.writeVarint(limit.toMillis());
-        };
-    return call(PartitionServices.READ, request)
+    return call(PartitionServices.READ, new Read(type.name(), entity, level, limit))
         .thenApply(
-            in -> {
-              if (!in.readBoolean()) {
-                throw new CompletionException(WireFailures.read(in));
+            result -> {
+              if (result instanceof Erased erased) {
+                throw erased.notice();
               }
-              return calls.wireOf(type).readAnswer(in);
+              return answers.of(type).decode(((Found) result).answer());
             });
   }
 }

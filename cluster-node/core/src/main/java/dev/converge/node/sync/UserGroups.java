@@ -71,9 +71,8 @@ public final class UserGroups implements AutoCloseable {
     if (region == null || !rules.isEnabled()) {
       this.index = new LocalGroups(partitions, followers, executor);
     } else {
-      HostCalls calls = new HostCalls(region);
-      new GroupServices(calls, followers, rules, executor).start(partitions);
-      this.index = new RegionGroups(calls, layout.count(), executor);
+      new GroupServices(region, followers, rules, executor).start(partitions);
+      this.index = new RegionGroups(region, layout.count(), executor);
     }
   }
 

@@ -2,6 +2,9 @@ package dev.converge.node.sync;
 
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -25,15 +28,15 @@ final class WorkerQuestions implements PeerQuestions {
 
   @Override
   public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
-    return region.callWorker(peer, service(topic), question, limit);
+    return service(topic).withTimeout(limit).callWorker(region, peer, question);
   }
 
   @Override
   public void answer(String topic, Answerer answerer) {
-    region.serve(service(topic), request -> answerer.answer(request.bytes()));
+    service(topic).serve(region, (call, question) -> answerer.answer(question));
   }
 
-  private static String service(String topic) {
-    return "gateway-" + topic + "/1";
+  private static Service<byte[], byte[]> service(String topic) {
+    return Service.of("gateway-" + topic + "/1", Delivery.ONCE, Wire.REST, Wire.REST);
   }
 }
