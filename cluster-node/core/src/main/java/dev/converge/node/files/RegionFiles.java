@@ -12,6 +12,7 @@ import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
@@ -39,17 +40,7 @@ final class RegionFiles {
   private static final Wire<Duration> MILLIS =
       Wire.NATURAL.as(Duration::ofMillis, Duration::toMillis);
 
-  /** The rest of a message, without a count. */
-  private static final Wire<Set<String>> NAMES =
-      new Wire<>(
-          (out, names) -> names.forEach(out::writeString),
-          in -> {
-            Set<String> names = new TreeSet<>();
-            while (in.remaining() > 0) {
-              names.add(in.readString());
-            }
-            return names;
-          });
+  private static final Wire<Set<String>> NAMES = Wire.STRING.untilEnd().as(TreeSet::new, List::copyOf);
 
   /** Takes a file that another region offers. */
   private static final Service<FileKey, Empty> OFFER =

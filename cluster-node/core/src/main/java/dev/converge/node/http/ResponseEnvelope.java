@@ -38,16 +38,13 @@ record ResponseEnvelope(
   static final long STRICT = -2;
   static final long CHUNKED = -1;
 
-  private static final Wire<Integer> STATUS =
-      new Wire<>((out, code) -> out.writeVarint(code), in -> in.readInt(999));
-
   private static final Wire<HttpHeader> HEADER =
       new Wire<>(
           (out, header) -> out.writeString(header.name()).writeString(header.value()),
           in -> RawHeader.create(in.readString(), in.readString()));
 
   static final Wire<ResponseEnvelope> WIRE =
-      Wire.of(ResponseEnvelope.class, STATUS.at("status"), HEADER.list().at("headers"));
+      Wire.of(ResponseEnvelope.class, Wire.upTo(999).at("status"), HEADER.list().at("headers"));
 
   private static final Map<String, ContentType> COMMON =
       Stream.<ContentType>of(

@@ -77,17 +77,7 @@ final class IndexWire {
   private static final Wire<Position> POSITION = Wire.of(Position.class);
   static final Wire<Optional<byte[]>> STATE = Wire.BYTES.optional();
 
-  /** The rest of a message, without a count. */
-  private static final Wire<List<Optional<byte[]>>> BATCH =
-      new Wire<>(
-          (out, states) -> states.forEach(state -> STATE.write(out, state)),
-          in -> {
-            List<Optional<byte[]>> states = new ArrayList<>();
-            while (in.remaining() > 0) {
-              states.add(STATE.read(in));
-            }
-            return states;
-          });
+  private static final Wire<List<Optional<byte[]>>> BATCH = STATE.untilEnd();
 
   static final Service<PageRequest, Page> PAGE =
       service(

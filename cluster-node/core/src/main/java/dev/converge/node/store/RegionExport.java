@@ -37,7 +37,7 @@ final class RegionExport {
               "store-export/1",
               Delivery.POLL,
               StoreWire.BUCKET,
-              Wire.of(Page.class, StoreWire.upTo(Buckets.COUNT).at("next"), Wire.REST.at("rows")))
+              Wire.of(Page.class, Wire.upTo(Buckets.COUNT).at("next"), Wire.REST.at("rows")))
           .withTimeout(Region.DEFAULT_TIMEOUT.plus(WAIT))
           .withErrors(StoreWire.ERRORS);
 

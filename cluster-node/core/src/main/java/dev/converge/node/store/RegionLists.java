@@ -41,7 +41,7 @@ final class RegionLists {
       Service.of(
               "store-list/1",
               Delivery.REPEATABLE,
-              Wire.of(Query.class, StoreWire.upTo(MOST).at("limit")),
+              Wire.of(Query.class, Wire.upTo(MOST).at("limit")),
               Wire.of(Listed.class, Wire.NATURAL.at("bytes")).list())
           .withErrors(StoreWire.ERRORS);
 

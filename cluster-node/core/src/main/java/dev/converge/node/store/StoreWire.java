@@ -28,7 +28,7 @@ final class StoreWire {
   static final ErrorMapping ERRORS =
       ErrorMapping.flagged(StoreWire::writeFailure, StoreWire::readFailure, StoreWire::lost);
 
-  static final Wire<Integer> BUCKET = upTo(Buckets.COUNT - 1);
+  static final Wire<Integer> BUCKET = Wire.upTo(Buckets.COUNT - 1);
 
   /** The components of {@link Consistency} define a message format. */
   static final Wire<Consistency> CONSISTENCY =
@@ -58,11 +58,6 @@ final class StoreWire {
   private static final Logger LOG = LoggerFactory.getLogger(StoreWire.class);
 
   private StoreWire() {}
-
-  /** Returns the format of {@link Wire#COUNT}, with a limit on reading. */
-  static Wire<Integer> upTo(int most) {
-    return new Wire<>(Wire.COUNT.writer(), in -> in.readInt(most));
-  }
 
   /** Returns the format of a key's content, which is a bucket without its other keys. */
   static Wire<Optional<Entry>> entry(String key) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Shells depend on cores, never the other way; time and chance come in at the doors made for them.
  */
 class LayeringTest {
-  private static final JavaClasses ALL =
+  static final JavaClasses ALL =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("dev.converge");

@@ -26,14 +26,11 @@ final class Forwarder {
 
   private record Forwarded(String peer, String address, Message message) {}
 
-  private static final Wire<Integer> CHANNEL =
-      new Wire<>((out, channel) -> out.writeVarint(channel), in -> in.readInt(255));
-
   private static final Service<Forwarded, Empty> SERVICE =
       Service.of(
               "link-forward/1",
               Delivery.REPEATABLE,
-              Wire.of(Forwarded.class, Wire.of(Message.class, CHANNEL.at("channel")).at("message")),
+              Wire.of(Forwarded.class, Wire.of(Message.class, Wire.upTo(255).at("channel")).at("message")),
               Wire.EMPTY)
           .withTimeout(MAX_AGE);
 

@@ -80,15 +80,14 @@ public record Service<Q, R>(
 
   /** Calls the host of a partition; see {@link Region#call}. */
   public CompletionStage<R> call(Region region, int partition, Q value) {
-    return send(region, partition, request.encode(value))
-        .thenApply(bytes -> read(value, Wire.reader(bytes)));
+    return send(region, partition, request.encode(value)).thenApply(bytes -> decode(value, bytes));
   }
 
   /** Calls a worker, at most once; see {@link Region#callWorker}. */
   public CompletionStage<R> callWorker(Region region, String worker, Q value) {
     return region
         .callWorker(worker, name, request.encode(value), timeout)
-        .thenApply(bytes -> read(value, Wire.reader(bytes)));
+        .thenApply(bytes -> decode(value, bytes));
   }
 
   /** Registers the handler. */
@@ -107,10 +106,22 @@ public record Service<Q, R>(
                       Q value = request.decode(call.bytes());
                       return handler
                           .handle(call, value)
-                          .thenApplyAsync(it -> result(new BinaryWriter(), value, it), executor);
+                          .thenApplyAsync(it -> encode(value, it), executor);
                     },
                     executor)
                 .exceptionally(error -> failure(BinaryWriter::new, error)));
+  }
+
+  private byte[] encode(Q value, R result) {
+    return errors == ErrorMapping.NONE
+        ? response.apply(value).encode(result)
+        : result(new BinaryWriter(), value, result);
+  }
+
+  private R decode(Q value, byte[] bytes) {
+    return errors == ErrorMapping.NONE
+        ? response.apply(value).decode(bytes)
+        : read(value, Wire.reader(bytes));
   }
 
   // The following steps are public for services whose messages have a common header.

@@ -48,8 +48,7 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
       new Wire<>(BinaryWriter::writeVarint, BinaryReader::readNatural);
 
   /** Like {@link #NATURAL}. */
-  public static final Wire<Integer> COUNT =
-      new Wire<>((out, count) -> out.writeVarint(count), in -> in.readInt(Integer.MAX_VALUE));
+  public static final Wire<Integer> COUNT = upTo(Integer.MAX_VALUE);
 
   public static final Wire<Long> FIXED64 =
       new Wire<>(BinaryWriter::writeLong, BinaryReader::readLong);
@@ -128,6 +127,11 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
     return new Wire<>(derived::write, derived::read);
   }
 
+  /** Returns the format of {@link #COUNT}, which rejects larger numbers when it reads. */
+  public static Wire<Integer> upTo(int most) {
+    return new Wire<>((out, count) -> out.writeVarint(count), in -> in.readInt(most));
+  }
+
   /** Returns the format of a value that takes no bytes. */
   public static <T> Wire<T> constant(T value) {
     return new Wire<>((out, same) -> {}, in -> value);
@@ -185,12 +189,15 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
         in -> rest.apply(read(in)).read(in));
   }
 
+  /** Encodes a whole message. One in the format {@link #REST} is not copied. */
   public byte[] encode(T value) {
-    return write(new BinaryWriter(), value).toByteArray();
+    return this == REST ? (byte[]) value : write(new BinaryWriter(), value).toByteArray();
   }
 
+  /** Decodes a whole message, and ignores what a later version has appended. */
+  @SuppressWarnings("unchecked") // T is byte[] for REST
   public T decode(byte[] bytes) {
-    return read(reader(bytes));
+    return this == REST ? (T) bytes : read(reader(bytes));
   }
 
   /** Writes a value, and returns {@code out}. */
@@ -240,6 +247,19 @@ public record Wire<T>(BiConsumer<BinaryWriter, T> writer, Function<BinaryReader,
             values.add(read(in));
           }
           return Collections.unmodifiableList(values);
+        });
+  }
+
+  /** Returns the format of a list that fills the rest of a message, and has no count. */
+  public Wire<List<T>> untilEnd() {
+    return new Wire<>(
+        (out, values) -> values.forEach(value -> writer.accept(out, value)),
+        in -> {
+          List<T> values = new ArrayList<>();
+          while (in.remaining() > 0) {
+            values.add(read(in));
+          }
+          return values;
         });
   }
 

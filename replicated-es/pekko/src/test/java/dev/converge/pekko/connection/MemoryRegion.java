@@ -16,24 +16,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** A region in which the test places the partitions. A call without a host stays pending. */
-final class MemoryRegion {
+public final class MemoryRegion {
   final String name;
   final List<Worker> workers = new CopyOnWriteArrayList<>();
   final Map<Integer, Worker> hosts = new ConcurrentHashMap<>();
   final AtomicInteger calls = new AtomicInteger();
-  final List<CompletableFuture<byte[]>> pending = new CopyOnWriteArrayList<>();
+  public final List<CompletableFuture<byte[]>> pending = new CopyOnWriteArrayList<>();
 
-  MemoryRegion(String name) {
+  public MemoryRegion(String name) {
     this.name = name;
   }
 
-  Worker join() {
+  /** Adds a worker that hosts a partition. */
+  public Worker hostOf(int partition) {
+    return hosts.computeIfAbsent(partition, any -> join());
+  }
+
+  public Worker join() {
     Worker worker = new Worker(name + "-" + (workers.size() + 1));
     workers.add(worker);
     return worker;
   }
 
-  final class Worker implements Region {
+  public final class Worker implements Region {
     private final String id;
     private final Map<String, Handler> services = new ConcurrentHashMap<>();
     private final Map<String, Supplier<String>> facts = new ConcurrentHashMap<>();
