@@ -13,6 +13,7 @@ import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,8 +182,10 @@ public final class Entities {
       Duration askTimeout,
       LongSupplier wallMillis,
       Executor executor) {
+    Region region = partitions.region().orElseThrow();
     return new Entities(
-        types, named -> new RegionEntities(partitions, named, askTimeout, wallMillis, executor));
+        types,
+        named -> new RegionEntities(region, partitions, named, askTimeout, wallMillis, executor));
   }
 
   /**

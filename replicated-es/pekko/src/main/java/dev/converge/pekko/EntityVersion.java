@@ -3,13 +3,12 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.remote.Wire;
 
-/** What tells one {@link EntityAnswer} about an entity from another, without the state. */
+/**
+ * What tells one {@link EntityAnswer} about an entity from another, without the state. Its
+ * components define a message format.
+ */
 record EntityVersion(VersionVector events, long parked, boolean isFinal) {
-  static final Wire<EntityVersion> WIRE =
-      new Wire<>(
-          (out, it) ->
-              Wire.VECTOR.write(out, it.events).writeVarint(it.parked).writeBoolean(it.isFinal),
-          in -> new EntityVersion(Wire.VECTOR.read(in), in.readNatural(), in.readBoolean()));
+  static final Wire<EntityVersion> WIRE = Wire.of(EntityVersion.class, Wire.NATURAL.at("parked"));
 
   static EntityVersion of(EntityAnswer<?> answer) {
     return new EntityVersion(answer.version(), answer.parked(), answer.isFinal());

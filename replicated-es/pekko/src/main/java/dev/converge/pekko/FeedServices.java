@@ -1,51 +1,96 @@
 package dev.converge.pekko;
 
 import static dev.converge.pekko.FeedWire.CURSOR;
-import static dev.converge.pekko.remote.Wire.INT;
+import static dev.converge.pekko.region.Region.Delivery.ONCE;
+import static dev.converge.pekko.region.Region.Delivery.POLL;
+import static dev.converge.pekko.region.Region.Delivery.REPEATABLE;
+import static dev.converge.pekko.remote.Wire.BOOLEAN;
+import static dev.converge.pekko.remote.Wire.EMPTY;
+import static dev.converge.pekko.remote.Wire.NATURAL;
 import static dev.converge.pekko.remote.Wire.REPLICA;
 import static dev.converge.pekko.remote.Wire.STRING;
 import static dev.converge.pekko.remote.Wire.TIME;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.FeedPageBuilder.Known;
+import dev.converge.pekko.FeedSource.Batch;
 import dev.converge.pekko.FeedWire.Status;
+import dev.converge.pekko.entity.FinalStates;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.pekko.feed.FeedSlice;
+import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.LogRow;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
-/**
- * The host's end of a {@link RegionReplica}. A request begins with the final time that it relies
- * on, and a response with the partition's {@link Status}. Thread-safe; nothing blocks.
- */
+/** The services of a {@link RegionReplica}, and their handlers. Thread-safe; nothing blocks. */
 final class FeedServices {
-  static final String STATUS = "feed-status/1";
-  static final String PROGRESS = "feed-progress/1";
-  static final String FINALITY = "feed-finality/1";
-  static final String HELD_BACK = "feed-held-back/1";
-  static final String UNREACHABLE = "feed-unreachable/1";
-  static final String TYPES = "feed-types/1";
-  static final String PAGE = "feed-page/1";
-  static final String END = "feed-end/1";
-  static final String SLICE = "feed-slice/1";
-  static final String ROWS = "feed-rows/1";
-  static final String LOOKUP = "feed-lookup/1";
-  static final String IS_ERASED = "feed-is-erased/1";
-  static final String KEYS = "feed-keys/1";
-  static final String STATE = "feed-state/1";
+  /** A request begins with the final time that it relies on. */
+  record Request<Q>(HybridTimestamp needed, Q body) {}
+
+  record Response<R>(Status status, R body) {}
+
+  record Page(FeedCursor from, int limit) {}
+
+  record Slice(FeedCursor from, HybridTimestamp finalTime, int limit) {}
+
+  record Rows(List<FeedPlace> places, long maxBytes) {}
+
+  record Events(String key, List<Dot> dots, boolean needsStates) {}
+
+  record KeyRange(String prefix, String after, int limit) {}
+
+  record StateAt(String key, HybridTimestamp time) {}
+
+  static final Service<Request<Empty>, Response<Empty>> STATUS =
+      service("feed-status/1", REPEATABLE, EMPTY, EMPTY);
+  static final Service<Request<Status>, Response<Empty>> PROGRESS =
+      service("feed-progress/1", POLL, FeedWire.STATUS, EMPTY);
+  static final Service<Request<HybridTimestamp>, Response<Empty>> FINALITY =
+      service("feed-finality/1", ONCE, TIME, EMPTY);
+  static final Service<Request<Empty>, Response<List<ReplicaId>>> HELD_BACK =
+      service("feed-held-back/1", REPEATABLE, EMPTY, REPLICA.list());
+  static final Service<Request<Empty>, Response<List<ReplicaId>>> UNREACHABLE =
+      service("feed-unreachable/1", REPEATABLE, EMPTY, REPLICA.list());
+  static final Service<Request<Empty>, Response<List<String>>> TYPES =
+      service("feed-types/1", REPEATABLE, EMPTY, STRING.list());
+  static final Service<Request<Page>, Response<FinalRows.Page>> PAGE =
+      service("feed-page/1", REPEATABLE, Wire.of(Page.class, CURSOR.at("from")), FeedWire.PAGE);
+  static final Service<Request<Boolean>, Response<FeedCursor>> END =
+      service("feed-end/1", REPEATABLE, BOOLEAN, CURSOR);
+  static final Service<Request<Slice>, Response<FeedSlice>> SLICE =
+      service("feed-slice/1", REPEATABLE, Wire.of(Slice.class, CURSOR.at("from")), FeedWire.SLICE);
+  static final Service<Request<Rows>, Response<List<Optional<LogRow>>>> ROWS =
+      service(
+          "feed-rows/1",
+          REPEATABLE,
+          Wire.of(Rows.class, FeedWire.PLACE.list().at("places"), NATURAL.at("maxBytes")),
+          FeedWire.ROW.optional().list());
+  static final Service<Request<String>, Response<Boolean>> IS_ERASED =
+      service("feed-is-erased/1", REPEATABLE, STRING, BOOLEAN);
+  static final Service<Request<KeyRange>, Response<List<String>>> KEYS =
+      service("feed-keys/1", REPEATABLE, Wire.of(KeyRange.class), STRING.list());
 
   private final PartitionCalls calls;
   private final FeedMembers members;
@@ -53,13 +98,40 @@ final class FeedServices {
   /** Each ends a waiting poll if it has news. */
   private final Set<Runnable> polls = ConcurrentHashMap.newKeySet();
 
-  private interface Handler {
-    CompletionStage<Consumer<BinaryWriter>> handle(FeedMember member, BinaryReader in);
-  }
-
   private FeedServices(PartitionCalls calls) {
     this.calls = calls;
     this.members = new FeedMembers(calls.partitions());
+  }
+
+  static Service<Request<Events>, Response<Optional<Known>>> lookUps(PartitionCalls calls) {
+    Function<Events, Wire<Optional<Known>>> known =
+        it -> FeedWire.known(calls.wire(Keys.typeOf(it.key()))).optional();
+    return dependent("feed-lookup/1", REPEATABLE, Wire.of(Events.class), known);
+  }
+
+  static Service<Request<StateAt>, Response<FinalStates.Result>> states(PartitionCalls calls) {
+    Function<StateAt, Wire<FinalStates.Result>> state =
+        it -> FeedWire.state(() -> calls.wire(Keys.typeOf(it.key())));
+    return dependent("feed-state/1", REPEATABLE, Wire.of(StateAt.class), state);
+  }
+
+  private static <Q, R> Service<Request<Q>, Response<R>> service(
+      String name, Delivery delivery, Wire<Q> request, Wire<R> response) {
+    return dependent(name, delivery, request, any -> response);
+  }
+
+  private static <Q, R> Service<Request<Q>, Response<R>> dependent(
+      String name, Delivery delivery, Wire<Q> request, Function<Q, Wire<R>> response) {
+    Wire<Request<Q>> requests = TypeWire.generic(Request.class, request.at("body"));
+    return PartitionCalls.dependent(
+        name, delivery, requests, it -> withStatus(response.apply(it.body())));
+  }
+
+  /** Runs for each call, so the format is not derived by reflection. */
+  private static <R> Wire<Response<R>> withStatus(Wire<R> body) {
+    return new Wire<Response<R>>(
+        (out, it) -> body.write(FeedWire.STATUS.write(out, it.status()), it.body()),
+        in -> new Response<>(FeedWire.STATUS.read(in), body.read(in)));
   }
 
   static void serve(PartitionCalls calls) {
@@ -68,66 +140,56 @@ final class FeedServices {
 
   private void start() {
     members.start(() -> polls.forEach(Runnable::run));
-    serve(STATUS, (member, in) -> completedFuture(out -> {}));
+    serve(STATUS, (member, none) -> completedFuture(Empty.VALUE));
     serve(PROGRESS, this::progress);
     serve(
         FINALITY,
-        (member, in) -> {
-          member.requestFinality(TIME.read(in));
-          return completedFuture(out -> {});
+        (member, time) -> {
+          member.requestFinality(time);
+          return completedFuture(Empty.VALUE);
         });
-    serve(HELD_BACK, (member, in) -> member.heldBackBy().thenApply(REPLICA.list()::writing));
-    serve(UNREACHABLE, (member, in) -> member.unreachable().thenApply(REPLICA.list()::writing));
-    serve(TYPES, (member, in) -> member.feed().differingTypes().thenApply(STRING.list()::writing));
-    serve(
-        PAGE,
-        (member, in) ->
-            member
-                .feed()
-                .rows(CURSOR.read(in), INT.read(in))
-                .thenApply(batch -> FeedWire.PAGE.writing(batch.page())));
-    serve(
-        END,
-        (member, in) ->
-            (in.readBoolean() ? member.feed().countedEnd() : member.feed().end())
-                .thenApply(CURSOR::writing));
+    serve(HELD_BACK, (member, none) -> member.heldBackBy());
+    serve(UNREACHABLE, (member, none) -> member.unreachable());
+    serve(TYPES, (member, none) -> member.feed().differingTypes());
+    serve(PAGE, (member, it) -> member.feed().rows(it.from(), it.limit()).thenApply(Batch::page));
+    serve(END, (member, isCounted) -> isCounted ? member.feed().countedEnd() : member.feed().end());
     serve(SLICE, FeedServices::slice);
-    serve(ROWS, FeedServices::rows);
-    serve(LOOKUP, this::lookUp);
-    serve(
-        IS_ERASED,
-        (member, in) ->
-            completedFuture(Wire.BOOLEAN.writing(member.feed().isErased(in.readString()))));
-    serve(
-        KEYS,
-        (member, in) ->
-            blocking(
-                member,
-                STRING.list(),
-                () -> member.feed().keys(in.readString(), in.readString(), INT.read(in))));
-    serve(STATE, this::state);
+    query(ROWS, (member, it) -> FeedSlice.rows(member.index(), it.places(), it.maxBytes()));
+    serve(lookUps(calls), this::lookUp);
+    serve(IS_ERASED, (member, key) -> completedFuture(member.feed().isErased(key)));
+    query(KEYS, (member, it) -> member.feed().keys(it.prefix(), it.after(), it.limit()));
+    query(states(calls), (member, it) -> member.feed().stateAt(it.key(), it.time()));
   }
 
-  private void serve(String service, Handler handler) {
+  /** Registers a handler that blocks. */
+  private <Q, R> void query(
+      Service<Request<Q>, Response<R>> service, BiFunction<FeedMember, Q, R> handler) {
+    serve(
+        service,
+        (member, it) -> supplyAsync(() -> handler.apply(member, it), member.feed().blocking()));
+  }
+
+  private <Q, R> void serve(
+      Service<Request<Q>, Response<R>> service,
+      BiFunction<FeedMember, Q, CompletionStage<R>> handler) {
     calls.serve(
         service,
-        (host, in) -> {
+        (host, request) -> {
           int number = host.partition().number();
-          HybridTimestamp needed = TIME.read(in);
           FeedMember member =
               members
                   .find(number)
-                  .filter(open -> open.finalTime().compareTo(needed) >= 0)
+                  .filter(open -> open.finalTime().compareTo(request.needed()) >= 0)
                   .orElseThrow(
                       () ->
                           new PartitionUnavailableException(
                               number, "it has not reached the final time of its previous host"));
           return handler
-              .handle(member, in)
+              .apply(member, request.body())
               .thenApply(
                   result -> {
                     member.feed().requireConfirmed();
-                    return FeedWire.STATUS.writing(status(member)).andThen(result);
+                    return new Response<>(status(member), result);
                   });
         });
   }
@@ -138,8 +200,7 @@ final class FeedServices {
   }
 
   /** Responds once the partition is ahead of the caller's status, or has closed. */
-  private CompletionStage<Consumer<BinaryWriter>> progress(FeedMember member, BinaryReader in) {
-    Status known = FeedWire.STATUS.read(in);
+  private CompletionStage<Empty> progress(FeedMember member, Status known) {
     int number = member.id().number();
     BooleanSupplier isOpen = () -> members.find(number).filter(member::equals).isPresent();
     CompletableFuture<Boolean> poll = new CompletableFuture<>();
@@ -158,57 +219,35 @@ final class FeedServices {
               if (!isOpen.getAsBoolean()) {
                 throw new PartitionUnavailableException(number, "it closed during the request");
               }
-              return out -> {};
+              return Empty.VALUE;
             },
             calls.executor());
   }
 
-  private static <T> CompletionStage<Consumer<BinaryWriter>> blocking(
-      FeedMember member, Wire<T> result, Supplier<T> query) {
-    return CompletableFuture.supplyAsync(query, member.feed().blocking())
-        .thenApply(result::writing);
-  }
-
-  private static CompletionStage<Consumer<BinaryWriter>> slice(FeedMember member, BinaryReader in) {
-    FeedCursor from = CURSOR.read(in);
-    if (member.hasGivenUp(from)) {
+  private static CompletionStage<FeedSlice> slice(FeedMember member, Slice slice) {
+    if (member.hasGivenUp(slice.from())) {
       throw new HistoryGivenUpException();
     }
-    return blocking(
-        member,
-        FeedWire.SLICE,
-        () -> FeedSlice.of(member.index(), from, TIME.read(in), INT.read(in)));
-  }
-
-  private static CompletionStage<Consumer<BinaryWriter>> rows(FeedMember member, BinaryReader in) {
-    return blocking(
-        member,
-        FeedWire.ROW.optional().list(),
-        () -> FeedSlice.rows(member.index(), FeedWire.PLACE.list().read(in), in.readNatural()));
+    return supplyAsync(
+        () -> FeedSlice.of(member.index(), slice.from(), slice.finalTime(), slice.limit()),
+        member.feed().blocking());
   }
 
   /** Responds with nothing for an erased entity. */
-  private CompletionStage<Consumer<BinaryWriter>> lookUp(FeedMember member, BinaryReader in) {
-    String key = in.readString();
-    Wire<Known> known = FeedWire.known(calls.wire(Keys.typeOf(key)));
+  private CompletionStage<Optional<Known>> lookUp(FeedMember member, Events events) {
+    String type = calls.wire(Keys.typeOf(events.key())).type().name(); // fails if it is not hosted
     return member
         .feed()
-        .lookUp(Keys.typeOf(key), key, Wire.DOT.list().read(in), in.readBoolean())
+        .lookUp(type, events.key(), events.dots(), events.needsStates())
         .handle(
             (found, error) -> {
-              boolean isErased = member.feed().isErased(key);
-              if (error != null && !isErased) {
+              if (member.feed().isErased(events.key())) {
+                return Optional.empty();
+              }
+              if (error != null) {
                 throw new CompletionException(Failures.cause(error));
               }
-              return out -> known.writeNullable(out, isErased ? null : (Known) found);
+              return Optional.of((Known) found);
             });
-  }
-
-  private CompletionStage<Consumer<BinaryWriter>> state(FeedMember member, BinaryReader in) {
-    String key = in.readString();
-    return blocking(
-        member,
-        FeedWire.state(() -> calls.wire(Keys.typeOf(key))),
-        () -> member.feed().stateAt(key, TIME.read(in)));
   }
 }

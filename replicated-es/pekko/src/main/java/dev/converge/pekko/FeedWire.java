@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import static dev.converge.pekko.remote.Wire.DOT;
+import static dev.converge.pekko.remote.Wire.NATURAL;
 import static dev.converge.pekko.remote.Wire.REPLICA;
 import static dev.converge.pekko.remote.Wire.TIME;
 import static dev.converge.pekko.remote.Wire.VECTOR;
@@ -26,33 +27,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The formats of the feed's values between workers. */
+/**
+ * The formats of the feed's values between workers. The components of the records given to {@link
+ * Wire#of} define message formats.
+ */
 final class FeedWire {
-  static final Wire<Status> STATUS =
-      new Wire<>(
-          (out, it) ->
-              TIME.write(TIME.write(out, it.finalTime()), it.newest()).writeBoolean(it.hasFloor()),
-          in -> new Status(TIME.read(in), TIME.read(in), in.readBoolean()));
-
-  static final Wire<FeedPlace> PLACE =
-      new Wire<>(
-          (out, it) -> REPLICA.write(TIME.write(out, it.time()), it.origin()).writeVarint(it.lsn()),
-          in -> new FeedPlace(TIME.read(in), REPLICA.read(in), in.readNatural()));
-
-  static final Wire<FeedCursor> CURSOR =
-      new Wire<>(
-          (out, it) -> VECTOR.write(PLACE.writeNullable(out, it.last()), it.whole()),
-          in -> new FeedCursor(PLACE.readNullable(in), VECTOR.read(in)));
-
-  static final Wire<FeedSlice> SLICE =
-      new Wire<>(
-          (out, it) ->
-              PLACE
-                  .list()
-                  .write(out, it.places())
-                  .writeBoolean(it.isCompacted())
-                  .writeZigZag(it.count()),
-          in -> new FeedSlice(PLACE.list().read(in), in.readBoolean(), in.readZigZag()));
+  static final Wire<Status> STATUS = Wire.of(Status.class);
+  static final Wire<FeedPlace> PLACE = Wire.of(FeedPlace.class, NATURAL.at("lsn"));
+  static final Wire<FeedCursor> CURSOR = Wire.of(FeedCursor.class, PLACE.nullableAt("last"));
+  static final Wire<FeedSlice> SLICE = Wire.of(FeedSlice.class, PLACE.list().at("places"));
 
   /** The row of an event, without the dependencies and the position, which no reader uses. */
   static final Wire<LogRow> ROW =
@@ -70,26 +53,11 @@ final class FeedWire {
                   new LogEntry.Event(in.readString(), in.readBytes()),
                   0));
 
-  private static final Wire<List<FinalRow>> ROWS =
-      new Wire<FinalRow>(
-              (out, it) ->
-                  CURSOR.write(ROW.write(PLACE.write(out, it.place()), it.row()), it.cursor()),
-              in -> new FinalRow(PLACE.read(in), ROW.read(in), CURSOR.read(in)))
-          .list();
+  private static final Wire<FinalRow> FINAL_ROW =
+      Wire.of(FinalRow.class, PLACE.at("place"), ROW.at("row"), CURSOR.at("cursor"));
 
   static final Wire<FinalRows.Page> PAGE =
-      new Wire<>(
-          (out, it) -> {
-            CURSOR.write(ROWS.write(out, it.rows()), it.next());
-            VECTOR.write(out.writeBoolean(it.atEnd()).writeBoolean(it.truncated()), it.accepted());
-          },
-          in ->
-              new FinalRows.Page(
-                  ROWS.read(in),
-                  CURSOR.read(in),
-                  in.readBoolean(),
-                  in.readBoolean(),
-                  VECTOR.read(in)));
+      Wire.of(FinalRows.Page.class, FINAL_ROW.list().at("rows"), CURSOR.at("next"));
 
   private static final List<FinalStates.Result> WITHOUT_STATE =
       List.of(

@@ -2,10 +2,11 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.ErrorMapping;
+import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
@@ -17,25 +18,32 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both ends of the calls about entities between workers. A request carries its trace context. A
- * response carries a result or an exception, and the partition's replicas if the caller does not
- * know them all, so that every worker displays the same names. Thread-safe; nothing blocks.
+ * The common header of the services about entities. A request carries its trace context. A response
+ * carries the partition's replicas if the caller does not know them all, so that every worker
+ * displays the same names. Thread-safe; nothing blocks.
  */
 final class PartitionCalls {
   /** The longest that a host keeps a poll waiting for news. */
   static final Duration POLL = Duration.ofSeconds(10);
 
-  private static final Wire<Map<String, String>> TRACE = Wire.STRING.mapTo(Wire.STRING);
+  private static final ErrorMapping ERRORS =
+      ErrorMapping.flagged(WireFailures::write, WireFailures::read, PartitionCalls::lost);
+
+  private record Header(boolean isRepeatable, int knownReplicas, Map<String, String> trace) {}
+
+  private static final Wire<Header> HEADER =
+      Wire.of(Header.class, Wire.FIXED32.at("knownReplicas"));
+
+  private static final Wire<List<ReplicaId>> REPLICAS = Wire.REPLICA.list();
 
   private static final TextMapGetter<Map<String, String>> FIELDS =
       new TextMapGetter<>() {
@@ -55,11 +63,6 @@ final class PartitionCalls {
   /** For each partition, the hash of the replicas that its host last sent. */
   private final AtomicIntegerArray knownReplicas;
 
-  /** The host's end of a service. It returns the action that writes the result. */
-  interface Handler {
-    CompletionStage<Consumer<BinaryWriter>> handle(PartitionEntities host, BinaryReader request);
-  }
-
   /**
    * Prepares the calls of a worker.
    *
@@ -67,18 +70,38 @@ final class PartitionCalls {
    * @throws IllegalArgumentException if the commands or states of a type cannot travel
    */
   PartitionCalls(
+      Region region,
       Partitions partitions,
       Map<String, EntityType<?, ?, ?>> hosted,
       Duration askTimeout,
       ReplicaNames names,
       Executor executor) {
     this.partitions = partitions;
-    this.region = partitions.region().orElseThrow();
+    this.region = region;
     this.askTimeout = askTimeout;
     this.names = names;
     this.executor = executor;
     this.knownReplicas = new AtomicIntegerArray(partitions.layout().count());
     hosted.forEach((name, type) -> types.put(name, TypeWire.of(type)));
+  }
+
+  /** Declares a service for {@link #call} and {@link #serve}. */
+  static <Q, R> Service<Q, R> service(
+      String name, Delivery delivery, Wire<Q> request, Wire<R> response) {
+    return Service.of(name, delivery, request, response).withErrors(ERRORS);
+  }
+
+  /** Like {@link #service}, for a response whose format depends on an entity type. */
+  static <Q, R> Service<Q, R> dependent(
+      String name, Delivery delivery, Wire<Q> request, Function<Q, Wire<R>> response) {
+    return Service.dependent(name, delivery, request, response).withErrors(ERRORS);
+  }
+
+  private static Throwable lost(Service<?, ?> service, int partition, Throwable cause) {
+    return cause instanceof EntityUnavailableException
+        ? cause
+        : new EntityUnavailableException(
+            cause.getMessage() + "; the outcome of the request is unknown", null);
   }
 
   Partitions partitions() {
@@ -98,21 +121,26 @@ final class PartitionCalls {
   }
 
   @SuppressWarnings("unchecked") // a name identifies one type on a node
-  <C, E, S> TypeWire<C, E, S> wire(EntityType<C, E, S> type) {
-    return (TypeWire<C, E, S>) wire(type.name());
+  <C, E, S> TypeWire<C, E, S> wire(String type) {
+    return (TypeWire<C, E, S>) ofType(types, type);
   }
 
-  /** Returns the formats of a type whose values are only passed on. */
-  @SuppressWarnings("unchecked")
-  TypeWire<Object, Object, Object> wire(String type) {
-    TypeWire<?, ?, ?> wire = types.get(type);
-    if (wire == null) {
+  /** Derives a format for each entity type once, and returns their look-up by type name. */
+  <C, E, S, T> Function<String, Wire<T>> perType(Function<TypeWire<C, E, S>, Wire<T>> format) {
+    Map<String, Wire<T>> formats = new HashMap<>();
+    types.keySet().forEach(type -> formats.put(type, format.apply(wire(type))));
+    return type -> ofType(formats, type);
+  }
+
+  private <T> T ofType(Map<String, T> values, String type) {
+    T value = values.get(type);
+    if (value == null) {
       throw new EntityUnavailableException(
           "worker %s does not host entity type '%s'; deploy it on all workers"
               .formatted(region.worker(), type),
           null);
     }
-    return (TypeWire<Object, Object, Object>) wire;
+    return value;
   }
 
   /** Returns a request's timeout; {@code limit} is null for the default. */
@@ -120,62 +148,39 @@ final class PartitionCalls {
     return limit == null ? askTimeout : limit;
   }
 
-  /** Sends a read, or an idempotent request, with the default timeout. */
-  <T> CompletionStage<T> ask(
-      int partition, String service, Consumer<BinaryWriter> request, Wire<T> response) {
-    return call(partition, service, Delivery.REPEATABLE, null, request, response::read);
+  /** Calls a partition's host with the default limit. */
+  <Q, R> CompletionStage<R> call(int partition, Service<Q, R> service, Q request) {
+    return call(partition, service, null, request);
   }
 
   /**
    * Calls a partition's host. Fails with the host's exception, or with an {@link
    * EntityUnavailableException}.
    *
-   * @param limit how long the host may take; the call allows for a handover as well
+   * @param limit how long the host may take; the service's timeout is added to allow for a handover
    */
-  <T> CompletionStage<T> call(
-      int partition,
-      String service,
-      Delivery delivery,
-      @Nullable Duration limit,
-      Consumer<BinaryWriter> request,
-      Function<BinaryReader, T> response) {
+  <Q, R> CompletionStage<R> call(
+      int partition, Service<Q, R> service, @Nullable Duration limit, Q request) {
     Map<String, String> trace = new HashMap<>();
     W3CTraceContextPropagator.getInstance()
         .inject(Context.current(), trace, (same, name, value) -> trace.put(name, value));
-    BinaryWriter out = new BinaryWriter().writeBoolean(delivery != Delivery.ONCE);
-    TRACE.write(out.writeFixed32(knownReplicas.get(partition)), trace);
-    request.accept(out);
-    Duration timeout = limit(limit).plus(Region.DEFAULT_TIMEOUT);
-    return region
-        .call(partition, service, out.toByteArray(), delivery, timeout)
-        .handle(
-            (bytes, error) -> {
-              if (error != null) {
-                throw lost(Failures.cause(error));
-              }
-              return read(partition, bytes, response);
-            });
+    Header header =
+        new Header(service.delivery() != Delivery.ONCE, knownReplicas.get(partition), trace);
+    BinaryWriter out = service.request().write(HEADER.write(new BinaryWriter(), header), request);
+    return service
+        .withTimeout(limit(limit).plus(service.timeout()))
+        .send(region, partition, out.toByteArray())
+        .thenApply(bytes -> read(partition, service, request, Wire.reader(bytes)));
   }
 
-  private static RuntimeException lost(Throwable error) {
-    return error instanceof EntityUnavailableException known
-        ? known
-        : new EntityUnavailableException(
-            error.getMessage() + "; the outcome of the request is unknown", null);
-  }
-
-  private <T> T read(int partition, byte[] bytes, Function<BinaryReader, T> response) {
-    BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
-    List<ReplicaId> replicas = Wire.REPLICA.list().read(in);
+  private <Q, R> R read(int partition, Service<Q, R> service, Q request, BinaryReader in) {
+    List<ReplicaId> replicas = REPLICAS.read(in);
     if (!replicas.isEmpty()) {
       replicas.forEach(names::learn);
       knownReplicas.set(partition, replicas.hashCode());
     }
     try {
-      if (in.readBoolean()) {
-        return response.apply(in);
-      }
-      throw WireFailures.read(in);
+      return service.read(request, in);
     } catch (WireException e) {
       throw new EntityUnavailableException(
           "a value could not be sent between workers, so the outcome of the request is unknown: "
@@ -184,53 +189,49 @@ final class PartitionCalls {
     }
   }
 
-  void serve(String service, Handler handler) {
-    region.serve(service, request -> handle(request, handler));
+  /** Registers the host's end of a service. */
+  <Q, R> void serve(
+      Service<Q, R> service, BiFunction<PartitionEntities, Q, CompletionStage<R>> handler) {
+    region.serve(service.name(), call -> handle(call, service, handler));
   }
 
-  private CompletionStage<byte[]> handle(Region.Request request, Handler handler) {
-    Partition partition = partitions.get(request.partition());
+  private <Q, R> CompletionStage<byte[]> handle(
+      Region.Request call,
+      Service<Q, R> service,
+      BiFunction<PartitionEntities, Q, CompletionStage<R>> handler) {
+    Partition partition = partitions.get(call.partition());
     PartitionEntities host = partition.entities().own();
-    BinaryReader in = new BinaryReader(request.bytes(), DecodingLimits.INPUT_SIZE);
-    boolean isRepeatable = in.readBoolean();
-    int known = in.readFixed32();
+    BinaryReader in = Wire.reader(call.bytes());
+    Header header = HEADER.read(in);
     Context trace =
-        W3CTraceContextPropagator.getInstance().extract(Context.root(), TRACE.read(in), FIELDS);
-    return attempt(trace.wrapSupplier(() -> handler.handle(host, in)))
-        .thenApplyAsync(result -> response(host, known, true, result), executor)
+        W3CTraceContextPropagator.getInstance().extract(Context.root(), header.trace(), FIELDS);
+    Supplier<CompletionStage<byte[]>> respond =
+        () -> {
+          Q request = service.request().read(in);
+          return handler
+              .apply(host, request)
+              .thenApplyAsync(it -> service.result(response(host, header), request, it), executor);
+        };
+    return Failures.attempt(trace.wrapSupplier(respond))
         .exceptionally(
             error -> {
-              if (isRepeatable && hasClosed(partition)) {
+              if (header.isRepeatable() && hasClosed(partition)) {
                 throw new PartitionUnavailableException(
-                    request.partition(), "it closed during the request");
+                    call.partition(), "it closed during the request");
               }
-              if (Failures.cause(error) instanceof PartitionUnavailableException unavailable) {
-                throw unavailable;
-              }
-              return response(host, known, false, out -> WireFailures.write(out, error));
+              return service.failure(() -> response(host, header), error);
             });
   }
 
-  private static byte[] response(
-      PartitionEntities host, int known, boolean isResult, Consumer<BinaryWriter> content) {
+  /** Begins the response to a request. */
+  private static BinaryWriter response(PartitionEntities host, Header request) {
     List<ReplicaId> replicas = host.names().known();
-    BinaryWriter out = new BinaryWriter();
-    Wire.REPLICA.list().write(out, replicas.hashCode() == known ? List.of() : replicas);
-    content.accept(out.writeBoolean(isResult));
-    return out.toByteArray();
+    boolean areKnown = replicas.hashCode() == request.knownReplicas();
+    return REPLICAS.write(new BinaryWriter(), areKnown ? List.of() : replicas);
   }
 
   /** Returns whether this opening of a partition has ended. */
   boolean hasClosed(Partition partition) {
     return partitions.find(partition.id().number()).filter(partition::equals).isEmpty();
-  }
-
-  /** Starts an asynchronous task, and reports an exception through its stage. */
-  static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> task) {
-    try {
-      return task.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 }

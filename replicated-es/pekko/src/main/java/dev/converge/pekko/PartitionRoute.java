@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Failures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +18,9 @@ record PartitionRoute(PartitionCalls calls, int number) {
       Function<PartitionEntities, CompletionStage<T>> local, Supplier<CompletionStage<T>> remote) {
     Partition open = calls.partitions().find(number).orElse(null);
     if (open == null) {
-      return PartitionCalls.attempt(remote);
+      return Failures.attempt(remote);
     }
-    return PartitionCalls.attempt(() -> local.apply(open.entities().own()))
+    return Failures.attempt(() -> local.apply(open.entities().own()))
         .exceptionallyCompose(
             error -> calls.hasClosed(open) ? remote.get() : CompletableFuture.failedFuture(error));
   }
@@ -29,7 +30,7 @@ record PartitionRoute(PartitionCalls calls, int number) {
       Function<PartitionEntities, Supplier<T>> local, Supplier<CompletionStage<T>> remote) {
     Partition open = calls.partitions().find(number).orElse(null);
     if (open == null) {
-      CompletionStage<T> begun = PartitionCalls.attempt(remote);
+      CompletionStage<T> begun = Failures.attempt(remote);
       return () -> PartitionView.await(begun);
     }
     return () -> {
@@ -51,14 +52,14 @@ record PartitionRoute(PartitionCalls calls, int number) {
       Function<PartitionEntities, CompletionStage<T>> local, Supplier<CompletionStage<T>> remote) {
     Region.Hold hold = calls.region().hold(number).orElse(null);
     if (hold == null) {
-      return PartitionCalls.attempt(remote);
+      return Failures.attempt(remote);
     }
     Optional<Partition> open = calls.partitions().find(number);
     if (open.isEmpty()) {
       hold.close();
-      return PartitionCalls.attempt(remote);
+      return Failures.attempt(remote);
     }
-    return PartitionCalls.attempt(() -> local.apply(open.get().entities().own()))
+    return Failures.attempt(() -> local.apply(open.get().entities().own()))
         .whenComplete((result, error) -> hold.close());
   }
 }

@@ -1,16 +1,25 @@
 package dev.converge.pekko;
 
-import static dev.converge.pekko.remote.Wire.DOT;
+import static dev.converge.pekko.region.Region.Delivery.ONCE;
+import static dev.converge.pekko.region.Region.Delivery.POLL;
+import static dev.converge.pekko.region.Region.Delivery.REPEATABLE;
+import static dev.converge.pekko.remote.TypeWire.generic;
 import static dev.converge.pekko.remote.Wire.DURATION;
-import static dev.converge.pekko.remote.Wire.INT;
-import static dev.converge.pekko.remote.Wire.OPTIONS;
-import static dev.converge.pekko.remote.Wire.VECTOR;
+import static dev.converge.pekko.remote.Wire.EMPTY;
+import static dev.converge.pekko.remote.Wire.STRING;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,133 +27,197 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** The host's end of a {@link RegionRef}: one request to one entity. */
+/**
+ * The services of a {@link RegionRef}: one request to one entity. A worker has one instance for all
+ * entity types, whose type parameters stand for the type that a request names.
+ */
 final class RefServices<C, E, S> {
-  static final String RUN = "entity-run/1";
-  static final String RUN_IF = "entity-run-if/1";
-  static final String DECIDE = "entity-decide/1";
-  static final String GET = "entity-get/1";
-  static final String HISTORY = "entity-history/1";
-  static final String EVENT_FINAL = "entity-event-final/1";
-  static final String VERSION_FINAL = "entity-version-final/1";
-  static final String CONFLICTS = "entity-conflicts/1";
-  static final String CHANGE = "entity-change/1";
+  record Request<B>(String type, String id, B body) {}
 
-  /** A write's response begins with one of these, and continues with a state. */
+  record Run<C>(C command, RunOptions options) {}
+
+  record RunIf<C>(@Nullable EntityVersion expected, C command, RunOptions options) {}
+
+  record Decide<C>(Dot conflict, Choice<C> choice, RunOptions options) {}
+
+  record Get(ReadLevel level, @Nullable Duration limit) {}
+
+  record History(int from, int limit, long maxBytes) {}
+
+  record EventFinal(Dot event, Duration limit) {}
+
+  record VersionFinal(VersionVector version, Duration limit) {}
+
+  /** The response to a write; only {@link #LATE} has a message. */
+  record Attempt<S>(int outcome, String message, EntityAnswer<S> answer) {}
+
   static final int WRITTEN = 0;
 
-  /** The write level was not reached; the message precedes the state. */
+  /** The write level was not reached. */
   static final int LATE = 1;
 
   /** The entity is not at the expected version, and nothing was written. */
   static final int UNEXPECTED = 2;
 
-  private final EntityRef<C, E, S> ref;
-  private final TypeWire<C, E, S> wire;
-  private final BinaryReader in;
+  final Service<Request<Run<C>>, Attempt<S>> run;
+  final Service<Request<RunIf<C>>, Attempt<S>> runIf;
+  final Service<Request<Decide<C>>, Attempt<S>> decide;
+  final Service<Request<Get>, EntityAnswer<S>> get;
+  final Service<Request<History>, HistoryPage<E>> history;
+  final Service<Request<EventFinal>, Optional<Folded<E>>> eventFinal;
+  final Service<Request<VersionFinal>, EntityAnswer<S>> versionFinal;
+  final Service<Request<Empty>, List<OpenConflict<E>>> conflicts;
+  final Service<Request<EntityVersion>, Optional<EntityAnswer<S>>> change;
 
-  private RefServices(PartitionEntities host, TypeWire<C, E, S> wire, BinaryReader in) {
-    this.ref = host.get(wire.type(), in.readString());
-    this.wire = wire;
-    this.in = in;
+  private final PartitionCalls calls;
+
+  /** Declares the services, and registers their handlers. */
+  RefServices(PartitionCalls calls) {
+    this.calls = calls;
+    run =
+        serve(
+            "entity-run/1",
+            ONCE,
+            type -> generic(Run.class, type.commands().at("command")),
+            this::attempts,
+            (ref, it) -> written(ref.run(it.command(), it.options()), new AtomicReference<>()));
+    Wire.Component expected = EntityVersion.WIRE.nullableAt("expected");
+    runIf =
+        serve(
+            "entity-run-if/1",
+            ONCE,
+            type -> generic(RunIf.class, expected, type.commands().at("command")),
+            this::attempts,
+            this::runIfExpected);
+    decide =
+        serve(
+            "entity-decide/1",
+            ONCE,
+            type -> generic(Decide.class, type.choices().at("choice")),
+            this::attempts,
+            (ref, it) ->
+                written(
+                    ref.decide(it.conflict(), it.choice(), it.options()), new AtomicReference<>()));
+    get =
+        serve(
+            "entity-get/1",
+            REPEATABLE,
+            type -> Wire.of(Get.class, DURATION.nullableAt("limit")),
+            TypeWire::answers,
+            (ref, it) -> ref.get(it.level(), it.limit()));
+    history =
+        serve(
+            "entity-history/1",
+            REPEATABLE,
+            type -> Wire.of(History.class),
+            TypeWire::histories,
+            (ref, it) -> ref.history(it.from(), it.limit(), it.maxBytes()));
+    eventFinal =
+        serve(
+            "entity-event-final/1",
+            POLL,
+            type -> Wire.of(EventFinal.class),
+            type -> type.outcomes().optional(),
+            (ref, it) -> ref.awaitFinal(it.event(), it.limit()));
+    versionFinal =
+        serve(
+            "entity-version-final/1",
+            POLL,
+            type -> Wire.of(VersionFinal.class),
+            TypeWire::answers,
+            (ref, it) -> ref.awaitFinal(it.version(), it.limit()));
+    conflicts =
+        serve(
+            "entity-conflicts/1",
+            REPEATABLE,
+            type -> EMPTY,
+            type -> type.conflicts().list(),
+            (ref, none) -> ref.conflicts());
+    change =
+        serve(
+            "entity-change/1",
+            POLL,
+            type -> EntityVersion.WIRE,
+            type -> type.answers().optional(),
+            this::changeAfter);
   }
 
-  static void serve(PartitionCalls calls) {
-    serve(calls, RUN, RefServices::run);
-    serve(calls, RUN_IF, RefServices::runIf);
-    serve(calls, DECIDE, RefServices::decide);
-    serve(calls, GET, RefServices::get);
-    serve(calls, HISTORY, RefServices::history);
-    serve(calls, EVENT_FINAL, RefServices::eventFinal);
-    serve(calls, VERSION_FINAL, RefServices::versionFinal);
-    serve(calls, CONFLICTS, RefServices::conflicts);
-    serve(calls, CHANGE, RefServices::change);
-  }
-
-  private static void serve(
-      PartitionCalls calls,
-      String service,
-      Function<RefServices<?, ?, ?>, CompletionStage<Consumer<BinaryWriter>>> method) {
+  private <B, R> Service<Request<B>, R> serve(
+      String name,
+      Delivery delivery,
+      Function<TypeWire<C, E, S>, Wire<B>> body,
+      Function<TypeWire<C, E, S>, Wire<R>> response,
+      BiFunction<EntityRef<C, E, S>, B, CompletionStage<R>> handler) {
+    Function<TypeWire<C, E, S>, Wire<Request<B>>> afterType =
+        type ->
+            generic(
+                Request.class,
+                Wire.constant(type.type().name()).at("type"),
+                body.apply(type).at("body"));
+    Wire<Request<B>> requests = STRING.<Request<B>>selecting(Request::type, calls.perType(afterType));
+    Function<String, Wire<R>> responses = calls.perType(response);
+    Service<Request<B>, R> service =
+        PartitionCalls.dependent(name, delivery, requests, it -> responses.apply(it.type()));
     calls.serve(
         service,
-        (host, in) -> method.apply(new RefServices<>(host, calls.wire(in.readString()), in)));
+        (host, it) ->
+            handler.apply(host.get(calls.<C, E, S>wire(it.type()).type(), it.id()), it.body()));
+    return service;
   }
 
-  private CompletionStage<Consumer<BinaryWriter>> run() {
-    return written(ref.run(wire.commands().read(in), OPTIONS.read(in)), new AtomicReference<>());
+  private Wire<Attempt<S>> attempts(TypeWire<C, E, S> type) {
+    return new Wire<Attempt<S>>(
+        (out, it) -> {
+          out.writeByte(it.outcome());
+          type.answers().write(it.outcome() == LATE ? out.writeString(it.message()) : out, it.answer());
+        },
+        in -> {
+          int outcome = in.readByte();
+          String message = outcome == LATE ? in.readString() : "";
+          return new Attempt<>(outcome, message, type.answers().read(in));
+        });
   }
 
-  private CompletionStage<Consumer<BinaryWriter>> runIf() {
-    EntityVersion expected = EntityVersion.WIRE.readNullable(in);
+  private CompletionStage<Attempt<S>> runIfExpected(EntityRef<C, E, S> ref, RunIf<C> request) {
     AtomicReference<EntityAnswer<S>> unexpected = new AtomicReference<>();
     Predicate<EntityAnswer<S>> isExpected =
         present -> {
-          boolean holds = EntityVersion.of(present).equals(expected);
+          boolean holds = EntityVersion.of(present).equals(request.expected());
           unexpected.set(holds ? null : present);
           return holds;
         };
-    return written(ref.runIf(isExpected, wire.commands().read(in), OPTIONS.read(in)), unexpected);
-  }
-
-  private CompletionStage<Consumer<BinaryWriter>> decide() {
-    return written(
-        ref.decide(DOT.read(in), wire.choices().read(in), OPTIONS.read(in)),
-        new AtomicReference<>());
+    return written(ref.runIf(isExpected, request.command(), request.options()), unexpected);
   }
 
   @SuppressWarnings("unchecked") // the failure is that of a command to this type
-  private CompletionStage<Consumer<BinaryWriter>> written(
+  private CompletionStage<Attempt<S>> written(
       CompletionStage<EntityAnswer<S>> write, AtomicReference<EntityAnswer<S>> unexpected) {
     return write.handle(
         (answer, error) -> {
           if (error == null) {
-            return out -> wire.write(out.writeByte(WRITTEN), answer);
+            return new Attempt<>(WRITTEN, "", answer);
           }
           Throwable cause = Failures.cause(error);
           EntityAnswer<S> present = unexpected.get();
           if (cause instanceof PreconditionFailedException && present != null) {
-            return out -> wire.write(out.writeByte(UNEXPECTED), present);
+            return new Attempt<>(UNEXPECTED, "", present);
           }
           if (cause instanceof WriteLevelNotReachedException late) {
             String message = String.valueOf(late.getMessage());
-            return out ->
-                wire.write(
-                    out.writeByte(LATE).writeString(message), (EntityAnswer<S>) late.answer());
+            return new Attempt<>(LATE, message, (EntityAnswer<S>) late.answer());
           }
           throw new CompletionException(cause);
         });
   }
 
-  private CompletionStage<Consumer<BinaryWriter>> get() {
-    return ref.get(Wire.READ_LEVEL.read(in), DURATION.readNullable(in))
-        .thenApply(wire.answers()::writing);
-  }
-
-  private CompletionStage<Consumer<BinaryWriter>> history() {
-    return ref.history(INT.read(in), INT.read(in), in.readZigZag())
-        .thenApply(wire.histories()::writing);
-  }
-
-  private CompletionStage<Consumer<BinaryWriter>> eventFinal() {
-    return ref.awaitFinal(DOT.read(in), DURATION.read(in))
-        .thenApply(wire.outcomes().optional()::writing);
-  }
-
-  private CompletionStage<Consumer<BinaryWriter>> versionFinal() {
-    return ref.awaitFinal(VECTOR.read(in), DURATION.read(in)).thenApply(wire.answers()::writing);
-  }
-
-  private CompletionStage<Consumer<BinaryWriter>> conflicts() {
-    return ref.conflicts().thenApply(wire.conflicts().list()::writing);
-  }
-
   /** Responds with the first state that is newer than the caller's, or with none after a while. */
-  private CompletionStage<Consumer<BinaryWriter>> change() {
-    EntityVersion known = EntityVersion.WIRE.read(in);
+  private CompletionStage<Optional<EntityAnswer<S>>> changeAfter(
+      EntityRef<C, E, S> ref, EntityVersion known) {
     CompletableFuture<Optional<EntityAnswer<S>>> news = new CompletableFuture<>();
     news.completeOnTimeout(Optional.empty(), PartitionCalls.POLL.toMillis(), TimeUnit.MILLISECONDS);
     ref.changes()
@@ -174,7 +247,6 @@ final class RefServices<C, E, S> {
               }
             });
     // A read says why the subscription ended, in the terms of the API.
-    return news.exceptionallyCompose(error -> ref.get().thenApply(Optional::of))
-        .thenApply(wire.answers().optional()::writing);
+    return news.exceptionallyCompose(error -> ref.get().thenApply(Optional::of));
   }
 }

@@ -1,13 +1,18 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.entity.Feed;
+import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.remote.Subscription.Timing;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.Scheduler;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.apache.pekko.Done;
@@ -21,6 +26,27 @@ import org.jspecify.annotations.Nullable;
 final class RegionChanges {
   /** Bounds the polls that outlast their subscribers, which no caller's quota counts. */
   private static final int MOST_ABANDONED = 5_000;
+
+  private static final Timing NO_PAUSE = new Timing(Duration.ZERO, Duration.ZERO, null);
+
+  /** Sends the next poll from the thread of the last response, without the timer's hand-off. */
+  private static final Scheduler AT_ONCE =
+      new Scheduler() {
+        @Override
+        public long nanoTime() {
+          return System.nanoTime();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+          task.run();
+        }
+
+        @Override
+        public void later(Duration none, Runnable task) {
+          task.run();
+        }
+      };
 
   private final Executor executor;
 
@@ -75,7 +101,7 @@ final class RegionChanges {
     }
     feed.ended().whenComplete((done, error) -> leave(watch, feed));
     if (watch == created) {
-      watch.poll(present);
+      watch.subscription.start();
     }
   }
 
@@ -93,7 +119,8 @@ final class RegionChanges {
   }
 
   /** The subscribers to one entity. It stays until its poll returns, even without any. */
-  private final class Watch<S> {
+  private final class Watch<S> implements Subscription.Subscriber {
+    private final Subscription subscription = new Subscription(this, NO_PAUSE, AT_ONCE);
     private final RegionRef<?, ?, S> ref;
     private final Set<Feed<S>> feeds = new HashSet<>();
     private EntityAnswer<S> latest;
@@ -110,32 +137,41 @@ final class RegionChanges {
       }
     }
 
-    void poll(EntityAnswer<S> known) {
-      PartitionCalls.attempt(() -> ref.changeAfter(EntityVersion.of(known)))
-          .whenComplete(this::polled);
+    @Override
+    public CompletionStage<?> poll() {
+      EntityVersion known;
+      synchronized (RegionChanges.this) {
+        known = EntityVersion.of(latest);
+      }
+      return ref.changeAfter(known).thenAccept(this::polled);
     }
 
-    private void polled(Optional<EntityAnswer<S>> news, @Nullable Throwable error) {
-      EntityAnswer<S> known;
+    private void polled(Optional<EntityAnswer<S>> news) {
       synchronized (RegionChanges.this) {
-        if (error != null || feeds.isEmpty()) {
-          end(error);
-          return;
+        if (feeds.isEmpty()) {
+          end(null);
+        } else {
+          news.ifPresent(this::advance);
         }
-        news.ifPresent(this::advance);
-        known = latest;
       }
-      poll(known);
+    }
+
+    @Override
+    public void failed(Throwable cause, boolean isPastDeadline) {
+      synchronized (RegionChanges.this) {
+        end(cause);
+      }
     }
 
     void end(@Nullable Throwable error) {
+      subscription.close();
       watches.remove(ref.key(), this);
       abandoned.remove(this);
       for (Feed<S> feed : List.copyOf(feeds)) {
         if (error == null) {
           feed.ended().complete(Done.getInstance());
         } else {
-          feed.ended().completeExceptionally(Failures.cause(error));
+          feed.ended().completeExceptionally(error);
         }
       }
     }

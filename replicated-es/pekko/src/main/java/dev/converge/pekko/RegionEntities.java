@@ -2,6 +2,7 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,7 @@ final class RegionEntities implements EntityPlacement {
   private final RoutedEntities here;
   private final List<PartitionRoute> routes;
   private final List<PartitionView> views;
+  private final RefServices<?, ?, ?> refServices;
   private final RegionChanges changes;
   private final ReplicaId self;
   private final NodeClock clock;
@@ -32,6 +34,7 @@ final class RegionEntities implements EntityPlacement {
    * @throws IllegalArgumentException if the commands or states of a type cannot travel
    */
   RegionEntities(
+      Region region,
       Partitions partitions,
       Map<String, EntityType<?, ?, ?>> types,
       Duration askTimeout,
@@ -39,19 +42,22 @@ final class RegionEntities implements EntityPlacement {
       Executor executor) {
     int count = partitions.layout().count();
     ReplicaNames names = new ReplicaNames(List.of(), count);
-    PartitionCalls calls = new PartitionCalls(partitions, types, askTimeout, names, executor);
+    PartitionCalls calls = new PartitionCalls(region, partitions, types, askTimeout, names, executor);
     this.partitions = partitions;
-    this.here =
-        RoutedEntities.over(
-            partitions, FinalFeed.ofRegion(calls), RoutedEntities.REOPENING_LIMIT, names);
+    this.here = RoutedEntities.ofWorker(partitions, FinalFeed.ofRegion(calls), names);
     this.routes = IntStream.range(0, count).mapToObj(n -> new PartitionRoute(calls, n)).toList();
     this.views = routes.stream().<PartitionView>map(RegionView::new).toList();
     this.changes = new RegionChanges(executor);
-    this.self = ReplicaId.of(calls.region().name());
+    this.self = ReplicaId.of(region.name());
     this.clock = new NodeClock(wallMillis);
-    RefServices.serve(calls);
+    this.refServices = new RefServices<>(calls);
     RegionView.serve(calls);
     RegionHooks.serve(calls);
+  }
+
+  @SuppressWarnings("unchecked") // each request selects the formats of its own type
+  <C, E, S> RefServices<C, E, S> refServices() {
+    return (RefServices<C, E, S>) refServices;
   }
 
   RegionChanges changes() {

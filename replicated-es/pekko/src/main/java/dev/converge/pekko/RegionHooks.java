@@ -1,88 +1,89 @@
 package dev.converge.pekko;
 
+import static dev.converge.pekko.PartitionCalls.service;
+import static dev.converge.pekko.region.Region.Delivery.ONCE;
+import static dev.converge.pekko.region.Region.Delivery.REPEATABLE;
 import static dev.converge.pekko.remote.Wire.BOOLEAN;
+import static dev.converge.pekko.remote.Wire.BYTES;
+import static dev.converge.pekko.remote.Wire.DOT;
 import static dev.converge.pekko.remote.Wire.LONG;
+import static dev.converge.pekko.remote.Wire.NATURAL;
 import static dev.converge.pekko.remote.Wire.STRING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.pekko.FinalHooks.Failure;
-import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
 /** The hooks of a partition of a region, and the services with which its host responds. */
 record RegionHooks(PartitionCalls calls, int number, List<String> selection)
     implements PartitionView.Hooks {
-  private static final String NAMES = "hook-names/1";
-  private static final String WAITING = "hook-waiting/1";
-  private static final String FAILURES = "hook-failures/1";
-  private static final String RETRY = "hook-retry/1";
-  private static final String SKIP = "hook-skip/1";
+  private record Retry(List<String> selection, String key) {}
+
+  private record Skip(List<String> selection, String key, boolean all) {}
 
   private static final Wire<List<String>> STRINGS = STRING.list();
 
-  private static final Wire<List<Failure>> FAILING =
-      new Wire<Failure>(
-              (out, it) -> {
-                Wire.DOT.writeNullable(out.writeString(it.entity().toString()), it.event());
-                out.writeVarint(it.waiting()).writeZigZag(it.since().toEpochMilli());
-                out.writeBytes(it.error().getBytes(UTF_8));
-              },
-              in ->
-                  new Failure(
-                      EntityKey.of(in.readString()),
-                      Wire.DOT.readNullable(in),
-                      in.readNatural(),
-                      Instant.ofEpochMilli(in.readZigZag()),
-                      new String(in.readBytes(), UTF_8)))
-          .list();
+  /** The components of the record define this format. An error can quote malformed input. */
+  private static final Wire<Failure> FAILURE =
+      Wire.of(
+          Failure.class,
+          STRING.<EntityKey>as(EntityKey::of, EntityKey::toString).at("entity"),
+          DOT.nullableAt("event"),
+          NATURAL.at("waiting"),
+          LONG.<Instant>as(Instant::ofEpochMilli, Instant::toEpochMilli).at("since"),
+          BYTES.<String>as(it -> new String(it, UTF_8), it -> it.getBytes(UTF_8)).at("error"));
+
+  private static final Service<List<String>, List<String>> NAMES =
+      service("hook-names/1", REPEATABLE, STRINGS, STRINGS);
+  private static final Service<List<String>, Long> WAITING =
+      service("hook-waiting/1", REPEATABLE, STRINGS, LONG);
+  private static final Service<List<String>, List<Failure>> FAILURES =
+      service("hook-failures/1", REPEATABLE, STRINGS, FAILURE.list());
+  private static final Service<Retry, Boolean> RETRY =
+      service("hook-retry/1", REPEATABLE, Wire.of(Retry.class), BOOLEAN);
+
+  /** Runs at most once: a repetition would skip the entity's next event as well. */
+  private static final Service<Skip, Long> SKIP =
+      service("hook-skip/1", ONCE, Wire.of(Skip.class), LONG);
 
   static void serve(PartitionCalls calls) {
-    calls.serve(NAMES, (host, in) -> hooks(host, in).names().thenApply(STRINGS::writing));
-    calls.serve(WAITING, (host, in) -> hooks(host, in).waiting().thenApply(LONG::writing));
-    calls.serve(FAILURES, (host, in) -> hooks(host, in).failures().thenApply(FAILING::writing));
-    calls.serve(
-        RETRY, (host, in) -> hooks(host, in).retry(in.readString()).thenApply(BOOLEAN::writing));
-    calls.serve(
-        SKIP,
-        (host, in) ->
-            hooks(host, in).skip(in.readString(), in.readBoolean()).thenApply(LONG::writing));
+    calls.serve(NAMES, (host, selection) -> hooks(host, selection).names());
+    calls.serve(WAITING, (host, selection) -> hooks(host, selection).waiting());
+    calls.serve(FAILURES, (host, selection) -> hooks(host, selection).failures());
+    calls.serve(RETRY, (host, it) -> hooks(host, it.selection()).retry(it.key()));
+    calls.serve(SKIP, (host, it) -> hooks(host, it.selection()).skip(it.key(), it.all()));
   }
 
-  private static PartitionView.Hooks hooks(PartitionEntities host, BinaryReader in) {
-    return new LocalView(host).hooks(STRINGS.read(in));
+  private static PartitionView.Hooks hooks(PartitionEntities host, List<String> selection) {
+    return new LocalView(host).hooks(selection);
   }
 
   @Override
   public CompletionStage<List<String>> names() {
-    return calls.ask(number, NAMES, STRINGS.writing(selection), STRINGS);
+    return calls.call(number, NAMES, selection);
   }
 
   @Override
   public CompletionStage<Long> waiting() {
-    return calls.ask(number, WAITING, STRINGS.writing(selection), LONG);
+    return calls.call(number, WAITING, selection);
   }
 
   @Override
   public CompletionStage<List<Failure>> failures() {
-    return calls.ask(number, FAILURES, STRINGS.writing(selection), FAILING);
+    return calls.call(number, FAILURES, selection);
   }
 
   @Override
   public CompletionStage<Boolean> retry(String key) {
-    return calls.ask(number, RETRY, out -> STRINGS.write(out, selection).writeString(key), BOOLEAN);
+    return calls.call(number, RETRY, new Retry(selection, key));
   }
 
-  /** Runs at most once: a repetition would skip the entity's next event as well. */
   @Override
   public CompletionStage<Long> skip(String key, boolean all) {
-    Consumer<BinaryWriter> request =
-        out -> STRINGS.write(out, selection).writeString(key).writeBoolean(all);
-    return calls.call(number, SKIP, Delivery.ONCE, null, request, LONG::read);
+    return calls.call(number, SKIP, new Skip(selection, key, all));
   }
 }

@@ -1,20 +1,23 @@
 package dev.converge.pekko;
 
-import static dev.converge.pekko.remote.Wire.DOT;
-import static dev.converge.pekko.remote.Wire.DURATION;
-import static dev.converge.pekko.remote.Wire.OPTIONS;
-
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
+import dev.converge.pekko.RefServices.Attempt;
+import dev.converge.pekko.RefServices.Decide;
+import dev.converge.pekko.RefServices.EventFinal;
+import dev.converge.pekko.RefServices.Get;
+import dev.converge.pekko.RefServices.History;
+import dev.converge.pekko.RefServices.Request;
+import dev.converge.pekko.RefServices.Run;
+import dev.converge.pekko.RefServices.RunIf;
+import dev.converge.pekko.RefServices.VersionFinal;
 import dev.converge.pekko.entity.CommandGuard;
 import dev.converge.pekko.entity.Guardable;
 import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.remote.TypeWire;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,8 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,18 +34,15 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
   private final RegionEntities all;
   private final PartitionRoute route;
   private final EntityType<C, E, S> type;
-  private final TypeWire<C, E, S> wire;
+  private final RefServices<C, E, S> services;
   private final String id;
   private final String key;
-
-  /** The response to a write; without {@code isWritten}, the state that was not expected. */
-  private record Attempt<S>(boolean isWritten, EntityAnswer<S> answer) {}
 
   RegionRef(RegionEntities all, PartitionRoute route, EntityType<C, E, S> type, String id) {
     this.all = all;
     this.route = route;
     this.type = type;
-    this.wire = route.calls().wire(type);
+    this.services = all.refServices();
     this.id = id;
     this.key = type.key(id);
   }
@@ -64,43 +62,32 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
     return Guardable.guard(all.hostedHere().get(type, id), guards);
   }
 
-  private <T> CompletionStage<T> call(
-      String service,
-      Delivery delivery,
-      @Nullable Duration limit,
-      Consumer<BinaryWriter> request,
-      Function<BinaryReader, T> response) {
-    Consumer<BinaryWriter> entity = out -> out.writeString(type.name()).writeString(id);
-    return route
-        .calls()
-        .call(route.number(), service, delivery, limit, entity.andThen(request), response);
+  private <B, R> CompletionStage<R> call(
+      Service<Request<B>, R> service, @Nullable Duration limit, B body) {
+    return route.calls().call(route.number(), service, limit, new Request<>(type.name(), id, body));
   }
 
-  private CompletionStage<Attempt<S>> write(
-      String service, Consumer<BinaryWriter> request, RunOptions options) {
-    Delivery delivery = options.request() == null ? Delivery.ONCE : Delivery.REPEATABLE;
-    return call(
-        service, delivery, options.limit(), request.andThen(OPTIONS.writing(options)), this::read);
+  /** A write with a request id is idempotent, so it may be sent again. */
+  private <B> CompletionStage<Attempt<S>> write(
+      Service<Request<B>, Attempt<S>> service, B body, RunOptions options) {
+    Service<Request<B>, Attempt<S>> chosen =
+        options.request() == null ? service : service.withDelivery(Delivery.REPEATABLE);
+    return call(chosen, options.limit(), body).thenApply(this::received);
   }
 
-  private Attempt<S> read(BinaryReader in) {
-    int outcome = in.readByte();
-    String late = outcome == RefServices.LATE ? in.readString() : null;
-    EntityAnswer<S> answer = wire.readAnswer(in);
-    all.observe(answer.time());
-    if (late != null) {
-      throw new WriteLevelNotReachedException(late, answer);
+  private Attempt<S> received(Attempt<S> attempt) {
+    all.observe(attempt.answer().time());
+    if (attempt.outcome() == RefServices.LATE) {
+      throw new WriteLevelNotReachedException(attempt.message(), attempt.answer());
     }
-    return new Attempt<>(outcome == RefServices.WRITTEN, answer);
+    return attempt;
   }
 
   @Override
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
     return route.write(
         here -> here.get(type, id).run(command, options),
-        () ->
-            write(RefServices.RUN, wire.commands().writing(command), options)
-                .thenApply(Attempt::answer));
+        () -> write(services.run, new Run<>(command, options), options).thenApply(Attempt::answer));
   }
 
   /**
@@ -143,9 +130,7 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
     }
 
     void attempt(@Nullable EntityVersion expected) {
-      Consumer<BinaryWriter> request =
-          out -> wire.commands().write(EntityVersion.WIRE.writeNullable(out, expected), command);
-      write(RefServices.RUN_IF, request, options)
+      write(services.runIf, new RunIf<>(expected, command, options), options)
           .thenAccept(attempt -> next(attempt, expected == null))
           .whenComplete(
               (done, error) -> {
@@ -156,7 +141,7 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
     }
 
     private void next(Attempt<S> attempt, boolean isFirst) {
-      if (attempt.isWritten()) {
+      if (attempt.outcome() == RefServices.WRITTEN) {
         result.complete(attempt.answer());
       } else if (!condition.test(attempt.answer())) {
         throw new PreconditionFailedException(type.name(), id);
@@ -174,19 +159,17 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
   @Override
   public CompletionStage<EntityAnswer<S>> decide(
       Dot conflict, Choice<C> choice, RunOptions options) {
-    Consumer<BinaryWriter> request = DOT.writing(conflict).andThen(wire.choices().writing(choice));
+    Decide<C> request = new Decide<>(conflict, choice, options);
     return route.write(
         here -> here.get(type, id).decide(conflict, choice, options),
-        () -> write(RefServices.DECIDE, request, options).thenApply(Attempt::answer));
+        () -> write(services.decide, request, options).thenApply(Attempt::answer));
   }
 
   @Override
   public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
-    Consumer<BinaryWriter> request =
-        out -> DURATION.writeNullable(Wire.READ_LEVEL.write(out, level), limit);
     return route.read(
         here -> here.get(type, id).get(level, limit),
-        () -> call(RefServices.GET, Delivery.REPEATABLE, limit, request, wire::readAnswer));
+        () -> call(services.get, limit, new Get(level, limit)));
   }
 
   @Override
@@ -199,36 +182,30 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
     if (from < 0 || limit < 1) {
       throw new IllegalArgumentException("from must be at least 0 and limit at least 1");
     }
-    Consumer<BinaryWriter> page =
-        out -> out.writeZigZag(from).writeZigZag(limit).writeZigZag(maxBytes);
     return route.read(
         here -> here.get(type, id).history(from, limit, maxBytes),
-        () -> call(RefServices.HISTORY, Delivery.REPEATABLE, null, page, wire.histories()::read));
+        () -> call(services.history, null, new History(from, limit, maxBytes)));
   }
 
   @Override
   public CompletionStage<Optional<Folded<E>>> awaitFinal(Dot event, Duration limit) {
-    Consumer<BinaryWriter> request = DOT.writing(event).andThen(DURATION.writing(limit));
-    Wire<Optional<Folded<E>>> outcome = wire.outcomes().optional();
     return route.read(
         here -> here.get(type, id).awaitFinal(event, limit),
-        () -> call(RefServices.EVENT_FINAL, Delivery.POLL, limit, request, outcome::read));
+        () -> call(services.eventFinal, limit, new EventFinal(event, limit)));
   }
 
   @Override
   public CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit) {
-    Consumer<BinaryWriter> request = Wire.VECTOR.writing(version).andThen(DURATION.writing(limit));
     return route.read(
         here -> here.get(type, id).awaitFinal(version, limit),
-        () -> call(RefServices.VERSION_FINAL, Delivery.POLL, limit, request, wire::readAnswer));
+        () -> call(services.versionFinal, limit, new VersionFinal(version, limit)));
   }
 
   @Override
   public CompletionStage<List<OpenConflict<E>>> conflicts() {
-    Wire<List<OpenConflict<E>>> conflicts = wire.conflicts().list();
     return route.read(
         here -> here.get(type, id).conflicts(),
-        () -> call(RefServices.CONFLICTS, Delivery.REPEATABLE, null, out -> {}, conflicts::read));
+        () -> call(services.conflicts, null, Empty.VALUE));
   }
 
   @Override
@@ -239,11 +216,6 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
 
   /** Waits at the host, wherever it moves, for a newer state; empty if there is none yet. */
   CompletionStage<Optional<EntityAnswer<S>>> changeAfter(EntityVersion known) {
-    return call(
-        RefServices.CHANGE,
-        Delivery.POLL,
-        PartitionCalls.POLL.plus(RoutedEntities.REOPENING_LIMIT),
-        EntityVersion.WIRE.writing(known),
-        wire.answers().optional()::read);
+    return call(services.change, PartitionCalls.POLL.plus(RoutedEntities.REOPENING_LIMIT), known);
   }
 }

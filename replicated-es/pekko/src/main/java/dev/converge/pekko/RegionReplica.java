@@ -1,12 +1,5 @@
 package dev.converge.pekko;
 
-import static dev.converge.pekko.FeedWire.CURSOR;
-import static dev.converge.pekko.remote.Wire.INT;
-import static dev.converge.pekko.remote.Wire.REPLICA;
-import static dev.converge.pekko.remote.Wire.STRING;
-import static dev.converge.pekko.remote.Wire.TIME;
-
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -14,15 +7,26 @@ import dev.converge.pekko.FeedPageBuilder.Gone;
 import dev.converge.pekko.FeedPageBuilder.Known;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.FeedPageBuilder.NotHosted;
+import dev.converge.pekko.FeedServices.Events;
+import dev.converge.pekko.FeedServices.KeyRange;
+import dev.converge.pekko.FeedServices.Page;
+import dev.converge.pekko.FeedServices.Request;
+import dev.converge.pekko.FeedServices.Response;
+import dev.converge.pekko.FeedServices.Rows;
+import dev.converge.pekko.FeedServices.Slice;
+import dev.converge.pekko.FeedServices.StateAt;
 import dev.converge.pekko.FeedWire.Status;
 import dev.converge.pekko.entity.FinalStates;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.pekko.feed.FeedSlice;
 import dev.converge.pekko.feed.FinalRows;
-import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.remote.Subscription.Timing;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +34,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * A partition of a region as a worker's feed reads it; see {@link FeedServices}. It remembers the
@@ -40,18 +43,20 @@ final class RegionReplica implements FeedReplica, FeedPartition {
   /** Limits the polls of a busy partition, whose status changes all the time. */
   private static final Duration POLL_PAUSE = Duration.ofMillis(50);
 
-  private static final Wire<Boolean> NOTHING = new Wire<>((out, none) -> {}, in -> true);
-
   private final PartitionCalls calls;
   private final int number;
   private final Executor blocking;
   private final Runnable changed;
+  private final Service<Request<Events>, Response<Optional<Known>>> lookUps;
+  private final Service<Request<StateAt>, Response<FinalStates.Result>> states;
+  private final Subscription progress =
+      new Subscription(
+          new Progress(), new Timing(POLL_PAUSE, POLL_PAUSE, null), Scheduler.on(Runnable::run));
 
   // Guarded by this.
   private Status status = Status.UNKNOWN;
   private CompletableFuture<Void> moved = new CompletableFuture<>();
   private boolean isMissing;
-  private boolean isPolling;
   private int readers;
 
   /** Creates the replica; {@code changed} runs when its status has changed or a poll has failed. */
@@ -60,36 +65,30 @@ final class RegionReplica implements FeedReplica, FeedPartition {
     this.number = number;
     this.blocking = blocking;
     this.changed = changed;
+    this.lookUps = FeedServices.lookUps(calls);
+    this.states = FeedServices.states(calls);
   }
 
-  private <T> CompletionStage<T> call(
-      String service,
-      Delivery delivery,
-      HybridTimestamp needed,
-      Consumer<BinaryWriter> request,
-      Wire<T> response) {
-    Duration limit =
-        delivery == Delivery.POLL ? PartitionCalls.POLL.plus(RoutedEntities.REOPENING_LIMIT) : null;
-    return calls.call(
-        number,
-        service,
-        delivery,
-        limit,
-        TIME.writing(needed).andThen(request),
-        in -> {
-          learn(FeedWire.STATUS.read(in), false);
-          return response.read(in);
-        });
+  private <Q, R> CompletionStage<R> call(
+      Service<Request<Q>, Response<R>> service, HybridTimestamp needed, Q body) {
+    boolean isPoll = service.delivery() == Delivery.POLL;
+    Duration limit = isPoll ? PartitionCalls.POLL.plus(RoutedEntities.REOPENING_LIMIT) : null;
+    return calls
+        .call(number, service, limit, new Request<>(needed, body))
+        .thenApply(
+            response -> {
+              learn(response.status(), false);
+              return response.body();
+            });
   }
 
-  private <T> CompletionStage<T> ask(String service, Wire<T> response) {
-    return call(service, Delivery.REPEATABLE, HybridTimestamp.ZERO, out -> {}, response);
+  private <R> CompletionStage<R> ask(Service<Request<Empty>, Response<R>> service) {
+    return call(service, HybridTimestamp.ZERO, Empty.VALUE);
   }
 
   /** Reads at a host that has all that any earlier response has reported as final. */
-  private <T> CompletionStage<T> read(
-      String service, Consumer<BinaryWriter> request, Wire<T> response) {
-    return call(service, Delivery.REPEATABLE, finalTime(), request, response);
+  private <Q, R> CompletionStage<R> read(Service<Request<Q>, Response<R>> service, Q body) {
+    return call(service, finalTime(), body);
   }
 
   private void learn(Status reported, boolean hasFailed) {
@@ -113,8 +112,8 @@ final class RegionReplica implements FeedReplica, FeedPartition {
   }
 
   /** Fetches the present status. */
-  CompletionStage<Boolean> refresh() {
-    return ask(FeedServices.STATUS, NOTHING);
+  CompletionStage<Empty> refresh() {
+    return ask(FeedServices.STATUS);
   }
 
   /** Keeps the status current until a reader's wait ends. */
@@ -123,36 +122,34 @@ final class RegionReplica implements FeedReplica, FeedPartition {
       readers++;
     }
     wait.whenComplete((done, error) -> leave());
-    poll(false);
+    progress.start();
   }
 
   private synchronized void leave() {
     readers--;
   }
 
-  private void poll(boolean isNext) {
-    Status known;
-    synchronized (this) {
-      if (isPolling && !isNext) {
-        return;
-      }
-      isPolling = readers > 0;
-      if (!isPolling) {
-        return;
-      }
-      known = status;
+  private synchronized Status status() {
+    return status;
+  }
+
+  private final class Progress implements Subscription.Subscriber {
+    @Override
+    public CompletionStage<?> poll() {
+      return call(FeedServices.PROGRESS, HybridTimestamp.ZERO, status());
     }
-    Consumer<BinaryWriter> request = FeedWire.STATUS.writing(known);
-    PartitionCalls.attempt(
-            () ->
-                call(FeedServices.PROGRESS, Delivery.POLL, HybridTimestamp.ZERO, request, NOTHING))
-        .whenComplete(
-            (done, error) -> {
-              MergedFeed.later(POLL_PAUSE, () -> poll(true));
-              if (error != null) {
-                learn(Status.UNKNOWN, true); // waiting readers must read again to learn why
-              }
-            });
+
+    @Override
+    public boolean isInterested() {
+      synchronized (RegionReplica.this) {
+        return readers > 0;
+      }
+    }
+
+    @Override
+    public void failed(Throwable cause, boolean isPastDeadline) {
+      learn(Status.UNKNOWN, true); // waiting readers must read again to learn why
+    }
   }
 
   /** Completes when the final time has changed, or the partition cannot be reached. */
@@ -185,48 +182,42 @@ final class RegionReplica implements FeedReplica, FeedPartition {
 
   @Override
   public void requestFinality(HybridTimestamp time) {
-    call(FeedServices.FINALITY, Delivery.ONCE, HybridTimestamp.ZERO, TIME.writing(time), NOTHING);
+    call(FeedServices.FINALITY, HybridTimestamp.ZERO, time);
   }
 
   @Override
   public CompletionStage<List<ReplicaId>> heldBackBy() {
-    return ask(FeedServices.HELD_BACK, REPLICA.list());
+    return ask(FeedServices.HELD_BACK);
   }
 
   @Override
   public CompletionStage<List<ReplicaId>> unreachable() {
-    return ask(FeedServices.UNREACHABLE, REPLICA.list());
+    return ask(FeedServices.UNREACHABLE);
   }
 
   @Override
   public CompletionStage<List<String>> differingTypes() {
-    return ask(FeedServices.TYPES, STRING.list());
+    return ask(FeedServices.TYPES);
   }
 
   /** Reads a page of this partition's own feed. */
   CompletionStage<FinalRows.Page> page(FeedCursor from, int limit) {
-    return read(FeedServices.PAGE, CURSOR.writing(from).andThen(INT.writing(limit)), FeedWire.PAGE);
+    return read(FeedServices.PAGE, new Page(from, limit));
   }
 
   /** Returns the end of this partition's own feed; see {@link FeedSource#countedEnd}. */
   CompletionStage<FeedCursor> end(boolean isCounted) {
-    return read(FeedServices.END, Wire.BOOLEAN.writing(isCounted), CURSOR);
+    return read(FeedServices.END, isCounted);
   }
 
   /** See {@link FeedSlice#of}. */
   CompletionStage<FeedSlice> slice(FeedCursor from, HybridTimestamp finalTime, int limit) {
-    return read(
-        FeedServices.SLICE,
-        out -> INT.write(TIME.write(CURSOR.write(out, from), finalTime), limit),
-        FeedWire.SLICE);
+    return read(FeedServices.SLICE, new Slice(from, finalTime, limit));
   }
 
   /** See {@link FeedSlice#rows}. */
   CompletionStage<List<Optional<LogRow>>> rows(List<FeedPlace> places, long maxBytes) {
-    return read(
-        FeedServices.ROWS,
-        out -> FeedWire.PLACE.list().write(out, places).writeVarint(maxBytes),
-        FeedWire.ROW.optional().list());
+    return read(FeedServices.ROWS, new Rows(places, maxBytes));
   }
 
   @Override
@@ -237,10 +228,7 @@ final class RegionReplica implements FeedReplica, FeedPartition {
   @Override
   public CompletionStage<Lookup> lookUp(
       String type, String key, List<Dot> events, boolean needsStates) {
-    Wire<Optional<Known>> known = FeedWire.known(calls.wire(type)).optional();
-    Consumer<BinaryWriter> request =
-        out -> Wire.DOT.list().write(out.writeString(key), events).writeBoolean(needsStates);
-    return read(FeedServices.LOOKUP, request, known)
+    return read(lookUps, new Events(key, events, needsStates))
         .thenApply(found -> found.isPresent() ? found.get() : new Gone());
   }
 
@@ -248,23 +236,19 @@ final class RegionReplica implements FeedReplica, FeedPartition {
   @Override
   public CompletionStage<Lookup> unlessErased(String key, Lookup found) {
     return found instanceof NotHosted
-        ? read(FeedServices.IS_ERASED, STRING.writing(key), Wire.BOOLEAN)
+        ? read(FeedServices.IS_ERASED, key)
             .thenApply(isErased -> isErased ? new Gone() : found)
         : CompletableFuture.completedFuture(found);
   }
 
   @Override
   public List<String> keys(String prefix, String after, int limit) {
-    Consumer<BinaryWriter> request =
-        out -> INT.write(out.writeString(prefix).writeString(after), limit);
-    return PartitionView.await(read(FeedServices.KEYS, request, STRING.list()));
+    return PartitionView.await(read(FeedServices.KEYS, new KeyRange(prefix, after, limit)));
   }
 
   @Override
   public FinalStates.Result stateAt(String key, HybridTimestamp time) {
-    Wire<FinalStates.Result> state = FeedWire.state(() -> calls.wire(Keys.typeOf(key)));
-    return PartitionView.await(
-        read(FeedServices.STATE, out -> TIME.write(out.writeString(key), time), state));
+    return PartitionView.await(read(states, new StateAt(key, time)));
   }
 
   @Override

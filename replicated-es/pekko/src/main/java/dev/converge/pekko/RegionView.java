@@ -1,69 +1,71 @@
 package dev.converge.pekko;
 
+import static dev.converge.pekko.PartitionCalls.service;
+import static dev.converge.pekko.region.Region.Delivery.ONCE;
+import static dev.converge.pekko.region.Region.Delivery.POLL;
+import static dev.converge.pekko.region.Region.Delivery.REPEATABLE;
 import static dev.converge.pekko.remote.Wire.BOOLEAN;
-import static dev.converge.pekko.remote.Wire.DURATION;
+import static dev.converge.pekko.remote.Wire.EMPTY;
 import static dev.converge.pekko.remote.Wire.ERASURE;
-import static dev.converge.pekko.remote.Wire.INT;
+import static dev.converge.pekko.remote.Wire.NATURAL;
 import static dev.converge.pekko.remote.Wire.STRING;
 import static dev.converge.pekko.remote.Wire.TIME;
-import static dev.converge.pekko.remote.Wire.TOKEN;
 
-import dev.converge.crdt.binary.BinaryReader;
-import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.remote.TypeWire;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A partition of a region, and the services with which its host responds. Thread-safe. */
 final class RegionView implements PartitionView {
-  private static final String IDS = "entity-ids/1";
-  private static final String PEEK = "entity-peek/1";
-  private static final String ERASURE_OF = "entity-erasure/1";
-  private static final String IS_ERASED = "entity-is-erased/1";
-  private static final String CONFLICTED = "entity-conflicted/1";
-  private static final String FINAL_TIME = "entity-final-time/1";
-  private static final String SESSION = "entity-session/1";
-  private static final String ERASE = "entity-erase/1";
-  private static final String REPAIR = "entity-repair/1";
-  private static final String STATE_HASH = "entity-state-hash/1";
+  private record Target(String type, String id) {}
+
+  private record Ids(String type, String prefix, String after, int limit, boolean withErased) {}
+
+  private record Session(SessionToken token, Duration limit) {}
+
+  private record Erase(String type, String id, String reason, RunOptions options) {}
+
+  private record Repair(String type, String id, @Nullable String node) {}
+
+  private static final Wire<Target> TARGET = Wire.of(Target.class);
+
+  private static final Service<Ids, List<String>> IDS =
+      service("entity-ids/1", REPEATABLE, Wire.of(Ids.class), STRING.list());
+  private static final Service<Target, Optional<Erasure>> ERASURE_OF =
+      service("entity-erasure/1", REPEATABLE, TARGET, ERASURE.optional());
+  private static final Service<Target, Boolean> IS_ERASED =
+      service("entity-is-erased/1", REPEATABLE, TARGET, BOOLEAN);
+  private static final Service<Empty, List<String>> CONFLICTED =
+      service("entity-conflicted/1", REPEATABLE, EMPTY, STRING.list());
+  private static final Service<Empty, HybridTimestamp> FINAL_TIME =
+      service("entity-final-time/1", REPEATABLE, EMPTY, TIME);
+  private static final Service<Session, Empty> SESSION =
+      service("entity-session/1", POLL, Wire.of(Session.class), EMPTY);
+  private static final Service<Erase, Erasure> ERASE =
+      service("entity-erase/1", REPEATABLE, Wire.of(Erase.class), ERASURE);
+
+  // The components of RepairReport and StateHash define message formats.
+  private static final Service<Repair, RepairReport> REPAIR =
+      service(
+          "entity-repair/1",
+          ONCE,
+          Wire.of(Repair.class, STRING.nullableAt("node")),
+          Wire.of(RepairReport.class, NATURAL.at("checked")));
+  private static final Service<Target, Optional<StateHash>> STATE_HASH =
+      service("entity-state-hash/1", REPEATABLE, TARGET, Wire.of(StateHash.class).optional());
 
   /** A repair reads all rows of its entity, and takes no timeout. */
   private static final Duration REPAIR_LIMIT = Duration.ofMinutes(2);
-
-  private static final Wire<List<String>> STRINGS = STRING.list();
-
-  private static final Wire<RepairReport> REPORT =
-      new Wire<>(
-          (out, it) -> {
-            out.writeString(it.type()).writeString(it.id()).writeVarint(it.checked());
-            STRINGS.write(STRINGS.write(out, it.repaired()), it.lost());
-          },
-          in ->
-              new RepairReport(
-                  in.readString(),
-                  in.readString(),
-                  in.readNatural(),
-                  STRINGS.read(in),
-                  STRINGS.read(in)));
-
-  private static final Wire<Optional<StateHash>> HASH =
-      new Wire<StateHash>(
-              (out, it) ->
-                  INT.write(
-                      Wire.VECTOR.write(out, it.version()).writeBytes(it.hash()),
-                      it.codecVersion()),
-              in -> new StateHash(Wire.VECTOR.read(in), in.readBytes(), INT.read(in)))
-          .optional();
 
   private final PartitionRoute route;
   private final PartitionCalls calls;
@@ -72,7 +74,7 @@ final class RegionView implements PartitionView {
   /** The commands of a batch all wait for the same session, and share one call. */
   private volatile @Nullable Wait lastWait;
 
-  private record Wait(SessionToken token, Duration limit, CompletableFuture<Void> reached) {}
+  private record Wait(Session session, CompletableFuture<Void> reached) {}
 
   RegionView(PartitionRoute route) {
     this.route = route;
@@ -80,132 +82,112 @@ final class RegionView implements PartitionView {
     this.number = route.number();
   }
 
-  /** The host's end of a service about one entity. */
-  private interface EntityHandler {
-    CompletionStage<Consumer<BinaryWriter>> handle(
-        LocalView host, TypeWire<Object, Object, Object> wire, String id, BinaryReader in);
+  private static <S> Service<Target, Optional<S>> peeking(PartitionCalls calls) {
+    Function<Target, Wire<Optional<S>>> states =
+        it -> calls.<Object, Object, S>wire(it.type()).states().optional();
+    return PartitionCalls.dependent("entity-peek/1", REPEATABLE, TARGET, states);
   }
 
   static void serve(PartitionCalls calls) {
-    BiConsumer<String, EntityHandler> serve =
-        (service, handler) ->
-            calls.serve(
-                service,
-                (host, in) ->
-                    handler.handle(
-                        new LocalView(host), calls.wire(in.readString()), in.readString(), in));
-    serve.accept(
+    Function<String, EntityType<Object, Object, Object>> types = name -> calls.wire(name).type();
+    query(
+        calls,
         IDS,
-        (host, wire, prefix, in) ->
-            blocking(
-                host,
-                STRINGS,
-                host.ids(wire.type(), prefix, in.readString(), INT.read(in), in.readBoolean())));
-    serve.accept(
-        PEEK,
-        (host, wire, id, in) ->
-            blocking(host, wire.states().optional(), host.peek(wire.type(), id)));
-    serve.accept(
-        ERASURE_OF,
-        (host, wire, id, in) -> blocking(host, ERASURE.optional(), host.erasure(wire.type(), id)));
-    serve.accept(
-        IS_ERASED,
-        (host, wire, id, in) -> host.isErased(wire.type(), id).thenApply(BOOLEAN::writing));
-    serve.accept(
+        (host, it) ->
+            host.ids(types.apply(it.type()), it.prefix(), it.after(), it.limit(), it.withErased()));
+    Service<Target, Optional<Object>> peek = peeking(calls);
+    query(calls, peek, (host, it) -> host.peek(types.apply(it.type()), it.id()));
+    query(calls, ERASURE_OF, (host, it) -> host.erasure(types.apply(it.type()), it.id()));
+    serve(calls, IS_ERASED, (host, it) -> host.isErased(types.apply(it.type()), it.id()));
+    serve(
+        calls,
         ERASE,
-        (host, wire, id, in) ->
-            host.erase(wire.type(), id, in.readString(), Wire.OPTIONS.read(in))
-                .thenApply(ERASURE::writing));
-    serve.accept(
-        REPAIR,
-        (host, wire, id, in) ->
-            host.repair(wire.type(), id, STRING.readNullable(in)).thenApply(REPORT::writing));
-    serve.accept(
-        STATE_HASH,
-        (host, wire, id, in) -> host.stateHash(wire.type(), id).thenApply(HASH::writing));
-    calls.serve(
-        CONFLICTED, (host, in) -> new LocalView(host).conflicted().thenApply(STRINGS::writing));
-    calls.serve(FINAL_TIME, (host, in) -> new LocalView(host).finalTime().thenApply(TIME::writing));
-    calls.serve(
+        (host, it) -> host.erase(types.apply(it.type()), it.id(), it.reason(), it.options()));
+    serve(calls, REPAIR, (host, it) -> host.repair(types.apply(it.type()), it.id(), it.node()));
+    serve(calls, STATE_HASH, (host, it) -> host.stateHash(types.apply(it.type()), it.id()));
+    serve(calls, CONFLICTED, (host, none) -> host.conflicted());
+    serve(calls, FINAL_TIME, (host, none) -> host.finalTime());
+    serve(
+        calls,
         SESSION,
-        (host, in) ->
-            new LocalView(host)
-                .awaitSession(TOKEN.read(in), DURATION.read(in))
-                .thenApply(reached -> out -> {}));
+        (host, it) -> host.awaitSession(it.token(), it.limit()).thenApply(reached -> Empty.VALUE));
   }
 
-  private static <T> CompletionStage<Consumer<BinaryWriter>> blocking(
-      LocalView host, Wire<T> result, Supplier<T> query) {
-    return CompletableFuture.supplyAsync(query, host.entities().hosting().blocking())
-        .thenApply(result::writing);
+  private static <Q, R> void serve(
+      PartitionCalls calls,
+      Service<Q, R> service,
+      BiFunction<LocalView, Q, CompletionStage<R>> handler) {
+    calls.serve(service, (host, request) -> handler.apply(new LocalView(host), request));
   }
 
-  private static Consumer<BinaryWriter> entity(EntityType<?, ?, ?> type, String id) {
-    return out -> out.writeString(type.name()).writeString(id);
+  /** Registers a handler whose result blocks. */
+  private static <Q, R> void query(
+      PartitionCalls calls, Service<Q, R> service, BiFunction<LocalView, Q, Supplier<R>> handler) {
+    calls.serve(
+        service,
+        (host, request) ->
+            CompletableFuture.supplyAsync(
+                handler.apply(new LocalView(host), request), host.hosting().blocking()));
   }
 
   @Override
   public Supplier<List<String>> ids(
       EntityType<?, ?, ?> type, String prefix, String after, int limit, boolean withErased) {
-    Consumer<BinaryWriter> page =
-        out -> INT.write(out.writeString(after), limit).writeBoolean(withErased);
     return route.query(
         here -> new LocalView(here).ids(type, prefix, after, limit, withErased),
-        () -> calls.ask(number, IDS, entity(type, prefix).andThen(page), STRINGS));
+        () -> calls.call(number, IDS, new Ids(type.name(), prefix, after, limit, withErased)));
   }
 
   @Override
   public <S> Supplier<Optional<S>> peek(EntityType<?, ?, S> type, String id) {
     return route.query(
         here -> new LocalView(here).peek(type, id),
-        () -> calls.ask(number, PEEK, entity(type, id), calls.wire(type).states().optional()));
+        () -> calls.call(number, RegionView.<S>peeking(calls), new Target(type.name(), id)));
   }
 
   @Override
   public Supplier<Optional<Erasure>> erasure(EntityType<?, ?, ?> type, String id) {
     return route.query(
         here -> new LocalView(here).erasure(type, id),
-        () -> calls.ask(number, ERASURE_OF, entity(type, id), ERASURE.optional()));
+        () -> calls.call(number, ERASURE_OF, new Target(type.name(), id)));
   }
 
   @Override
   public CompletionStage<Boolean> isErased(EntityType<?, ?, ?> type, String id) {
     return route.read(
         here -> new LocalView(here).isErased(type, id),
-        () -> calls.ask(number, IS_ERASED, entity(type, id), BOOLEAN));
+        () -> calls.call(number, IS_ERASED, new Target(type.name(), id)));
   }
 
   @Override
   public CompletionStage<List<String>> conflicted() {
     return route.read(
         here -> new LocalView(here).conflicted(),
-        () -> calls.ask(number, CONFLICTED, out -> {}, STRINGS));
+        () -> calls.call(number, CONFLICTED, Empty.VALUE));
   }
 
   @Override
   public CompletionStage<HybridTimestamp> finalTime() {
     return route.read(
         here -> new LocalView(here).finalTime(),
-        () -> calls.ask(number, FINAL_TIME, out -> {}, TIME));
+        () -> calls.call(number, FINAL_TIME, Empty.VALUE));
   }
 
   @Override
   public CompletionStage<Void> awaitSession(SessionToken token, @Nullable Duration limit) {
     return route.read(
         here -> new LocalView(here).awaitSession(token, limit),
-        () -> awaitAtHost(token, calls.limit(limit)));
+        () -> awaitAtHost(new Session(token, calls.limit(limit))));
   }
 
-  private CompletionStage<Void> awaitAtHost(SessionToken token, Duration limit) {
+  private CompletionStage<Void> awaitAtHost(Session session) {
     Wait last = lastWait;
     if (last == null
-        || !last.token().equals(token)
-        || !last.limit().equals(limit)
+        || !last.session().equals(session)
         || last.reached().isCompletedExceptionally()) {
-      Consumer<BinaryWriter> request = TOKEN.writing(token).andThen(DURATION.writing(limit));
       CompletionStage<Void> reached =
-          calls.call(number, SESSION, Delivery.POLL, limit, request, in -> true).thenRun(() -> {});
-      last = new Wait(token, limit, reached.toCompletableFuture());
+          calls.call(number, SESSION, session.limit(), session).thenRun(() -> {});
+      last = new Wait(session, reached.toCompletableFuture());
       lastWait = last;
     }
     return last.reached().copy();
@@ -215,30 +197,25 @@ final class RegionView implements PartitionView {
   public CompletionStage<Erasure> erase(
       EntityType<?, ?, ?> type, String id, String reason, RunOptions options) {
     Erasure.checkReason(reason);
-    Consumer<BinaryWriter> request =
-        entity(type, id).andThen(STRING.writing(reason)).andThen(Wire.OPTIONS.writing(options));
+    Erase request = new Erase(type.name(), id, reason, options);
     return route.write(
         here -> new LocalView(here).erase(type, id, reason, options),
-        () ->
-            calls.call(
-                number, ERASE, Delivery.REPEATABLE, options.limit(), request, ERASURE::read));
+        () -> calls.call(number, ERASE, options.limit(), request));
   }
 
   @Override
   public CompletionStage<RepairReport> repair(
       EntityType<?, ?, ?> type, String id, @Nullable String node) {
-    Consumer<BinaryWriter> request =
-        entity(type, id).andThen(out -> STRING.writeNullable(out, node));
     return route.write(
         here -> new LocalView(here).repair(type, id, node),
-        () -> calls.call(number, REPAIR, Delivery.ONCE, REPAIR_LIMIT, request, REPORT::read));
+        () -> calls.call(number, REPAIR, REPAIR_LIMIT, new Repair(type.name(), id, node)));
   }
 
   @Override
   public CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, ?> type, String id) {
     return route.read(
         here -> new LocalView(here).stateHash(type, id),
-        () -> calls.ask(number, STATE_HASH, entity(type, id), HASH));
+        () -> calls.call(number, STATE_HASH, new Target(type.name(), id)));
   }
 
   @Override

@@ -30,6 +30,7 @@ final class RoutedEntities implements EntityPlacement {
   private final List<EntityRoute> routes = new ArrayList<>();
   private final ReplicaNames names;
   private final FinalFeed feed;
+  private final boolean isWorker;
   private final Backlog backlog = new Backlog();
 
   /** The partition that {@link #compareNext} is in. */
@@ -46,10 +47,15 @@ final class RoutedEntities implements EntityPlacement {
   private record Common(ReplicaId self, NodeClock clock) {}
 
   private RoutedEntities(
-      Partitions partitions, FinalFeed feed, Duration reopeningLimit, ReplicaNames names) {
+      Partitions partitions,
+      FinalFeed feed,
+      Duration reopeningLimit,
+      ReplicaNames names,
+      boolean isWorker) {
     this.partitions = partitions;
     this.names = names;
     this.feed = feed;
+    this.isWorker = isWorker;
     for (int i = 0; i < partitions.layout().count(); i++) {
       int number = i;
       routes.add(
@@ -61,15 +67,18 @@ final class RoutedEntities implements EntityPlacement {
   }
 
   static RoutedEntities over(Partitions partitions, FinalFeed feed, Duration reopeningLimit) {
-    return over(
-        partitions, feed, reopeningLimit, new ReplicaNames(List.of(), partitions.layout().count()));
+    ReplicaNames names = new ReplicaNames(List.of(), partitions.layout().count());
+    return new RoutedEntities(partitions, feed, reopeningLimit, names, false).started();
   }
 
-  static RoutedEntities over(
-      Partitions partitions, FinalFeed feed, Duration reopeningLimit, ReplicaNames names) {
-    RoutedEntities entities = new RoutedEntities(partitions, feed, reopeningLimit, names);
-    partitions.onOpen(entities::opened);
-    return entities;
+  /** Returns the entities of the partitions that a worker hosts. */
+  static RoutedEntities ofWorker(Partitions partitions, FinalFeed feed, ReplicaNames names) {
+    return new RoutedEntities(partitions, feed, REOPENING_LIMIT, names, true).started();
+  }
+
+  private RoutedEntities started() {
+    partitions.onOpen(this::opened);
+    return this;
   }
 
   private static PartitionEntities own(Partition partition) {
@@ -191,7 +200,7 @@ final class RoutedEntities implements EntityPlacement {
     if (partition.isEmpty()) {
       // Move on, so that a closed partition does not stop the comparison of the others.
       comparing.compareAndSet(number, next);
-      if (partitions.region().isPresent()) { // its host compares it
+      if (isWorker) { // its host compares it
         return next == 0 ? CompletableFuture.completedFuture(Optional.empty()) : compareNext();
       }
       return CompletableFuture.failedFuture(

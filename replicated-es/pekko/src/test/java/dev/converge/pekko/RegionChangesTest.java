@@ -42,21 +42,17 @@ class RegionChangesTest {
               (proxy, method, arguments) -> respond(method.getName(), arguments));
   private final RegionEntities entities =
       new RegionEntities(
-          new HostedElsewhere(region),
+          region,
+          new HostedElsewhere(),
           Map.of(TYPE.name(), TYPE),
           Duration.ofSeconds(5),
           () -> 0,
           Runnable::run);
 
-  private record HostedElsewhere(Region owner) implements Partitions {
+  private record HostedElsewhere() implements Partitions {
     @Override
     public PartitionLayout layout() {
       return PartitionLayout.SINGLE;
-    }
-
-    @Override
-    public Optional<Region> region() {
-      return Optional.of(owner);
     }
 
     @Override
@@ -111,7 +107,7 @@ class RegionChangesTest {
   }
 
   private CompletableFuture<byte[]> call(Object service) {
-    if (service.equals(RefServices.GET)) {
+    if (service.equals("entity-get/1")) {
       return completedFuture(result(ANSWERS, ZERO));
     }
     CompletableFuture<byte[]> poll = new CompletableFuture<>();

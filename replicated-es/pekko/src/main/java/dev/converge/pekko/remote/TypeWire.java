@@ -3,13 +3,9 @@ package dev.converge.pekko.remote;
 import static dev.converge.pekko.remote.Wire.BYTES;
 import static dev.converge.pekko.remote.Wire.DOT;
 import static dev.converge.pekko.remote.Wire.STRING;
-import static dev.converge.pekko.remote.Wire.TIME;
-import static dev.converge.pekko.remote.Wire.TOKEN;
-import static dev.converge.pekko.remote.Wire.VECTOR;
 
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Escalation;
@@ -32,7 +28,8 @@ import java.util.TreeSet;
 
 /**
  * The formats of one entity type's values between workers. Creating one inspects the type's
- * classes, so keep it. Thread-safe.
+ * classes, so keep it. The components of {@link EntityAnswer}, {@link HistoryPage}, {@link
+ * OpenConflict} and {@link Escalation} define message formats. Thread-safe.
  *
  * <p>For Converge's own modules; not part of the API.
  */
@@ -40,14 +37,30 @@ public final class TypeWire<C, E, S> {
   private static final Wire<SortedSet<Dot>> DOTS =
       DOT.list().as(dots -> Collections.unmodifiableSortedSet(new TreeSet<>(dots)), List::copyOf);
 
+  private static final Wire<Escalation> ESCALATION =
+      Wire.of(Escalation.class, DOTS.at("sides"), DOTS.at("open"));
+
   private final EntityType<C, E, S> type;
   private final TypeCodecs<C, S> codecs;
   private final Wire<E> payloads;
+  private final Wire<EntityAnswer<S>> answers;
 
   private TypeWire(EntityType<C, E, S> type) {
     this.type = type;
     this.codecs = new TypeCodecs<>(type);
     this.payloads = BYTES.as(type.events()::decode, type.events()::encode);
+    this.answers =
+        generic(
+            EntityAnswer.class,
+            states().at("state"),
+            Wire.NATURAL.at("parked"),
+            STRING.nullableAt("lost"));
+  }
+
+  /** Like {@link Wire#of}, for a record with type parameters. */
+  @SuppressWarnings("unchecked") // a class literal has no type arguments
+  public static <R extends Record> Wire<R> generic(Class<? super R> type, Wire.Component... given) {
+    return Wire.of((Class<R>) type, given);
   }
 
   /**
@@ -65,11 +78,11 @@ public final class TypeWire<C, E, S> {
 
   /** Encodes a state with its revision, which can differ during a rolling upgrade. */
   public byte[] state(S state) {
-    return states().write(new BinaryWriter(), state).toByteArray();
+    return states().encode(state);
   }
 
   public S readState(byte[] bytes) {
-    return states().read(new BinaryReader(bytes, DecodingLimits.INPUT_SIZE));
+    return states().decode(bytes);
   }
 
   public Wire<S> states() {
@@ -114,31 +127,7 @@ public final class TypeWire<C, E, S> {
   }
 
   public Wire<EntityAnswer<S>> answers() {
-    return new Wire<>(this::write, this::readAnswer);
-  }
-
-  public void write(BinaryWriter out, EntityAnswer<S> answer) {
-    states().write(out.writeString(answer.id()), answer.state());
-    VECTOR.write(out, answer.version()).writeBoolean(answer.isFinal());
-    TOKEN.write(out, answer.token());
-    DOT.list().write(out, answer.written()).writeVarint(answer.parked());
-    TOKEN.write(out, answer.place());
-    TIME.write(out, answer.time());
-    STRING.writeNullable(out, answer.lost());
-  }
-
-  public EntityAnswer<S> readAnswer(BinaryReader in) {
-    return new EntityAnswer<>(
-        in.readString(),
-        states().read(in),
-        VECTOR.read(in),
-        in.readBoolean(),
-        TOKEN.read(in),
-        DOT.list().read(in),
-        in.readNatural(),
-        TOKEN.read(in),
-        TIME.read(in),
-        STRING.readNullable(in));
+    return answers;
   }
 
   public Wire<Folded<E>> outcomes() {
@@ -154,44 +143,18 @@ public final class TypeWire<C, E, S> {
         });
   }
 
+  /** Derives the format, so keep the result. */
   public Wire<HistoryPage<E>> histories() {
-    return new Wire<>(
-        (out, it) ->
-            outcomes()
-                .list()
-                .write(out, it.events())
-                .writeZigZag(it.from())
-                .writeZigZag(it.total()),
-        in -> new HistoryPage<>(outcomes().list().read(in), Wire.INT.read(in), Wire.INT.read(in)));
+    return generic(HistoryPage.class, outcomes().list().at("events"));
   }
 
+  /** Derives the format, so keep the result. */
   public Wire<OpenConflict<E>> conflicts() {
-    Wire<List<Judged<E>>> sides = new Wire<>(this::writeJudged, this::readJudged).list();
-    return new Wire<>(
-        (out, it) -> {
-          writeEscalation(out.writeString(it.id()), it.escalation());
-          TOKEN.write(sides.write(out, it.sides()), it.token());
-        },
-        in ->
-            new OpenConflict<>(
-                type.name(), in.readString(), readEscalation(in), sides.read(in), TOKEN.read(in)));
-  }
-
-  private static void writeEscalation(BinaryWriter out, Escalation it) {
-    DOT.write(out, it.id()).writeString(it.reason()).writeBoolean(it.applied());
-    DOTS.write(out, it.sides());
-    DOTS.write(out, it.open());
-    DOT.list().write(out, it.decidedBy());
-  }
-
-  private static Escalation readEscalation(BinaryReader in) {
-    return new Escalation(
-        DOT.read(in),
-        in.readString(),
-        in.readBoolean(),
-        DOTS.read(in),
-        DOTS.read(in),
-        DOT.list().read(in));
+    return generic(
+        OpenConflict.class,
+        Wire.constant(type.name()).at("type"),
+        ESCALATION.at("escalation"),
+        new Wire<Judged<E>>(this::writeJudged, this::readJudged).list().at("sides"));
   }
 
   private void writeJudged(BinaryWriter out, Judged<E> it) {
