@@ -29,24 +29,8 @@ final class RegionChanges {
 
   private static final Timing NO_PAUSE = new Timing(Duration.ZERO, Duration.ZERO, null);
 
-  /** Sends the next poll from the thread of the last response, without the timer's hand-off. */
-  private static final Scheduler AT_ONCE =
-      new Scheduler() {
-        @Override
-        public long nanoTime() {
-          return System.nanoTime();
-        }
-
-        @Override
-        public void execute(Runnable task) {
-          task.run();
-        }
-
-        @Override
-        public void later(Duration none, Runnable task) {
-          task.run();
-        }
-      };
+  /** Sends the next poll from the thread of the last response. */
+  private static final Scheduler AT_ONCE = Scheduler.on(Runnable::run);
 
   private final Executor executor;
 

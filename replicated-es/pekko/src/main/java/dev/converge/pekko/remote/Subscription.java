@@ -97,7 +97,7 @@ public final class Subscription implements AutoCloseable {
   private void polled(long succeededAt, @Nullable Throwable error) {
     long now = scheduler.nanoTime();
     if (error == null) {
-      scheduler.later(timing.pause(), () -> poll(now));
+      pollAfter(timing.pause(), now);
       return;
     }
     try {
@@ -105,7 +105,15 @@ public final class Subscription implements AutoCloseable {
       subscriber.failed(
           Failures.cause(error), deadline != null && now - succeededAt > deadline.toNanos());
     } finally {
-      scheduler.later(timing.retry(), () -> poll(succeededAt));
+      pollAfter(timing.retry(), succeededAt);
+    }
+  }
+
+  private void pollAfter(Duration delay, long succeededAt) {
+    if (delay.isZero()) {
+      poll(succeededAt);
+    } else {
+      scheduler.later(delay, () -> poll(succeededAt));
     }
   }
 
