@@ -159,7 +159,8 @@ final class RefServices<C, E, S> {
                 Request.class,
                 Wire.constant(type.type().name()).at("type"),
                 body.apply(type).at("body"));
-    Wire<Request<B>> requests = STRING.<Request<B>>selecting(Request::type, calls.perType(afterType));
+    Wire<Request<B>> requests =
+        STRING.<Request<B>>selecting(Request::type, calls.perType(afterType));
     Function<String, Wire<R>> responses = calls.perType(response);
     Service<Request<B>, R> service =
         PartitionCalls.dependent(name, delivery, requests, it -> responses.apply(it.type()));
@@ -174,7 +175,8 @@ final class RefServices<C, E, S> {
     return new Wire<Attempt<S>>(
         (out, it) -> {
           out.writeByte(it.outcome());
-          type.answers().write(it.outcome() == LATE ? out.writeString(it.message()) : out, it.answer());
+          type.answers()
+              .write(it.outcome() == LATE ? out.writeString(it.message()) : out, it.answer());
         },
         in -> {
           int outcome = in.readByte();

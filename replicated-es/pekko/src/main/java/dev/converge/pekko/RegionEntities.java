@@ -42,7 +42,8 @@ final class RegionEntities implements EntityPlacement {
       Executor executor) {
     int count = partitions.layout().count();
     ReplicaNames names = new ReplicaNames(List.of(), count);
-    PartitionCalls calls = new PartitionCalls(region, partitions, types, askTimeout, names, executor);
+    PartitionCalls calls =
+        new PartitionCalls(region, partitions, types, askTimeout, names, executor);
     this.partitions = partitions;
     this.here = RoutedEntities.ofWorker(partitions, FinalFeed.ofRegion(calls), names);
     this.routes = IntStream.range(0, count).mapToObj(n -> new PartitionRoute(calls, n)).toList();

@@ -204,8 +204,7 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
   @Override
   public CompletionStage<List<OpenConflict<E>>> conflicts() {
     return route.read(
-        here -> here.get(type, id).conflicts(),
-        () -> call(services.conflicts, null, Empty.VALUE));
+        here -> here.get(type, id).conflicts(), () -> call(services.conflicts, null, Empty.VALUE));
   }
 
   @Override

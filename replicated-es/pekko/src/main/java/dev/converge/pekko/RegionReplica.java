@@ -236,8 +236,7 @@ final class RegionReplica implements FeedReplica, FeedPartition {
   @Override
   public CompletionStage<Lookup> unlessErased(String key, Lookup found) {
     return found instanceof NotHosted
-        ? read(FeedServices.IS_ERASED, key)
-            .thenApply(isErased -> isErased ? new Gone() : found)
+        ? read(FeedServices.IS_ERASED, key).thenApply(isErased -> isErased ? new Gone() : found)
         : CompletableFuture.completedFuture(found);
   }
 

@@ -169,8 +169,7 @@ final class RegionView implements PartitionView {
   @Override
   public CompletionStage<HybridTimestamp> finalTime() {
     return route.read(
-        here -> new LocalView(here).finalTime(),
-        () -> calls.call(number, FINAL_TIME, Empty.VALUE));
+        here -> new LocalView(here).finalTime(), () -> calls.call(number, FINAL_TIME, Empty.VALUE));
   }
 
   @Override

@@ -40,7 +40,8 @@ final class RegionFiles {
   private static final Wire<Duration> MILLIS =
       Wire.NATURAL.as(Duration::ofMillis, Duration::toMillis);
 
-  private static final Wire<Set<String>> NAMES = Wire.STRING.untilEnd().as(TreeSet::new, List::copyOf);
+  private static final Wire<Set<String>> NAMES =
+      Wire.STRING.untilEnd().as(TreeSet::new, List::copyOf);
 
   /** Takes a file that another region offers. */
   private static final Service<FileKey, Empty> OFFER =

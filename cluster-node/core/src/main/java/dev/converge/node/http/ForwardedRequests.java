@@ -49,7 +49,8 @@ final class ForwardedRequests implements Service.Handler<RequestEnvelope, Respon
   }
 
   @Override
-  public CompletionStage<ResponseEnvelope> handle(Region.Request request, RequestEnvelope envelope) {
+  public CompletionStage<ResponseEnvelope> handle(
+      Region.Request request, RequestEnvelope envelope) {
     int partition = request.partition();
     return CompletableFuture.completedFuture(envelope)
         .thenCompose(it -> admitted(it, partition))

@@ -16,7 +16,6 @@ import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 

@@ -195,8 +195,7 @@ final class Follower implements Subscription.Subscriber {
       return;
     }
     List<String> keys =
-        Stages.join(lists.names(partition, List.of(scan.prefix), scan.after, PAGE, false))
-            .stream()
+        Stages.join(lists.names(partition, List.of(scan.prefix), scan.after, PAGE, false)).stream()
             .map(RegionLists.Listed::key)
             .toList();
     report(keys, scan.newcomers);

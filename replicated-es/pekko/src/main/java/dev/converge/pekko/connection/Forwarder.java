@@ -30,7 +30,9 @@ final class Forwarder {
       Service.of(
               "link-forward/1",
               Delivery.REPEATABLE,
-              Wire.of(Forwarded.class, Wire.of(Message.class, Wire.upTo(255).at("channel")).at("message")),
+              Wire.of(
+                  Forwarded.class,
+                  Wire.of(Message.class, Wire.upTo(255).at("channel")).at("message")),
               Wire.EMPTY)
           .withTimeout(MAX_AGE);
 
