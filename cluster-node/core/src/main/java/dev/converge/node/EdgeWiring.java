@@ -8,6 +8,7 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.region.Region;
 import java.util.Optional;
 
 /** The services for devices and users: the index of groups, and the gateway. */
@@ -21,15 +22,20 @@ record EdgeWiring(UserGroups groups, Optional<Edge> edge) {
       Lifetime life) {
     NodeConfig config = setup.config();
     Partitions partitions = storage.partitions();
-    UserGroups groups =
-        new UserGroups(
+    Optional<Region> region = partitions.region();
+    UserGroups.Setup ofGroups =
+        new UserGroups.Setup(
             config, partitions, types.hosted(), types.rules(), storage.executor(), life.ended());
+    UserGroups groups =
+        region
+            .map(it -> UserGroups.inRegion(ofGroups, it))
+            .orElseGet(() -> UserGroups.local(ofGroups));
     life.add("groups", groups::close);
     if (!config.edge().enabled()) {
       return new EdgeWiring(groups, Optional.empty());
     }
-    Edge edge =
-        new Edge(
+    Edge.Setup parts =
+        new Edge.Setup(
             config,
             partitions,
             new NodeQuestions(partitions),
@@ -40,8 +46,11 @@ record EdgeWiring(UserGroups groups, Optional<Edge> edge) {
             storage.executor(),
             life.ended(),
             groups,
-            services.files().stream().mapToLong(it -> it.settings().maxSize()).findFirst(),
-            setup.wallMillis());
+            services.files().stream().mapToLong(it -> it.settings().maxSize()).findFirst());
+    Edge edge =
+        region
+            .map(it -> Edge.inRegion(parts, it, setup.wallMillis()))
+            .orElseGet(() -> Edge.local(parts));
     life.add("edge", edge::close);
     return new EdgeWiring(groups, Optional.of(edge));
   }

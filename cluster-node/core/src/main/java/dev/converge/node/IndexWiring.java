@@ -18,13 +18,18 @@ final class IndexWiring {
       NodeMetrics metrics,
       Lifetime life) {
     Partitions partitions = storage.partitions();
-    IndexService indexes =
-        new IndexService(
+    IndexService.Setup parts =
+        new IndexService.Setup(
             types.indexes(),
             partitions,
             id -> NodeStorage.localDir(setup.config(), id),
             storage.shared().budget(),
             life.ended());
+    IndexService indexes =
+        partitions
+            .region()
+            .map(region -> IndexService.inRegion(parts, region))
+            .orElseGet(() -> IndexService.local(parts));
     life.add("indexes", indexes::close);
     metrics.addIndexes(indexes);
     if (!types.timers().isEmpty()) {

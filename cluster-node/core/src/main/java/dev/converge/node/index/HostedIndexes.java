@@ -31,9 +31,16 @@ final class HostedIndexes {
   private final List<IndexDefinition> declared;
   private final List<IndexedType> types;
   private final Partitions partitions;
+  private final Optional<Path> sharedDir;
   private final Map<Integer, PartitionIndexes> attached = new ConcurrentHashMap<>();
 
-  HostedIndexes(List<IndexDefinition> definitions, Partitions partitions) {
+  /**
+   * Creates the indexes, which do nothing until they are started.
+   *
+   * @param sharedDir present on a worker, which passes each file on to the next host
+   */
+  HostedIndexes(
+      List<IndexDefinition> definitions, Partitions partitions, Optional<Path> sharedDir) {
     this.declared =
         definitions.stream()
             .filter(IndexDefinition::isDeclared)
@@ -44,6 +51,7 @@ final class HostedIndexes {
         definitions.stream().collect(Collectors.groupingBy(HostedIndexes::typeOf));
     this.types = byType.values().stream().map(IndexedType::new).toList();
     this.partitions = partitions;
+    this.sharedDir = sharedDir;
   }
 
   private static String typeOf(IndexDefinition index) {
@@ -57,12 +65,6 @@ final class HostedIndexes {
    */
   void start(Function<PartitionId, Path> folders, ThreadScheduler updates, long bytes) {
     PartitionLayout layout = partitions.layout();
-    if (partitions.region().isPresent()) {
-      // A worker that has crashed may never host these partitions again.
-      for (int number = 0; number < layout.count(); number++) {
-        IndexFile.in(folders.apply(layout.id(number))).deleteUnused();
-      }
-    }
     partitions.onOpen(
         partition ->
             attach(partition, folders.apply(partition.id()), updates, bytes / layout.count()));
@@ -72,7 +74,7 @@ final class HostedIndexes {
     int number = partition.id().number();
     DerivedFile file = IndexFile.in(folder);
     Optional<IndexHandover> handover =
-        partitions.region().map(region -> new IndexHandover(region.sharedDir(), number, file));
+        sharedDir.map(shared -> new IndexHandover(shared, number, file));
     if (types.isEmpty()) {
       file.deleteUnused();
       handover.ifPresent(IndexHandover::discard);

@@ -1,5 +1,6 @@
 package dev.converge.node.index;
 
+import dev.converge.node.index.IndexPlacement.Search;
 import dev.converge.node.index.IndexReads.EntityRow;
 import dev.converge.node.index.KeyRange.Position;
 import dev.converge.pekko.EntityType;
@@ -7,6 +8,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -33,14 +35,36 @@ import org.jspecify.annotations.Nullable;
 public final class IndexService implements Indexes, AutoCloseable {
   private static final int MIN_QUERY_THREADS = 4;
 
-  private final Partitions partitions;
+  private final PartitionLayout layout;
   private final HostedIndexes hosted;
-  private final Optional<RegionProgress> others;
-  private final ThreadScheduler updates;
-  private final ThreadScheduler queries;
+  private final Threads threads;
+  private final IndexPlacement placement;
 
-  /** Waits for other workers. On the threads of queries, two workers could wait for each other. */
-  private final ThreadScheduler callers;
+  /**
+   * The parts of a node that its indexes need.
+   *
+   * @param folders returns the directory of a partition's local files
+   * @param ended gets an {@link Error} of the service's threads
+   */
+  public record Setup(
+      List<IndexDefinition> definitions,
+      Partitions partitions,
+      Function<PartitionId, Path> folders,
+      MemoryBudget budget,
+      CompletableFuture<Throwable> ended) {}
+
+  private record Threads(
+      ThreadScheduler updates, ThreadScheduler queries, ThreadScheduler callers) {
+    static Threads create(CompletableFuture<Throwable> ended) {
+      ThreadScheduler updates = new ThreadScheduler("converge-indexes", 1, ended);
+      updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+      int count = Math.max(MIN_QUERY_THREADS, Runtime.getRuntime().availableProcessors());
+      return new Threads(
+          updates,
+          new ThreadScheduler("converge-index-queries", count, ended),
+          new ThreadScheduler("converge-index-calls", 2 * count, ended));
+    }
+  }
 
   /**
    * An entry of an index {@linkplain IndexDefinition#byTime by time}.
@@ -51,33 +75,50 @@ public final class IndexService implements Indexes, AutoCloseable {
    */
   public record Due(Instant time, String id, long stamp) {}
 
-  /**
-   * Starts maintaining indexes in the partitions that are open now or later.
-   *
-   * @param folders returns the directory of a partition's local files
-   * @param ended gets an {@link Error} of the service's threads
-   */
-  public IndexService(
-      List<IndexDefinition> definitions,
-      Partitions partitions,
-      Function<PartitionId, Path> folders,
-      MemoryBudget budget,
-      CompletableFuture<Throwable> ended) {
-    this.partitions = partitions;
-    this.updates = new ThreadScheduler("converge-indexes", 1, ended);
-    updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    int threads = Math.max(MIN_QUERY_THREADS, Runtime.getRuntime().availableProcessors());
-    this.queries = new ThreadScheduler("converge-index-queries", threads, ended);
-    this.callers = new ThreadScheduler("converge-index-calls", 2 * threads, ended);
-    this.hosted = new HostedIndexes(definitions, partitions);
-    hosted.start(folders, updates, budget.bytes(MemoryBudget.Share.QUEUES) / 2);
-    this.others = partitions.region().map(region -> RegionProgress.exchange(region, hosted));
-    partitions.region().ifPresent(new IndexServer(hosted, orCaller(queries))::serve);
+  private IndexService(
+      PartitionLayout layout, HostedIndexes hosted, Threads threads, IndexPlacement placement) {
+    this.layout = layout;
+    this.hosted = hosted;
+    this.threads = threads;
+    this.placement = placement;
+  }
+
+  /** Starts the indexes of a node that hosts all its partitions. */
+  public static IndexService local(Setup setup) {
+    PartitionLayout layout = setup.partitions().layout();
+    Threads threads = Threads.create(setup.ended());
+    HostedIndexes hosted = host(setup, threads, Optional.empty());
+    IndexPlacement placement = new LocalIndexes(hosted, layout, orCaller(threads.queries()));
+    return new IndexService(layout, hosted, threads, placement);
+  }
+
+  /** Starts the indexes of a worker, and serves the queries of the others. */
+  public static IndexService inRegion(Setup setup, Region region) {
+    PartitionLayout layout = setup.partitions().layout();
+    // A worker that has crashed may never host these partitions again.
+    for (int number = 0; number < layout.count(); number++) {
+      IndexFile.in(setup.folders().apply(layout.id(number))).deleteUnused();
+    }
+    Threads threads = Threads.create(setup.ended());
+    HostedIndexes hosted = host(setup, threads, Optional.of(region.sharedDir()));
+    RegionProgress others = RegionProgress.exchange(region, hosted);
+    Executor queries = orCaller(threads.queries());
+    new IndexServer(hosted, queries).serve(region);
+    IndexPlacement placement =
+        new RegionIndexes(region, layout, others, queries, threads.callers());
+    return new IndexService(layout, hosted, threads, placement);
+  }
+
+  private static HostedIndexes host(Setup setup, Threads threads, Optional<Path> sharedDir) {
+    HostedIndexes hosted = new HostedIndexes(setup.definitions(), setup.partitions(), sharedDir);
+    long bytes = setup.budget().bytes(MemoryBudget.Share.QUEUES) / 2;
+    hosted.start(setup.folders(), threads.updates(), bytes);
+    return hosted;
   }
 
   @Override
   public CompletionStage<IndexPage> find(EntityType<?, ?, ?> type, IndexQuery query) {
-    return staged(() -> new Search(type, query).page(false));
+    return staged(() -> placement.page(search(type, query), false));
   }
 
   /**
@@ -85,7 +126,7 @@ public final class IndexService implements Indexes, AutoCloseable {
    * opaque node with its JSON text, because a tree can take forty times as much heap.
    */
   public CompletionStage<IndexPage> findForResponse(EntityType<?, ?, ?> type, IndexQuery query) {
-    return staged(() -> new Search(type, query).page(true));
+    return staged(() -> placement.page(search(type, query), true));
   }
 
   /**
@@ -95,78 +136,38 @@ public final class IndexService implements Indexes, AutoCloseable {
    */
   public CompletionStage<IndexPage> findForResponse(
       EntityType<?, ?, ?> type, IndexQuery query, Candidates among) {
-    return staged(() -> new Search(type, query).among(among, false, CandidateSearch::page));
+    return staged(() -> among(search(type, query), among, false, CandidateSearch::page));
   }
 
   @Override
   public CompletionStage<IndexCount> count(EntityType<?, ?, ?> type, IndexQuery query) {
-    return staged(() -> new Search(type, query).count());
+    return staged(() -> placement.count(search(type, query)));
   }
 
   /** Works like {@link Indexes#count} among candidates, and reads the state of each match. */
   public CompletionStage<IndexCount> count(
       EntityType<?, ?, ?> type, IndexQuery query, Candidates among) {
-    return staged(() -> new Search(type, query).among(among, true, CandidateSearch::count));
+    return staged(() -> among(search(type, query), among, true, CandidateSearch::count));
   }
 
-  /** A valid query, which runs in this node's partitions or at the hosts in its region. */
-  private final class Search {
-    private final IndexQuery query;
-    private final IndexDefinition index;
-    private final KeyRange range;
-    private final List<Integer> needed;
-    private final Optional<RegionSearch> hosts;
+  private Search search(EntityType<?, ?, ?> type, IndexQuery query) {
+    IndexDefinition index = hosted.named(type.name(), query.index());
+    KeyRange range = query.range(index.paths());
+    List<Integer> needed =
+        query.idPrefixes().stream()
+            .flatMap(prefix -> layout.partitionsOf(prefix).stream())
+            .distinct()
+            .toList();
+    return new Search(index, query, range, needed);
+  }
 
-    Search(EntityType<?, ?, ?> type, IndexQuery query) {
-      this.query = query;
-      this.index = hosted.named(type.name(), query.index());
-      this.range = query.range(index.paths());
-      this.needed =
-          query.idPrefixes().stream()
-              .flatMap(prefix -> partitions.layout().partitionsOf(prefix).stream())
-              .distinct()
-              .toList();
-      this.hosts = partitions.region().map(it -> new RegionSearch(it, needed, index, query));
-    }
-
-    CompletionStage<IndexPage> page(boolean isRaw) {
-      if (hosts.isPresent()) {
-        return hosts.get().page(isRaw, orCaller(queries));
-      }
-      return here(
-          false,
-          views -> new IndexSearch(views, query, range).slice(isRaw, Slice.PAGE_BYTES).page());
-    }
-
-    CompletionStage<IndexCount> count() {
-      return hosts.isPresent()
-          ? hosts.get().count()
-          : here(true, views -> new IndexSearch(views, query, range).count(query.timeout()));
-    }
-
-    <T> CompletionStage<T> among(
-        Candidates candidates, boolean mustBeCurrent, Function<CandidateSearch, T> result) {
-      Function<CandidateEntries, T> search =
-          entries -> result.apply(new CandidateSearch(entries, query, range, candidates));
-      PartitionLayout layout = partitions.layout();
-      if (hosts.isPresent()) {
-        CandidateEntries entries = new RegionEntries(hosts.get(), layout, index, mustBeCurrent);
-        return CompletableFuture.supplyAsync(() -> search.apply(entries), callers);
-      }
-      return here(mustBeCurrent, views -> search.apply(CandidateEntries.in(views, layout)));
-    }
-
-    private <T> CompletionStage<T> here(
-        boolean mustBeCurrent, Function<List<IndexView>, T> result) {
-      List<CompletableFuture<IndexView>> views =
-          needed.stream()
-              .map(number -> hosted.view(hosted.of(number), index, query, mustBeCurrent))
-              .toList();
-      return CompletableFuture.allOf(views.toArray(new CompletableFuture<?>[0]))
-          .thenApplyAsync(
-              done -> result.apply(views.stream().map(CompletableFuture::join).toList()),
-              orCaller(queries));
-    }
+  private <T> CompletionStage<T> among(
+      Search search, Candidates among, boolean mustBeCurrent, Function<CandidateSearch, T> result) {
+    return placement.withEntries(
+        search,
+        mustBeCurrent,
+        entries ->
+            result.apply(new CandidateSearch(entries, search.query(), search.range(), among)));
   }
 
   /**
@@ -185,7 +186,7 @@ public final class IndexService implements Indexes, AutoCloseable {
         () ->
             hosted
                 .caughtUp(hosted.of(partition), index, IndexQuery.DEFAULT_TIMEOUT, false)
-                .thenApplyAsync(view -> dueIn(view, range, limit), orCaller(queries)));
+                .thenApplyAsync(view -> dueIn(view, range, limit), orCaller(threads.queries())));
   }
 
   private static Position positionOf(Due entry) {
@@ -216,7 +217,7 @@ public final class IndexService implements Indexes, AutoCloseable {
         () -> {
           PartitionIndexes indexes = hosted.of(partition);
           return CompletableFuture.runAsync(
-              () -> move(indexes, index, entry, until), orCaller(updates));
+              () -> move(indexes, index, entry, until), orCaller(threads.updates()));
         });
   }
 
@@ -237,10 +238,7 @@ public final class IndexService implements Indexes, AutoCloseable {
   }
 
   private IndexStatus statusOf(IndexDefinition index) {
-    return hosted
-        .progress(index)
-        .plus(others.map(it -> it.elsewhere(index)).orElse(IndexProgress.NONE))
-        .status(index, partitions.layout().count());
+    return hosted.progress(index).plus(placement.elsewhere(index)).status(index, layout.count());
   }
 
   private static <T> CompletionStage<T> staged(Supplier<CompletionStage<T>> call) {
@@ -265,8 +263,8 @@ public final class IndexService implements Indexes, AutoCloseable {
   @Override
   public void close() {
     hosted.close();
-    callers.shutdown();
-    updates.shutdown();
-    queries.shutdown();
+    threads.callers().shutdown();
+    threads.updates().shutdown();
+    threads.queries().shutdown();
   }
 }

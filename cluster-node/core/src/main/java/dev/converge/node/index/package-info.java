@@ -4,7 +4,8 @@
  *
  * <pre>
  * Indexes, IndexQuery   the API
- * IndexService          the threads, and where a query runs
+ * IndexService          the threads, and the validation of queries
+ * IndexPlacement        where a query runs: LocalIndexes or RegionIndexes
  * HostedIndexes         the indexes of each open partition
  * RegionSearch          a query at the hosts in a region; IndexServer runs it there
  * IndexSearch           pages and counts, merged across partitions

@@ -9,7 +9,6 @@ import dev.converge.node.recording.Recorder;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.memory.MemoryBudget;
-import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -25,18 +24,8 @@ import java.util.stream.Collectors;
 public final class Edge implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(5);
 
-  private final ThreadScheduler worker;
-  private final LocalNode host;
-  private final NodeSide node;
-  private final PartitionEvents hostEvents;
-  private final DeviceRegistry registry;
-  private final Gateway gateway;
-  private final Runnable refreshRooms;
-  private final DeviceDirectory directory;
-  private final Recorder recorder;
-
   /**
-   * Starts the edge of a node.
+   * The parts of a node that devices need.
    *
    * @param peers reaches other nodes, or other regions, by their names
    * @param conflicts what conflicts and decisions are towards the outside
@@ -44,7 +33,7 @@ public final class Edge implements AutoCloseable {
    * @param ended is given an error that ends one of the threads
    * @param maxFileBytes the size of the largest attachment; empty if the node stores none
    */
-  public Edge(
+  public record Setup(
       NodeConfig config,
       Partitions partitions,
       PeerQuestions peers,
@@ -55,84 +44,149 @@ public final class Edge implements AutoCloseable {
       Executor executor,
       CompletableFuture<Throwable> ended,
       UserGroups groups,
-      OptionalLong maxFileBytes,
-      LongSupplier wallMillis) {
-    EdgeConfig edge = config.edge();
-    Limits limits =
-        new Limits(
-            edge.maxWrites(),
-            edge.maxWriteBytes(),
-            (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE),
-            maxFileBytes.orElse(0));
-    recorder = new Recorder(partitions, types);
-    worker = new ThreadScheduler("edge", 2, ended);
-    GatewayMemory memory = new GatewayMemory(budget);
-    ScopeIndexes indexes = new ScopeIndexes(metrics, ended);
-    host =
-        new LocalNode(
-            config,
-            partitions,
-            recorder,
-            indexes,
-            groups,
-            maxFileBytes.isPresent(),
-            memory,
-            executor,
-            worker);
-    PartitionLayout layout = partitions.layout();
-    Region region = partitions.region().orElse(null);
-    DeviceEntries entries = DeviceEntries.of(host);
-    if (region == null) {
-      node = host;
-    } else {
-      new PartitionServices(region, host, new DeviceTypes(types))
-          .start(new EntityCommands(host, conflicts));
-      entries = new RemoteDeviceEntries(region, entries);
-      node = new RegionNode(host, region, entries, wallMillis);
+      OptionalLong maxFileBytes) {
+    private Gateway gateway(String name, NodeSide node, PeerQuestions gateways) {
+      EdgeConfig edge = config.edge();
+      Limits limits =
+          new Limits(
+              edge.maxWrites(),
+              edge.maxWriteBytes(),
+              (int) Math.min(config.maxBodyBytes(), Integer.MAX_VALUE),
+              maxFileBytes.orElse(0));
+      GatewayMemory memory = new GatewayMemory(budget);
+      return new Gateway(
+          name,
+          node,
+          types,
+          limits,
+          conflicts,
+          metrics,
+          Pace.USUAL,
+          edge,
+          memory,
+          gateways,
+          executor);
     }
-    String name = region == null ? config.name() : region.worker();
-    registry = new DeviceRegistry(layout, entries);
-    PeerQuestions gateways = region == null ? peers : new WorkerQuestions(region);
-    gateway =
-        new Gateway(
-            name,
-            node,
-            types,
-            limits,
-            conflicts,
-            metrics,
-            Pace.USUAL,
-            edge,
-            memory,
-            gateways,
-            executor);
-    PartitionEvents events = PartitionEvents.of(gateway, layout);
-    if (node instanceof RegionNode mirror) {
-      mirror.serve(events);
+
+    private Host host(long recentBytes, boolean keepsIndexes) {
+      Recorder recorder = new Recorder(partitions, types);
+      ThreadScheduler worker = new ThreadScheduler("edge", 2, ended);
+      ScopeIndexes indexes = new ScopeIndexes(metrics, keepsIndexes, ended);
+      boolean hasFiles = maxFileBytes.isPresent();
+      LocalNode node =
+          new LocalNode(
+              config,
+              partitions,
+              recorder,
+              indexes,
+              groups,
+              hasFiles,
+              recentBytes,
+              executor,
+              worker);
+      return new Host(node, recorder, worker);
     }
-    hostEvents = region == null ? events : PartitionEvents.NONE;
-    host.serve(hostEvents);
-    groups.news().onLoss(gateway::reviewRooms);
-    PeerQuestions regions = PeerQuestions.NONE;
-    if (region == null) {
-      refreshRooms = new RoomRelay(name, gateway.rooms(), peers, node::now, executor)::refresh;
-    } else {
-      Set<String> others = config.peers().stream().map(it -> it.name()).collect(Collectors.toSet());
-      regions = new RegionQuestions(region, others, peers);
-      refreshRooms =
-          new RegionRooms(region, layout, gateway.rooms(), peers, node::now, executor)::refresh;
-    }
-    directory =
+  }
+
+  /** The partitions that are open in this process, with their recorder and their threads. */
+  private record Host(LocalNode node, Recorder recorder, ThreadScheduler worker) {}
+
+  /**
+   * What differs between a node and a worker.
+   *
+   * @param hostEvents is notified of the partitions that are open in this process
+   * @param gateways reaches the gateways whose sessions this one relays and lists
+   * @param regions reaches the other regions
+   */
+  private record Placement(
+      String name,
+      NodeSide node,
+      DeviceEntries entries,
+      PartitionEvents hostEvents,
+      PeerQuestions gateways,
+      PeerQuestions regions,
+      Runnable refreshRooms,
+      Runnable close) {}
+
+  private final Host host;
+  private final Gateway gateway;
+  private final Placement placement;
+  private final DeviceRegistry registry;
+  private final DeviceDirectory directory;
+
+  private Edge(Setup setup, Host host, Gateway gateway, Placement placement) {
+    this.host = host;
+    this.gateway = gateway;
+    this.placement = placement;
+    this.registry = new DeviceRegistry(setup.partitions().layout(), placement.entries());
+    this.directory =
         new DeviceDirectory(
-            name,
+            placement.name(),
             gateway.sessions(),
             registry,
-            gateways,
+            placement.gateways(),
+            placement.regions(),
+            setup.config().name(),
+            placement.node()::now,
+            setup.executor());
+    setup.groups().news().onLoss(gateway::reviewRooms);
+    host.worker().repeat(TICK, TICK, this::tick);
+  }
+
+  /** Starts the services of a node that hosts all its partitions. */
+  public static Edge local(Setup setup) {
+    Host host = setup.host(new GatewayMemory(setup.budget()).recentChanges(), true);
+    LocalNode node = host.node();
+    String name = setup.config().name();
+    PeerQuestions peers = setup.peers();
+    Gateway gateway = setup.gateway(name, node, peers);
+    PartitionEvents events = PartitionEvents.of(gateway, node.layout());
+    node.serve(events);
+    RoomRelay rooms = new RoomRelay(name, gateway.rooms(), peers, node::now, setup.executor());
+    Placement placement =
+        new Placement(
+            name,
+            node,
+            DeviceEntries.of(node),
+            events,
+            peers,
+            PeerQuestions.NONE,
+            rooms::refresh,
+            () -> {});
+    return new Edge(setup, host, gateway, placement);
+  }
+
+  /** Starts the services of a worker, and serves the gateways of the others. */
+  public static Edge inRegion(Setup setup, Region region, LongSupplier wallMillis) {
+    // A worker keeps the recent changes twice: as a host, and for its sessions. It keeps no scope
+    // index, because another host may erase entities or find the database put back.
+    Host host = setup.host(new GatewayMemory(setup.budget()).recentChanges() / 2, false);
+    LocalNode local = host.node();
+    new PartitionServices(region, local, new DeviceTypes(setup.types()))
+        .start(new EntityCommands(local, setup.conflicts()));
+    DeviceEntries entries = new RemoteDeviceEntries(region, DeviceEntries.of(local));
+    RegionNode node = new RegionNode(local, region, entries, wallMillis);
+    PeerQuestions workers = new WorkerQuestions(region);
+    Gateway gateway = setup.gateway(region.worker(), node, workers);
+    node.serve(PartitionEvents.of(gateway, node.layout()));
+    local.serve(PartitionEvents.NONE);
+    Set<String> others =
+        setup.config().peers().stream().map(it -> it.name()).collect(Collectors.toSet());
+    PeerQuestions regions = new RegionQuestions(region, others, setup.peers());
+    RegionRooms rooms =
+        new RegionRooms(
+            region, node.layout(), gateway.rooms(), setup.peers(), node::now, setup.executor());
+    Placement placement =
+        new Placement(
+            region.worker(),
+            node,
+            entries,
+            PartitionEvents.NONE,
+            workers,
             regions,
-            config.name(),
-            node::now,
-            executor);
-    worker.repeat(TICK, TICK, () -> tick(node.now()));
+            rooms::refresh,
+            node::close);
+    return new Edge(setup, host, gateway, placement);
   }
 
   /** Returns the way in for messages of devices. */
@@ -152,21 +206,20 @@ public final class Edge implements AutoCloseable {
 
   /** Returns the recorder of the gateway's traffic. */
   public Recorder recorder() {
-    return recorder;
+    return host.recorder();
   }
 
-  private void tick(long now) {
-    host.catchUp(hostEvents);
+  private void tick() {
+    long now = placement.node().now();
+    host.node().catchUp(placement.hostEvents());
     gateway.expire(now);
-    refreshRooms.run();
+    placement.refreshRooms().run();
   }
 
   @Override
   public void close() {
-    worker.shutdown();
-    if (node instanceof RegionNode mirror) {
-      mirror.close();
-    }
-    host.close();
+    host.worker().shutdown();
+    placement.close().run();
+    host.node().close();
   }
 }

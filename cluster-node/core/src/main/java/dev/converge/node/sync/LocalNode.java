@@ -51,6 +51,7 @@ final class LocalNode implements NodeSide, AutoCloseable {
   /**
    * Creates the view; it has no partitions before {@link #serve}.
    *
+   * @param recentBytes the heap for the recent changes of all partitions
    * @param executor for short work that follows commits
    * @param worker for queries of the journals
    */
@@ -61,7 +62,7 @@ final class LocalNode implements NodeSide, AutoCloseable {
       ScopeIndexes indexes,
       UserGroups groups,
       boolean hasFiles,
-      GatewayMemory memory,
+      long recentBytes,
       Executor executor,
       Executor worker) {
     this.config = config;
@@ -70,9 +71,7 @@ final class LocalNode implements NodeSide, AutoCloseable {
     this.indexes = indexes;
     this.groups = groups;
     this.hasFiles = hasFiles;
-    // A worker keeps the changes twice: as a host, and for its sessions.
-    long bytes = memory.recentChanges() / (partitions.region().isPresent() ? 2 : 1);
-    int recent = (int) Math.min(RECENT, 1 + bytes / RECENT_BYTES);
+    int recent = (int) Math.min(RECENT, 1 + recentBytes / RECENT_BYTES);
     this.recentEach = Math.max(1, recent / partitions.layout().count());
     this.executor = executor;
     this.worker = worker;
@@ -87,7 +86,7 @@ final class LocalNode implements NodeSide, AutoCloseable {
     int number = partition.id().number();
     gateway.opening(number);
     Path folder = NodeStorage.localDir(config, partition.id());
-    discardIndexOfWorker(folder);
+    indexes.release(folder);
     LocalPartition local;
     synchronized (this) {
       if (isClosed) {
@@ -109,15 +108,8 @@ final class LocalNode implements NodeSide, AutoCloseable {
     partition.onClose(
         () -> {
           detach(local, gateway);
-          discardIndexOfWorker(folder);
+          indexes.release(folder);
         });
-  }
-
-  /** Another host may erase entities or find the database put back, so no index is kept. */
-  private void discardIndexOfWorker(Path folder) {
-    if (partitions.region().isPresent()) {
-      ScopeIndex.file(folder).deleteUnused();
-    }
   }
 
   /** Creates the recent changes of one partition, which begin behind {@code held}. */

@@ -17,11 +17,18 @@ final class ScopeIndexes implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final SyncMetrics metrics;
+  private final boolean keepsFiles;
   private final ThreadScheduler worker;
   private final Set<IndexFollower> followers = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isRepeating = new AtomicBoolean();
 
-  ScopeIndexes(SyncMetrics metrics, CompletableFuture<Throwable> ended) {
+  /**
+   * Creates the thread's pool.
+   *
+   * @param keepsFiles whether an index outlasts the opening of its partition
+   */
+  ScopeIndexes(SyncMetrics metrics, boolean keepsFiles, CompletableFuture<Throwable> ended) {
+    this.keepsFiles = keepsFiles;
     this.metrics = metrics;
     this.worker = new ThreadScheduler("scope-index", 1, ended);
   }
@@ -33,6 +40,15 @@ final class ScopeIndexes implements AutoCloseable {
       start(follower);
     }
     return follower;
+  }
+
+  /**
+   * Deletes the index of a partition that is about to open or has closed, unless files are kept.
+   */
+  void release(Path folder) {
+    if (!keepsFiles) {
+      ScopeIndex.file(folder).deleteUnused();
+    }
   }
 
   /** Opens an index and follows its journal from now on, unless it does so already. */

@@ -15,10 +15,12 @@ import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Polling;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,30 +52,50 @@ public final class UserGroups implements AutoCloseable {
   private final GroupIndex index;
 
   /**
-   * Attaches to every partition that is open or opens later.
+   * The parts of a node that its groups need.
    *
    * @param executor for short work that follows updates
    * @param ended is given an error that ends one of the threads
    */
-  public UserGroups(
+  public record Setup(
       NodeConfig config,
       Partitions partitions,
       Collection<HostedType<?, ?, ?>> hosted,
       AccessRules rules,
       Executor executor,
       CompletableFuture<Throwable> ended) {
-    this.rules = rules;
-    this.layout = partitions.layout();
-    Region region = partitions.region().orElse(null);
-    this.followers =
-        new GroupFollowers(
-            config, hosted, rules, partitions.region().map(Region::sharedDir), ended);
-    if (region == null || !rules.isEnabled()) {
-      this.index = new LocalGroups(partitions, followers, executor);
-    } else {
-      new GroupServices(region, followers, rules, executor).start(partitions);
-      this.index = new RegionGroups(region, layout.count(), executor);
+    private GroupFollowers followers(Optional<Path> sharedDir) {
+      return new GroupFollowers(config, hosted, rules, sharedDir, ended);
     }
+  }
+
+  private UserGroups(Setup setup, GroupFollowers followers, GroupIndex index) {
+    this.rules = setup.rules();
+    this.layout = setup.partitions().layout();
+    this.followers = followers;
+    this.index = index;
+  }
+
+  /** Starts the groups of a node that hosts all its partitions. */
+  public static UserGroups local(Setup setup) {
+    return local(setup, setup.followers(Optional.empty()));
+  }
+
+  private static UserGroups local(Setup setup, GroupFollowers followers) {
+    GroupIndex index = new LocalGroups(setup.partitions(), followers, setup.executor());
+    return new UserGroups(setup, followers, index);
+  }
+
+  /** Starts the groups of a worker, and serves the queries of the others. */
+  public static UserGroups inRegion(Setup setup, Region region) {
+    GroupFollowers followers = setup.followers(Optional.of(region.sharedDir()));
+    if (!setup.rules().isEnabled()) {
+      return local(setup, followers); // which only deletes the files of former rules
+    }
+    Partitions partitions = setup.partitions();
+    new GroupServices(region, followers, setup.rules(), setup.executor()).start(partitions);
+    GroupIndex index = new RegionGroups(region, partitions.layout().count(), setup.executor());
+    return new UserGroups(setup, followers, index);
   }
 
   /** Returns the rules that the index applies. */
