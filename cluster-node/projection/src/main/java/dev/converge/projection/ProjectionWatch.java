@@ -2,6 +2,7 @@ package dev.converge.projection;
 
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.FeedReaders;
+import dev.converge.pekko.threads.Scheduler;
 import dev.converge.projection.FencedSource.Batch;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.projection.HandlerRecoveryStrategy;
@@ -21,7 +22,7 @@ final class ProjectionWatch<E, S> extends StatusObserver<Batch<E, S>> {
 
   ProjectionWatch(FeedReaders readers, String name) {
     this.readers = readers;
-    this.reader = new FeedReaders.Reader(name);
+    this.reader = new FeedReaders.Reader(name, Scheduler.common());
   }
 
   /** Lists the projection on this node, which happens only where its singleton runs. */

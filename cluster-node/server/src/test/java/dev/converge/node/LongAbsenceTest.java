@@ -174,7 +174,7 @@ class LongAbsenceTest {
       journal.append((promise, held) -> new LogEntry.Floor(all)).toCompletableFuture().join();
       HybridTimestamp end = new HybridTimestamp(System.currentTimeMillis() + LIMIT.toMillis(), 0);
       return journal
-          .compact(new Retention(end, all, all, end), (id, saved, above) -> true, null, "", 10)
+          .compact(new Retention(end, all, all, end), (id, saved) -> true, null, "", 10)
           .rows();
     }
   }

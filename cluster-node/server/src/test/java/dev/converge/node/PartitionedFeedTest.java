@@ -321,7 +321,7 @@ class PartitionedFeedTest {
     VersionVector all = database.held();
     HybridTimestamp end = new HybridTimestamp(HybridTimestamp.MAX_MILLIS, 0);
     Retention retention = new Retention(end, all, all, end);
-    return database.compact(retention, (key, base, above) -> true, null, "", 100).rows();
+    return database.compact(retention, (key, base) -> true, null, "", 100).rows();
   }
 
   @Test

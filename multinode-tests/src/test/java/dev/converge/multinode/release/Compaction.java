@@ -29,8 +29,7 @@ public final class Compaction {
       JournalDatabase journal = home.database();
       HybridTimestamp end = new HybridTimestamp(now, 0);
       Retention all = new Retention(end, journal.held(), journal.held(), end);
-      CompactionReport report =
-          journal.compact(all, (id, checkpoint, above) -> true, archive, "", 1_000);
+      CompactionReport report = journal.compact(all, (id, checkpoint) -> true, archive, "", 1_000);
       System.out.println(report);
       if (report.rows() == 0) {
         throw new IllegalStateException("nothing was archived");

@@ -1,6 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.CheckpointRule;
@@ -10,7 +9,6 @@ import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.WireException;
-import java.util.List;
 import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides, in one round of compaction, which checkpoint may replace an entity's old events.
  *
- * @param bounds the frontiers and the retention of this round
  * @param release a veto, asked with an entity's key and a journal position
  */
-record CompactionRule(
-    Entities entities, ReplicaLog log, Retention bounds, BiPredicate<String, Long> release)
+record CompactionRule(Entities entities, ReplicaLog log, BiPredicate<String, Long> release)
     implements CheckpointRule {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionRule.class);
 
@@ -40,10 +36,10 @@ record CompactionRule(
    * checkpoint before it. The header tells, since a checkpoint can cover rows beyond its position.
    */
   @Override
-  public boolean isCandidate(String key, StoredCheckpoint checkpoint) {
+  public boolean isCandidate(String key, StoredCheckpoint checkpoint, Retention retention) {
     try {
       VersionVector covered = CheckpointHeader.read(checkpoint.bytes()).covered();
-      return retentionOf(key, bounds).floor().covers(covered) && !isRetained(covered);
+      return retention.floor().covers(covered) && !isRetained(covered, retention);
     } catch (WireException e) {
       LOG.warn("cannot read a snapshot of {}: {}", key, e.getMessage());
       return false;
@@ -51,7 +47,7 @@ record CompactionRule(
   }
 
   @Override
-  public boolean mayStartFrom(String key, StoredCheckpoint checkpoint, List<Dot> aboveFloor) {
+  public boolean mayStartFrom(String key, StoredCheckpoint checkpoint) {
     return entities.mayCompactTo(key, checkpoint) && release.test(key, checkpoint.position());
   }
 
@@ -60,12 +56,13 @@ record CompactionRule(
    * from an earlier checkpoint, so compacting to one that covers it would hide the event from the
    * history and from readers of the feed, although its row stays.
    */
-  private boolean isRetained(VersionVector rows) {
+  private boolean isRetained(VersionVector rows, Retention retention) {
     return rows.entries().entrySet().stream()
         .flatMap(last -> log.row(last.getKey(), last.getValue()).stream())
         .anyMatch(
             row ->
                 row.entry() instanceof LogEntry.Event event
-                    && EventRecordCodec.timeOf(event.encoded()).compareTo(bounds.keepFrom()) >= 0);
+                    && EventRecordCodec.timeOf(event.encoded()).compareTo(retention.keepFrom())
+                        >= 0);
   }
 }

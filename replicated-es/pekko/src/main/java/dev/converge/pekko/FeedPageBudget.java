@@ -5,16 +5,17 @@ import dev.converge.pekko.FeedPageBuilder.Known;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.FeedPageBuilder.Wanted;
 import dev.converge.pekko.memory.DecodedSize;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the heap of one page of the feed. The size of its rows does not, because decoded events
- * and states can be many times larger. Thread-safe.
+ * Limits the heap and the concurrent look-ups of one page of the feed. The size of its rows does
+ * not limit the heap, because decoded events and states can be many times larger. Thread-safe.
  */
 final class FeedPageBudget {
   private static final long MAX_EVENT_BYTES = 4L << 20;
@@ -23,10 +24,18 @@ final class FeedPageBudget {
   private static final long LARGE_STATE_BYTES = 1L << 20;
   private static final long UNKNOWN = -1;
 
-  private final AtomicLong stateBytes = new AtomicLong();
-  private final AtomicLong largest = new AtomicLong(UNKNOWN);
-  private final AtomicReference<CompletableFuture<Void>> lastTurn =
-      new AtomicReference<>(CompletableFuture.allOf());
+  /** Thousands of entities at once would hold up the loads of all other requests. */
+  private static final int LOOKUPS_AT_ONCE = 16;
+
+  private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
+  private int running;
+  private boolean isStarting;
+  private long stateBytes;
+  private long largestState;
+
+  FeedPageBudget(boolean needsStates) {
+    this.largestState = needsStates ? UNKNOWN : 0;
+  }
 
   /** Returns the first rows that fit a page; at least one, if there is any. */
   static List<Wanted> fitting(List<Wanted> rows, boolean needsStates) {
@@ -40,38 +49,66 @@ final class FeedPageBudget {
   }
 
   /**
-   * Looks an entity's states up, unless those of others have filled the page before or meanwhile.
+   * Looks an entity up, unless the states of others have filled the page before or meanwhile.
    *
    * <p>A page ends at the first entity that has no room, so look-ups start in the order of the
    * calls. They overlap only while the states are known to be small. Otherwise a later entity could
    * take the room of an earlier one, and its fold would be wasted.
    */
   CompletionStage<Lookup> lookUp(Supplier<CompletionStage<Lookup>> fold) {
-    CompletableFuture<Void> nextTurn = new CompletableFuture<>();
-    return lastTurn
-        .getAndSet(nextTurn)
-        .thenCompose(
-            turn -> {
-              boolean mayOverlap = largest.get() > UNKNOWN && largest.get() < LARGE_STATE_BYTES;
-              CompletionStage<Lookup> lookup = ifRoom(fold);
-              if (mayOverlap) {
-                nextTurn.complete(null);
-              }
-              return lookup;
-            })
-        .whenComplete((found, error) -> nextTurn.complete(null));
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    CompletionStage<Lookup> result =
+        turn.thenCompose(
+                start ->
+                    hasRoom()
+                        ? fold.get().thenApply(this::counted)
+                        : CompletableFuture.completedFuture(new Deferred()))
+            .whenComplete((found, error) -> ended());
+    synchronized (this) {
+      waiting.add(turn);
+    }
+    startDue();
+    return result;
   }
 
-  private CompletionStage<Lookup> ifRoom(Supplier<CompletionStage<Lookup>> fold) {
-    if (stateBytes.get() >= MAX_STATE_BYTES) {
-      return CompletableFuture.completedFuture(new Deferred());
+  private synchronized boolean hasRoom() {
+    return stateBytes < MAX_STATE_BYTES;
+  }
+
+  private synchronized Lookup counted(Lookup found) {
+    long bytes = found instanceof Known known ? known.stateBytes() : 0;
+    boolean fits = hasRoom();
+    stateBytes += bytes;
+    largestState = Math.max(largestState, bytes);
+    return fits ? found : new Deferred();
+  }
+
+  private void ended() {
+    synchronized (this) {
+      running--;
     }
-    return fold.get()
-        .thenApply(
-            found -> {
-              long bytes = found instanceof Known known ? known.stateBytes() : 0;
-              largest.accumulateAndGet(bytes, Math::max);
-              return stateBytes.getAndAdd(bytes) < MAX_STATE_BYTES ? found : new Deferred();
-            });
+    startDue();
+  }
+
+  /** Only one caller starts look-ups, which keeps their order and bounds the stack. */
+  private void startDue() {
+    synchronized (this) {
+      if (isStarting) {
+        return;
+      }
+      isStarting = true;
+    }
+    for (CompletableFuture<Void> turn = nextDue(); turn != null; turn = nextDue()) {
+      turn.complete(null);
+    }
+  }
+
+  private synchronized @Nullable CompletableFuture<Void> nextDue() {
+    boolean mayOverlap = largestState > UNKNOWN && largestState < LARGE_STATE_BYTES;
+    CompletableFuture<Void> turn =
+        running < (mayOverlap ? LOOKUPS_AT_ONCE : 1) ? waiting.poll() : null;
+    isStarting = turn != null;
+    running += isStarting ? 1 : 0;
+    return turn;
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.threads.Scheduler;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +31,16 @@ public final class FeedReaders {
   /** The progress of one projection. */
   public static final class Reader {
     private final String name;
+    private final Scheduler clock;
     private @Nullable Failure failure;
     private boolean isBehind;
     private long behindSinceNanos;
     private long eventMillis;
 
     /** Creates the progress of a projection that has nothing to apply. */
-    public Reader(String name) {
+    public Reader(String name, Scheduler clock) {
       this.name = name;
+      this.clock = clock;
     }
 
     public String name() {
@@ -52,7 +55,7 @@ public final class FeedReaders {
     public synchronized void behind(long millis) {
       if (!isBehind) {
         isBehind = true;
-        behindSinceNanos = System.nanoTime();
+        behindSinceNanos = clock.nanoTime();
       }
       eventMillis = millis == 0 ? eventMillis : millis;
     }
@@ -82,7 +85,7 @@ public final class FeedReaders {
         return 0;
       }
       return eventMillis == 0
-          ? (double) (System.nanoTime() - behindSinceNanos) / 1e9
+          ? (double) (clock.nanoTime() - behindSinceNanos) / 1e9
           : (double) Math.max(0, nowMillis - eventMillis) / 1e3;
     }
   }

@@ -17,7 +17,6 @@ import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +49,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {
-  /** Thousands of entities at once would hold up the loads of all other requests. */
-  private static final int LOOKUPS_AT_ONCE = 16;
-
   private final FeedSource source;
   private final FeedReaders readers;
 
@@ -311,24 +306,17 @@ public final class FinalFeed {
     }
     Map<String, CompletionStage<Boolean>> elsewhere = new HashMap<>();
     Map<EntityKey, CompletableFuture<Lookup>> lookups = new HashMap<>();
-    FeedPageBudget budget = new FeedPageBudget();
-    List<CompletableFuture<?>> chains =
-        new ArrayList<>(Collections.nCopies(LOOKUPS_AT_ONCE, CompletableFuture.allOf()));
+    FeedPageBudget budget = new FeedPageBudget(needsStates);
     dots.forEach(
         (entity, events) -> {
           String key = Keys.key(entity.type(), entity.id());
           FeedReplica replica = replicaOf.apply(entity.id());
-          int chain = lookups.size() % LOOKUPS_AT_ONCE;
-          Supplier<CompletionStage<Lookup>> fold =
-              () -> replica.lookUp(entity.type(), key, events, needsStates);
           CompletionStage<Lookup> lookup =
               !replica.isHosted(entity.type())
                   ? elsewhere
                       .computeIfAbsent(entity.type(), type -> mayBeElsewhere(replica, type))
                       .thenApply(NotHosted::new)
-                  : chains
-                      .get(chain)
-                      .thenCompose(turn -> needsStates ? budget.lookUp(fold) : fold.get());
+                  : budget.lookUp(() -> replica.lookUp(entity.type(), key, events, needsStates));
           CompletableFuture<Lookup> result =
               lookup
                   .exceptionally(error -> new Failed(Failures.cause(error)))
@@ -336,7 +324,6 @@ public final class FinalFeed {
                   .exceptionally(error -> new Failed(Failures.cause(error)))
                   .toCompletableFuture();
           lookups.put(entity, result);
-          chains.set(chain, result);
         });
     return lookups;
   }

@@ -221,11 +221,7 @@ public final class Housekeeping implements AutoCloseable {
             new HybridTimestamp(keep, 0));
     CompactionReport report =
         database.compact(
-            lets,
-            new CompactionRule(entities, database, lets, release),
-            archive,
-            last,
-            ENTITIES_A_STEP);
+            lets, new CompactionRule(entities, database, release), archive, last, ENTITIES_A_STEP);
     last = report.last().orElse("");
     if (report.rows() > 0) {
       LOG.info(

@@ -100,7 +100,7 @@ final class Deploys {
     return node.database
         .compact(
             new Retention(end, all, all, end),
-            (key, checkpoint, aboveFloor) -> node.entities.mayCompactTo(key, checkpoint),
+            (key, checkpoint) -> node.entities.mayCompactTo(key, checkpoint),
             null,
             "",
             100)

@@ -111,7 +111,7 @@ class FeedOverTimeTest {
     checkpoint(cluster, node, LEDGER, 15);
     VersionVector all = node.database.held();
     Retention retention = new Retention(node.clock.now(), all, all, keepFrom);
-    assertThat(node.database.compact(retention, (key, base, above) -> true, null, "", 9).rows())
+    assertThat(node.database.compact(retention, (key, base) -> true, null, "", 9).rows())
         .isEqualTo(5);
 
     // Compaction without housekeeping's rule, as in 5a07fdc5: the ten rows are kept, but nothing

@@ -6,14 +6,16 @@ import dev.converge.pekko.FeedPageBuilder.Deferred;
 import dev.converge.pekko.FeedPageBuilder.Known;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.entity.Outcomes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FeedPageBudgetTest {
-  private final FeedPageBudget budget = new FeedPageBudget();
+  private final FeedPageBudget budget = new FeedPageBudget(true);
   private int folds;
   private final CompletableFuture<Lookup> slowFold = new CompletableFuture<>();
   private final CompletableFuture<Lookup> first = lookUp(slowFold);
@@ -77,6 +79,31 @@ class FeedPageBudgetTest {
     assertThat(others.stream().map(CompletableFuture::join))
         .containsExactly(states(6), states(6), new Deferred(), new Deferred());
     assertThat(folds).isEqualTo(3);
+  }
+
+  @Test
+  void withoutStatesSixteenLookUpsRunAtOnceAndAnyOfThemFreesTheNext() {
+    FeedPageBudget ofEvents = new FeedPageBudget(false);
+    List<CompletableFuture<Lookup>> started = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      var unused =
+          ofEvents.lookUp(
+              () -> {
+                started.add(new CompletableFuture<>());
+                return started.get(started.size() - 1);
+              });
+    }
+    assertThat(started).hasSize(16);
+    started.get(7).complete(states(0));
+    assertThat(started).hasSize(17);
+  }
+
+  @Test
+  void aLongQueueOfImmediateLookUpsDoesNotOverflowTheStack() {
+    List<CompletableFuture<Lookup>> others =
+        Stream.generate(() -> lookUpAtOnce(0)).limit(20_000).toList();
+    slowFold.complete(states(0));
+    assertThat(others).allMatch(one -> states(0).equals(one.getNow(null)));
   }
 
   @Test

@@ -30,14 +30,14 @@ record GatewayMemory(MemoryBudget budget) {
   }
 
   long latestStates() {
-    return budget.bytes(Share.CACHES) / 8;
+    return budget.bytes(MemoryBudget.Cache.LATEST_STATES);
   }
 
   long patchBases() {
-    return budget.bytes(Share.CACHES) / 8;
+    return budget.bytes(MemoryBudget.Cache.PATCH_BASES);
   }
 
   long recentChanges() {
-    return budget.bytes(Share.CACHES) / 4;
+    return budget.bytes(MemoryBudget.Cache.RECENT_CHANGES);
   }
 }

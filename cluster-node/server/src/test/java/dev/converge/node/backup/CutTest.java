@@ -188,7 +188,7 @@ class CutTest {
       journal.saveCheckpoint("note|x", 60, checkpoint(origin)).toCompletableFuture().join();
       VersionVector all = VersionVector.empty().with(origin, 100);
       Retention retention = new Retention(time(100), all, all, time(31));
-      assertThat(journal.compact(retention, (id, saved, above) -> true, null, "", 10).rows())
+      assertThat(journal.compact(retention, (id, saved) -> true, null, "", 10).rows())
           .isEqualTo(30);
       BackedUp.write(journal, BackedUp::noStore, 1, 200_000, out);
     }

@@ -104,7 +104,7 @@ final class AuthorPast<S, E> {
     fold.insert(events);
     try {
       fold.eviction().evict(fold.size());
-      if (fold.kept() > keptAfterOmitting + Math.max(keptAfterOmitting / 2, window)) {
+      if (Trimmer.isOmissionDue(fold.kept(), keptAfterOmitting, window)) {
         fold.eviction().omit(Trimmer.before(fold.releasedVector(), window), needs);
         keptAfterOmitting = fold.kept();
       }

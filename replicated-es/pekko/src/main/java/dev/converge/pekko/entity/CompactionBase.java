@@ -74,7 +74,8 @@ final class CompactionBase<S, E> {
     }
     IndexedFold<S, E> fold =
         new IndexedFold<>(kind.model(), new FoldOptions(key, false), base.fold());
-    for (LoggedEvent row : EntityStorage.rows(log, key, base.position())) {
+    for (LoggedEvent stored : EntityStorage.rows(log, key, base.position())) {
+      LoggedEvent row = stored.decoded();
       if (!base.fold().vector().contains(row.record().dot())
           && !row.record().context().vector().covers(seen)) {
         ReplicatedEvent<E> event = kind.schema().read(key, row).event();

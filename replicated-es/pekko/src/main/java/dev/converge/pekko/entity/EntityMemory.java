@@ -20,6 +20,7 @@ import dev.converge.engine.sync.SyncLimits;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.wire.EventOrder;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayDeque;
@@ -188,18 +189,13 @@ final class EntityMemory<S, E> {
         fresh.add(read);
       }
     }
-    fresh.sort((a, b) -> byTime(a.record(), b.record()));
+    fresh.sort((a, b) -> EventOrder.OF_RECORDS.compare(a.record(), b.record()));
     for (int i = fresh.size() - 1; i > 0; i--) {
       if (fresh.get(i).record().dot().equals(fresh.get(i - 1).record().dot())) {
         fresh.remove(i);
       }
     }
     return fresh;
-  }
-
-  private static int byTime(EventRecord a, EventRecord b) {
-    int byTime = a.time().compareTo(b.time());
-    return byTime != 0 ? byTime : a.dot().compareTo(b.dot());
   }
 
   private void warnIfOther(Schema.Read<E> read) {

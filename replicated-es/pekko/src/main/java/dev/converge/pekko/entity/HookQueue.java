@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.wire.EventOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -33,8 +34,7 @@ final class HookQueue {
   record Entry(long lsn, String key, Dot dot, HybridTimestamp time) {
     /** Returns whether this event comes first in the total order. */
     boolean precedes(Entry other) {
-      int byTime = time.compareTo(other.time);
-      return byTime < 0 || (byTime == 0 && dot.compareTo(other.dot) < 0);
+      return EventOrder.compare(time, dot, other.time, other.dot) < 0;
     }
   }
 

@@ -53,8 +53,11 @@ final class Hooks {
   private volatile @Nullable ReplicaSet lastSet;
   private volatile boolean stopped;
 
-  /** Completes when the logs that were handed over have stored their progress. Guarded by logs. */
-  private CompletionStage<Void> handedOver = CompletableFuture.completedFuture(null);
+  /**
+   * Completes when the logs that were handed over have stored their progress. Changed under the
+   * lock of {@link #logs}.
+   */
+  private volatile CompletionStage<Void> handedOver = CompletableFuture.completedFuture(null);
 
   /** Used by {@link #tick} alone. */
   private long ticks;
@@ -158,7 +161,8 @@ final class Hooks {
       }
     }
     if (!lane.awaitsFinality()) {
-      hosting.executor().execute(this::turn); // the frontier stands still while a member is down
+      // The frontier does not advance while a member is down.
+      hosting.executor().execute(this::turn);
     }
   }
 
@@ -254,7 +258,11 @@ final class Hooks {
       merge(question);
     }
     // A peer takes over a log right after this reply, which must therefore include all its calls.
-    return handOver().thenApply(saved -> report());
+    ReplicaSet set = hosting.parts().replicas().set();
+    if (set != null) {
+      handOver(set);
+    }
+    return handedOver.thenApply(saved -> report());
   }
 
   /** Never fails: a peer without hooks does not answer. */
@@ -301,7 +309,7 @@ final class Hooks {
         set.voters().stream()
             .filter(member -> !member.equals(hosting.self()))
             .allMatch(member -> hosting.parts().peers().peers().contains(member.name()));
-    var unused = handOver();
+    handOver(set);
     for (ReplicaId origin : hosting.log().held().entries().keySet()) {
       if (runnerOf(origin, set).equals(hosting.self())
           && !logs.containsKey(origin)
@@ -324,15 +332,12 @@ final class Hooks {
         .orElse(set.voters().first());
   }
 
-  /** Stops the logs that have another runner now; completes when their progress is stored. */
-  private CompletionStage<Void> handOver() {
-    ReplicaSet set = hosting.parts().replicas().set();
+  /** Stops the logs that have another runner now; see {@link #handedOver}. */
+  private void handOver(ReplicaSet set) {
     synchronized (logs) {
       for (Map.Entry<ReplicaId, OriginHooks> running : List.copyOf(logs.entrySet())) {
         ReplicaId origin = running.getKey();
-        if (set != null
-            && !origin.equals(hosting.self())
-            && !runnerOf(origin, set).equals(hosting.self())) {
+        if (!origin.equals(hosting.self()) && !runnerOf(origin, set).equals(hosting.self())) {
           OriginHooks log = running.getValue();
           logs.remove(origin);
           CompletionStage<Void> saved =
@@ -340,7 +345,6 @@ final class Hooks {
           handedOver = handedOver.thenCompose(earlier -> saved);
         }
       }
-      return handedOver;
     }
   }
 }

@@ -40,7 +40,7 @@ final class LookQueue {
   }
 
   /**
-   * Takes one in. One that is under way will see what there is now, and one that has failed keeps
+   * Takes one in. One that is in progress will see what there is now, and one that has failed keeps
    * its pause.
    */
   void add(String key) {

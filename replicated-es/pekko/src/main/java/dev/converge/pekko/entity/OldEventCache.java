@@ -29,7 +29,7 @@ final class OldEventCache {
     this(
         new KeptFolds<Stretch<?, ?>>(
             nanoTime,
-            budget.bytes(MemoryBudget.Share.CACHES) / 4,
+            budget.bytes(MemoryBudget.Cache.OLD_EVENTS),
             stretch -> EntityMemory.BASE_BYTES + stretch.fold().bytes()),
         limits,
         spacing,

@@ -38,7 +38,7 @@ final class Parked {
     return false;
   }
 
-  /** Parks an event, the next of its replica; one that is parked already is passed over. */
+  /** Parks an event, the next of its replica; one that is parked already is skipped. */
   void add(Dot dot, HybridTimestamp time, long position) {
     ranges.merge(
         dot.replica(),

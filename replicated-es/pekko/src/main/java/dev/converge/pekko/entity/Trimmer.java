@@ -132,7 +132,7 @@ final class Trimmer<S, E> {
    * @param mayDrop what every event to come is expected to have seen; null for everything
    */
   void trimRivalsAhead(long maxBytes, @Nullable VersionVector mayDrop) {
-    if (fold.kept() > keptAfterTrim + Math.max(keptAfterTrim / 2, window)) {
+    if (isOmissionDue(fold.kept(), keptAfterTrim, window)) {
       VersionVector old = before(fold.releasedVector(), window);
       eviction.omit(old, needs);
       if (bytes() > maxBytes / 8) {
@@ -140,6 +140,11 @@ final class Trimmer<S, E> {
       }
       keptAfterTrim = fold.kept();
     }
+  }
+
+  /** Returns whether the rivals have grown enough since the last omission to pay for another. */
+  static boolean isOmissionDue(int kept, int keptAfterLast, int window) {
+    return kept > keptAfterLast + Math.max(keptAfterLast / 2, window);
   }
 
   /** Returns a vector without the last events of each replica. */

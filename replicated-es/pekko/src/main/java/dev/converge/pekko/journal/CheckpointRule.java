@@ -1,8 +1,6 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.frontier.Retention;
-import java.util.List;
 
 /**
  * Says of which checkpoint a fold can start, whatever comes. Only what lies before such a one may
@@ -10,17 +8,17 @@ import java.util.List;
  */
 public interface CheckpointRule {
   /**
-   * Returns whether the fold of this entity can start from this checkpoint for every event to come.
-   * It cannot if the checkpoint has dropped one of {@code aboveFloor}: an event to come may not
-   * have seen that, and would need it as a rival.
-   *
-   * @param aboveFloor of each replica, the first event that is not below the floor, if the
-   *     checkpoint covers it
+   * Returns whether the fold of this entity can start from a checkpoint for every event to come.
    */
-  boolean mayStartFrom(String persistenceId, StoredCheckpoint checkpoint, List<Dot> aboveFloor);
+  boolean mayStartFrom(String persistenceId, StoredCheckpoint checkpoint);
 
-  /** Returns whether a checkpoint is worth asking {@link #mayStartFrom} about; a cheap test. */
-  default boolean isCandidate(String persistenceId, StoredCheckpoint checkpoint) {
+  /**
+   * Returns whether a checkpoint is worth asking {@link #mayStartFrom} about; a cheap test.
+   *
+   * @param retention the entity's {@linkplain #retentionOf bounds}
+   */
+  default boolean isCandidate(
+      String persistenceId, StoredCheckpoint checkpoint, Retention retention) {
     return true;
   }
 

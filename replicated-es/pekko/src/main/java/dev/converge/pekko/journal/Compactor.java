@@ -1,23 +1,19 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.ConvergeSerializer;
-import dev.converge.pekko.wire.EventHead;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -74,10 +70,6 @@ final class Compactor {
   private record Key(long position, ReplicaId origin, int number, long lsn, HybridTimestamp time) {
     boolean mayLeave(Retention retention) {
       return retention.mayLeaveJournal(origin, lsn, time, true);
-    }
-
-    boolean isAbove(Retention retention) {
-      return lsn > retention.floor().get(origin);
     }
   }
 
@@ -157,40 +149,31 @@ final class Compactor {
       throws SQLException {
     List<Long> positions = snapshots.positions(id);
     LongSummaryStatistics free = new LongSummaryStatistics();
-    Map<ReplicaId, Key> firstAbove = new TreeMap<>();
     PageAction survey =
-        page -> {
-          for (Key key : page) {
-            if (key.mayLeave(retention)) {
-              free.accept(key.position());
-            }
-            if (key.isAbove(retention)) {
-              firstAbove.putIfAbsent(key.origin(), key);
-            }
-          }
-        };
+        page ->
+            page.stream()
+                .filter(key -> key.mayLeave(retention))
+                .mapToLong(Key::position)
+                .forEach(free);
     long newest = positions.isEmpty() ? 0 : positions.get(0);
     List<StoredRow> first = reader.keys(id, 1, newest);
     survey.accept(events(first));
+    // Of a long history, every round would otherwise read all rows of the retention period.
+    List<StoredCheckpoint> candidates =
+        first.size() < LONG_HISTORY ? null : candidates(id, 0, retention, rule);
+    if (candidates != null) {
+      newest = candidates.isEmpty() ? 0 : candidates.get(0).position();
+    }
     if (!first.isEmpty()) {
-      // Of a long history, every round would otherwise read all rows of the retention period.
-      long end = first.size() < LONG_HISTORY ? newest : newestCandidate(id, rule);
-      forEachPage(id, first.get(first.size() - 1).position() + 1, end, survey);
+      forEachPage(id, first.get(first.size() - 1).position() + 1, newest, survey);
     }
     if (free.getCount() == 0) {
       return 0;
     }
-    // The rule may read the whole entity, so it is asked only where rows would leave.
-    List<StoredCheckpoint> candidates =
-        snapshots.checkpoints(id).stream()
-            .filter(one -> one.position() >= free.getMin() && rule.isCandidate(id, one))
-            .toList();
-    if (candidates.isEmpty()) {
-      return -1;
+    if (candidates == null) {
+      candidates = candidates(id, free.getMin(), retention, rule);
     }
-    List<Key> above =
-        firstAbove.values().stream().sorted(Comparator.comparingLong(Key::position)).toList();
-    long base = base(id, candidates, free.getMax(), above, rule);
+    long base = base(id, candidates, free, rule);
     if (base < 0 || !isPinned(id, base)) {
       return -1;
     }
@@ -219,22 +202,21 @@ final class Compactor {
    * Returns the position of the oldest checkpoint to start from that covers all that may leave, or
    * else of the newest one to start from; -1 if there is none. An older one has less that is recent
    * in it, so a backup can go back further.
+   *
+   * @param free the positions of the rows that may leave
    */
-  private long base(
-      String id, List<StoredCheckpoint> candidates, long last, List<Key> above, CheckpointRule rule)
-      throws SQLException {
-    TreeMap<Long, Dot> dots = new TreeMap<>();
-    read(
-        id,
-        above,
-        row -> dots.put(row.position(), EventHead.of(EntryForm.of(row.entry()).payload()).dot()));
+  private static long base(
+      String id,
+      List<StoredCheckpoint> candidates,
+      LongSummaryStatistics free,
+      CheckpointRule rule) {
     long base = -1;
     for (StoredCheckpoint checkpoint : candidates) {
-      if (base >= 0 && checkpoint.position() < last) {
+      // The rule may read the whole entity, so it is asked only where rows would leave.
+      if (checkpoint.position() < (base < 0 ? free.getMin() : free.getMax())) {
         break;
       }
-      List<Dot> ofIt = List.copyOf(dots.headMap(checkpoint.position(), true).values());
-      if (rule.mayStartFrom(id, checkpoint, ofIt)) {
+      if (rule.mayStartFrom(id, checkpoint)) {
         base = checkpoint.position();
       }
     }
@@ -262,13 +244,12 @@ final class Compactor {
     void accept(List<Key> page) throws SQLException;
   }
 
-  /** Returns the position of the newest checkpoint that may replace rows; 0 if there is none. */
-  private long newestCandidate(String id, CheckpointRule rule) throws SQLException {
+  /** Returns the checkpoints from a position on that may replace rows, newest first. */
+  private List<StoredCheckpoint> candidates(
+      String id, long from, Retention retention, CheckpointRule rule) throws SQLException {
     return snapshots.checkpoints(id).stream()
-        .filter(checkpoint -> rule.isCandidate(id, checkpoint))
-        .mapToLong(StoredCheckpoint::position)
-        .max()
-        .orElse(0);
+        .filter(one -> one.position() >= from && rule.isCandidate(id, one, retention))
+        .toList();
   }
 
   /** Visits an entity's events between two positions. All together may not fit in the heap. */

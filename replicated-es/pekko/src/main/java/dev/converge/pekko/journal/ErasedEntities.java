@@ -1,12 +1,12 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.wire.EventOrder;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -43,9 +43,6 @@ final class ErasedEntities {
 
   /** The number of records that are cached, and of keys in one answer. */
   static final int PAGE = 1_000;
-
-  private static final Comparator<EventRecord> FIRST =
-      Comparator.comparing(EventRecord::time).thenComparing(EventRecord::dot);
 
   private volatile KeyHashes all = new KeyHashes();
 
@@ -140,7 +137,9 @@ final class ErasedEntities {
 
   /** Returns the first of two records in the order of all events; the same at every replica. */
   static @Nullable EventRecord first(@Nullable EventRecord a, @Nullable EventRecord b) {
-    return a == null || b == null ? (a == null ? b : a) : FIRST.compare(a, b) <= 0 ? a : b;
+    return a == null || b == null
+        ? (a == null ? b : a)
+        : EventOrder.OF_RECORDS.compare(a, b) <= 0 ? a : b;
   }
 
   /** Reads all again; what is overwritten may be there again, if the database has gone back. */

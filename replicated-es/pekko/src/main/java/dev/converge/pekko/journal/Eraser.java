@@ -149,7 +149,7 @@ final class Eraser implements AutoCloseable {
     }
   }
 
-  /** Ends after what is under way. */
+  /** Ends after what is in progress. */
   @Override
   public void close() {
     if (!UpkeepThreads.stop(worker)) {

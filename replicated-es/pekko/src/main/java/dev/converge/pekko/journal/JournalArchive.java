@@ -332,7 +332,7 @@ public final class JournalArchive implements AutoCloseable {
     return new LogRow(origin, lsn, after, new EntryForm(key, kind, payload).entry(), position);
   }
 
-  /** Closes the file under way; the next {@link #append} begins another. */
+  /** Closes the file in progress; the next {@link #append} begins another. */
   @Override
   public void close() {
     FileChannel open = file;

@@ -99,7 +99,7 @@ record LogHead(
 
   /**
    * Appends rows of other logs, or lost ones of the own, each the next of its log; held ones are
-   * passed over. Never fenced, however old. O(rows · origins).
+   * skipped. Never fenced, however old. O(rows · origins).
    *
    * @throws IllegalArgumentException if a row does not fit
    */

@@ -23,8 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
-import java.util.function.ObjLongConsumer;
-import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +37,6 @@ import org.slf4j.LoggerFactory;
 final class LogReader {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
   private static final int PAGE = 500;
-  private static final int BEHIND_PAGE = 5_000;
 
   /** The most unrelated rows that a range scan may skip for each row of the entity. */
   private static final int DENSE = 3;
@@ -51,9 +48,6 @@ final class LogReader {
   private static final int FIRST_ROWS = 50;
 
   static final String RANGE = "\"position\" BETWEEN ? AND ? ORDER BY \"position\"";
-  static final String BEHIND =
-      "SELECT \"position\", \"persistence_id\" FROM \"event_log\" WHERE \"position\" > ?"
-          + " ORDER BY \"position\" LIMIT ?";
 
   // Ordered by all columns of the index, or H2 reads and sorts all that is left, for each page.
   static final String LOG_ROWS =
@@ -64,7 +58,8 @@ final class LogReader {
   private final ReplicaTable replicas;
   private final EntityIndex index;
   private final ErasedEntities erased;
-  private final RecentRuns recent;
+  private final EntityPositions entityPositions;
+  private final RowQueries queries;
 
   LogReader(
       Backend backend,
@@ -78,7 +73,8 @@ final class LogReader {
     this.replicas = replicas;
     this.index = index;
     this.erased = erased;
-    this.recent = recent;
+    this.entityPositions = new EntityPositions(index, recent);
+    this.queries = new RowQueries(replicas, erased);
   }
 
   /** Returns whether an entity is erased: what is read of it then has no contents. */
@@ -109,7 +105,8 @@ final class LogReader {
     long next = from;
     try (Connection connection = source.getConnection()) {
       while (next <= to) {
-        long[] positions = positions(connection, key, next, to, (int) Math.min(limit, PAGE));
+        long[] positions =
+            entityPositions.between(connection, key, next, to, (int) Math.min(limit, PAGE));
         if (positions.length == 0) {
           break;
         }
@@ -158,7 +155,8 @@ final class LogReader {
       long[] all = owners.keySet().stream().mapToLong(Long::longValue).toArray();
       try {
         for (StoredRow row :
-            query(connection, StoredRow.COLUMNS, at(backend), backend.array(connection, all))) {
+            queries.query(
+                connection, StoredRow.COLUMNS, at(backend), backend.array(connection, all))) {
           requireNonNull(small.get(owners.get(row.position()))).add(row);
         }
       } catch (SQLException e) {
@@ -177,7 +175,8 @@ final class LogReader {
         to,
         PAGE,
         (connection, positions) ->
-            query(connection, StoredRow.KEYS, at(backend), backend.array(connection, positions)));
+            queries.query(
+                connection, StoredRow.KEYS, at(backend), backend.array(connection, positions)));
   }
 
   /** Returns the rows at ascending positions that exist, up to the one that exceeds a size. */
@@ -191,79 +190,12 @@ final class LogReader {
     Object[] values =
         isDense ? new Object[] {first, last} : new Object[] {backend.array(connection, positions)};
     LongPredicate isWanted = position -> Arrays.binarySearch(positions, position) >= 0;
-    return select(connection, isWanted, maxBytes, condition, values);
+    return queries.select(connection, isWanted, maxBytes, condition, values);
   }
 
   /** Returns the condition for rows at given positions, which are its one parameter. */
   static String at(Backend backend) {
     return backend.among("\"position\"") + " ORDER BY \"position\"";
-  }
-
-  /** Returns the positions of an entity in a range, ascending, at most {@code limit}. */
-  private long[] positions(Connection connection, String key, long from, long to, int limit)
-      throws SQLException {
-    // First what is in memory: it may become runs meanwhile, and would then be missed.
-    long[] newest = index.positions(key);
-    long version = index.version();
-    long[] runs = from > 1 ? recent.get(key, version) : null;
-    try {
-      if (runs != null) {
-        runs = EntityRuns.within(runs, from, to);
-      } else {
-        runs = EntityRuns.read(connection, key, from, to, limit);
-        if (from <= 1 && to == Long.MAX_VALUE && runs.length < limit) {
-          recent.put(key, version, runs);
-        }
-      }
-    } catch (DamagedRunException e) {
-      LOG.error("{}; scanning the whole journal for its rows, which is slow", e.getMessage());
-      runs = scan(connection, key, from, to);
-    }
-    long[] all = EntityIndex.merged(runs, EntityRuns.within(newest, from, to));
-    return all.length > limit ? Arrays.copyOf(all, limit) : all;
-  }
-
-  private static long[] scan(Connection connection, String key, long from, long to)
-      throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement(
-            "SELECT \"position\" FROM \"event_log\" WHERE \"position\" BETWEEN ? AND ?"
-                + " AND \"persistence_id\" = ? ORDER BY \"position\"")) {
-      query.setLong(1, from);
-      query.setLong(2, to);
-      query.setString(3, key);
-      LongStream.Builder found = LongStream.builder();
-      try (ResultSet rows = query.executeQuery()) {
-        while (rows.next()) {
-          found.add(rows.getLong(1));
-        }
-      }
-      return found.build().toArray();
-    }
-  }
-
-  /**
-   * Hands on the keys and positions of the rows behind a position, in ascending order, page by
-   * page.
-   */
-  static void behind(Connection connection, long position, ObjLongConsumer<String> consumer)
-      throws SQLException {
-    long last = position;
-    int count = BEHIND_PAGE;
-    try (PreparedStatement query = connection.prepareStatement(BEHIND)) {
-      while (count == BEHIND_PAGE) {
-        count = 0;
-        query.setLong(1, last);
-        query.setInt(2, BEHIND_PAGE);
-        try (ResultSet rows = query.executeQuery()) {
-          while (rows.next()) {
-            count++;
-            last = rows.getLong(1);
-            consumer.accept(rows.getString(2), last);
-          }
-        }
-      }
-    }
   }
 
   /** See {@link ReplicaLog#entityRows}. */
@@ -289,7 +221,7 @@ final class LogReader {
     try (Connection connection = source.getConnection()) {
       while (true) {
         List<StoredRow> page =
-            select(connection, any -> true, maxBytes - bytes, LOG_ROWS, number, next, ask);
+            queries.select(connection, any -> true, maxBytes - bytes, LOG_ROWS, number, next, ask);
         int fit = 0;
         while (fit < page.size()
             && ((found.isEmpty() && fit == 0)
@@ -328,7 +260,8 @@ final class LogReader {
       return Optional.empty();
     }
     try (Connection connection = source.getConnection()) {
-      return select(connection, "\"origin\" = ? AND \"lsn\" = ?", number, lsn).stream().findFirst();
+      return queries.select(connection, "\"origin\" = ? AND \"lsn\" = ?", number, lsn).stream()
+          .findFirst();
     }
   }
 
@@ -343,7 +276,7 @@ final class LogReader {
       long after = behind.get(log.getKey());
       while (after < log.getValue()) {
         List<StoredRow> page =
-            query(
+            queries.query(
                 connection,
                 StoredRow.COLUMNS,
                 LOG_ROWS,
@@ -384,106 +317,9 @@ final class LogReader {
     return good;
   }
 
-  private List<StoredRow> select(Connection connection, String condition, Object... values)
-      throws SQLException {
-    return select(connection, any -> true, Long.MAX_VALUE, condition, values);
-  }
-
-  /** Returns the rows at wanted positions, up to the one that exceeds {@code maxBytes}. */
-  private List<StoredRow> select(
-      Connection connection,
-      LongPredicate isWanted,
-      long maxBytes,
-      String condition,
-      Object... values)
-      throws SQLException {
-    try {
-      return query(connection, StoredRow.COLUMNS, isWanted, maxBytes, condition, values);
-    } catch (SQLException e) {
-      return oneByOne(connection, e, condition, values).stream()
-          .filter(row -> isWanted.test(row.position()))
-          .toList();
-    }
-  }
-
-  private List<StoredRow> query(
-      Connection connection, String columns, String condition, Object... values)
-      throws SQLException {
-    return query(connection, columns, position -> true, Long.MAX_VALUE, condition, values);
-  }
-
-  private List<StoredRow> query(
-      Connection connection,
-      String columns,
-      LongPredicate isWanted,
-      long maxBytes,
-      String condition,
-      Object... values)
-      throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement(
-            "SELECT " + columns + " FROM \"event_log\" WHERE " + condition)) {
-      for (int i = 0; i < values.length; i++) {
-        query.setObject(i + 1, values[i]);
-      }
-      try (ResultSet rows = query.executeQuery()) {
-        List<StoredRow> page = new ArrayList<>();
-        for (long bytes = 0; (page.isEmpty() || bytes <= maxBytes) && rows.next(); ) {
-          StoredRow row = StoredRow.read(rows, replicas);
-          if (isWanted.test(row.position())) {
-            boolean hides = erased.contains(row.key()) && !columns.equals(StoredRow.KEYS);
-            page.add(hides ? row.erased() : row);
-            bytes += row.payload().length;
-          }
-        }
-        return page;
-      }
-    }
-  }
-
-  /**
-   * Finds the row to blame for an unreadable page, if any, by reading the keys alone and then each
-   * row.
-   */
-  private List<StoredRow> oneByOne(
-      Connection connection, SQLException why, String condition, Object... values)
-      throws SQLException {
-    List<StoredRow> good = new ArrayList<>();
-    try {
-      for (StoredRow key : query(connection, StoredRow.KEYS, condition, values)) {
-        try {
-          good.addAll(query(connection, StoredRow.COLUMNS, "\"position\" = ?", key.position()));
-        } catch (SQLException e) {
-          if (!connection.isValid(1)) {
-            throw e;
-          }
-          if (good.isEmpty()) {
-            throw key.damaged("the database cannot read it: " + e.getMessage(), e);
-          }
-          return good;
-        }
-      }
-      return good;
-    } catch (SQLException e) {
-      why.addSuppressed(e);
-      throw why;
-    }
-  }
-
   /** Returns an entity's highest position; 0 if it has no rows. */
   long highest(String key) throws SQLException {
-    long newest = index.highest(key);
-    if (newest > 0) {
-      return newest;
-    }
-    try (Connection connection = source.getConnection()) {
-      try {
-        return EntityRuns.highest(connection, key);
-      } catch (DamagedRunException e) {
-        long[] found = scan(connection, key, 1, Long.MAX_VALUE);
-        return found.length == 0 ? 0 : found[found.length - 1];
-      }
-    }
+    return entityPositions.highest(source, key);
   }
 
   /** Returns the LSN from which each log with holes is complete. */

@@ -172,7 +172,7 @@ final class LogTransaction {
                   HeadRow row = HeadRow.read(connection, HeadRow.SELECT);
                   erased.read(connection);
                   MarkSql.eraseLeft(connection);
-                  LogReader.behind(connection, row.indexedTo(), index::add);
+                  EntityPositions.behind(connection, row.indexedTo(), index::add);
                   return new Claim(row.commits(), row.complete(connection, self, replicas), found);
                 });
     return new LogTransaction(database, replicas, reader, index, erased, claim);
@@ -347,7 +347,7 @@ final class LogTransaction {
         wentBack = true;
       } else {
         List<LogRow> rows = reader.between(connection, known.held(), now.held());
-        LogReader.behind(connection, known.nextPosition() - 1, index::add);
+        EntityPositions.behind(connection, known.nextPosition() - 1, index::add);
         missed.addAll(rows);
         writesAgain = true;
       }

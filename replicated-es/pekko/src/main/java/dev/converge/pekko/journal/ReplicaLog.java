@@ -63,7 +63,7 @@ public interface ReplicaLog {
   /**
    * Stores rows of other replicas (or own ones that were lost here), all or none. They are to be
    * contiguous: each the next of its log behind what is held and the rows before it, and what it
-   * comes {@code after} is held or before it. What is held already is passed over.
+   * comes {@code after} is held or before it. What is held already is skipped.
    *
    * @return completed after the commit, and after the listeners were told; fails with an {@link
    *     IllegalArgumentException} if a row does not fit

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Statements on the table of snapshots. */
 final class SnapshotSql {
@@ -33,12 +32,10 @@ final class SnapshotSql {
    * never much newer than what has left, and a backup can go back to moments before now.
    */
   static void save(Connection connection, Snapshot snapshot) throws SQLException {
+    Map<Long, Long> dates =
+        snapshot.isCheckpoint() ? created(connection, snapshot.persistenceId()) : new HashMap<>();
     // A rewritten checkpoint keeps its date, by which the later ones are thinned.
-    long created =
-        snapshot.isCheckpoint()
-            ? created(connection, snapshot.persistenceId())
-                .getOrDefault(snapshot.position(), snapshot.created())
-            : snapshot.created();
+    long created = dates.computeIfAbsent(snapshot.position(), position -> snapshot.created());
     LogInserts.run(
         connection,
         "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ? AND \"sequence_number\" = ?",
@@ -55,16 +52,16 @@ final class SnapshotSql {
         snapshot.payload(),
         RowCheck.of(snapshot.payload()));
     if (snapshot.isCheckpoint()) {
-      thin(connection, snapshot.persistenceId());
+      thin(connection, snapshot.persistenceId(), dates);
     }
   }
 
-  private static void thin(Connection connection, String persistenceId) throws SQLException {
+  private static void thin(Connection connection, String persistenceId, Map<Long, Long> created)
+      throws SQLException {
     List<Long> positions = checkpoints(connection, persistenceId);
     if (positions.size() <= 4) {
       return;
     }
-    Map<Long, Long> created = created(connection, persistenceId);
     long before = created.getOrDefault(positions.get(positions.size() - 2), 0L);
     for (int i = positions.size() - 3; i >= 2; i--) {
       long at = created.getOrDefault(positions.get(i), 0L);
@@ -137,52 +134,6 @@ final class SnapshotSql {
           positions.add(rows.getLong(1));
         }
         return positions;
-      }
-    }
-  }
-
-  /**
-   * Returns the newest snapshot of an actor in a range, as far as it is readable.
-   *
-   * @throws DamagedRowException if it is not what was stored
-   * @return null if there is none
-   */
-  static @Nullable Snapshot newest(
-      Connection connection, String persistenceId, long from, long to, long fromTime, long toTime)
-      throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement(
-            "SELECT \"sequence_number\", \"created\", \"snapshot_ser_id\","
-                + " \"snapshot_ser_manifest\", \"snapshot_payload\", \"crc\" FROM \"snapshot\""
-                + " WHERE \"persistence_id\" = ? AND \"sequence_number\" BETWEEN ? AND ?"
-                + " AND \"created\" BETWEEN ? AND ? ORDER BY \"sequence_number\" DESC LIMIT 1")) {
-      query.setString(1, persistenceId);
-      query.setLong(2, from);
-      query.setLong(3, to);
-      query.setLong(4, fromTime);
-      query.setLong(5, toTime);
-      try (ResultSet row = query.executeQuery()) {
-        if (!row.next()) {
-          return null;
-        }
-        byte[] payload = row.getBytes(5);
-        int check = row.getInt(6);
-        if (!row.wasNull() && check != RowCheck.of(payload)) {
-          throw new DamagedRowException(
-              persistenceId,
-              row.getLong(1),
-              null,
-              0,
-              "the checksum of its snapshot does not match",
-              null);
-        }
-        return new Snapshot(
-            persistenceId,
-            row.getLong(1),
-            row.getLong(2),
-            row.getInt(3),
-            row.getString(4),
-            payload);
       }
     }
   }

@@ -1,9 +1,12 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.journal.row.RowCheck;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +36,7 @@ final class Snapshots {
   @Nullable Snapshot newest(String persistenceId, long from, long to, long fromTime, long toTime)
       throws SQLException {
     try (Connection connection = source.getConnection()) {
-      return SnapshotSql.newest(connection, persistenceId, from, to, fromTime, toTime);
+      return newest(connection, persistenceId, from, to, fromTime, toTime);
     }
   }
 
@@ -59,8 +62,7 @@ final class Snapshots {
       for (long position : positions.subList(0, Math.min(limit, positions.size()))) {
         try {
           Snapshot snapshot =
-              SnapshotSql.newest(
-                  connection, persistenceId, position, position, Long.MIN_VALUE, Long.MAX_VALUE);
+              newest(connection, persistenceId, position, position, Long.MIN_VALUE, Long.MAX_VALUE);
           if (snapshot != null) {
             found.add(new StoredCheckpoint(snapshot.payload(), position));
           }
@@ -104,5 +106,45 @@ final class Snapshots {
                 toTime,
                 ConvergeSerializer.IDENTIFIER,
                 Snapshot.CHECKPOINT));
+  }
+
+  private static @Nullable Snapshot newest(
+      Connection connection, String persistenceId, long from, long to, long fromTime, long toTime)
+      throws SQLException {
+    try (PreparedStatement query =
+        connection.prepareStatement(
+            "SELECT \"sequence_number\", \"created\", \"snapshot_ser_id\","
+                + " \"snapshot_ser_manifest\", \"snapshot_payload\", \"crc\" FROM \"snapshot\""
+                + " WHERE \"persistence_id\" = ? AND \"sequence_number\" BETWEEN ? AND ?"
+                + " AND \"created\" BETWEEN ? AND ? ORDER BY \"sequence_number\" DESC LIMIT 1")) {
+      query.setString(1, persistenceId);
+      query.setLong(2, from);
+      query.setLong(3, to);
+      query.setLong(4, fromTime);
+      query.setLong(5, toTime);
+      try (ResultSet row = query.executeQuery()) {
+        if (!row.next()) {
+          return null;
+        }
+        byte[] payload = row.getBytes(5);
+        int check = row.getInt(6);
+        if (!row.wasNull() && check != RowCheck.of(payload)) {
+          throw new DamagedRowException(
+              persistenceId,
+              row.getLong(1),
+              null,
+              0,
+              "the checksum of its snapshot does not match",
+              null);
+        }
+        return new Snapshot(
+            persistenceId,
+            row.getLong(1),
+            row.getLong(2),
+            row.getInt(3),
+            row.getString(4),
+            payload);
+      }
+    }
   }
 }

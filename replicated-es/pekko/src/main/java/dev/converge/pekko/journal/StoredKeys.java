@@ -33,7 +33,7 @@ final class StoredKeys implements AutoCloseable {
   }
 
   void useBudget(MemoryBudget budget) {
-    long bytes = budget.bytes(MemoryBudget.Share.CACHES) / 4 / partitions;
+    long bytes = budget.bytes(MemoryBudget.Cache.STORED_KEYS) / partitions;
     filter.limit(bytes - bytes / 10);
     withSnapshot.limit(bytes / 10);
   }

@@ -169,7 +169,8 @@ final class Joining {
 
   private void failed(Throwable error) {
     if (shell.log.held().get(shell.self()) > 0) {
-      // A command that was under way when writes were stopped: another incarnation brings it along.
+      // A command that was in progress when writes were stopped: another incarnation brings it
+      // along.
       listener.tooLate();
       return;
     }
@@ -222,7 +223,7 @@ final class Joining {
     Map<String, byte[]> states = Map.of(Epochs.STATE, MembershipForms.durable(membership));
     shell.clock.observe(from.record().time());
     shell.then(
-        // First the promise: a command that was under way comes before it, or not at all.
+        // First the promise: a command that was in progress comes before it, or not at all.
         shell
             .log
             .promise(from.record().time())

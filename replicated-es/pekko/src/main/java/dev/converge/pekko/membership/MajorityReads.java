@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the members what they hold. Who asks while a round is under way shares the next one, so many
- * readers cost as much as one.
+ * Asks the members what they hold. Who asks while a round is in progress shares the next one, so
+ * many readers cost as much as one.
  */
 final class MajorityReads {
   static final String TOPIC = "held";

@@ -1,6 +1,7 @@
 package dev.converge.pekko.memory;
 
 import com.typesafe.config.Config;
+import java.util.stream.Stream;
 
 /**
  * The heap that a node may fill with data that it could also do without, divided into fixed shares.
@@ -21,10 +22,7 @@ public record MemoryBudget(long bytes) {
     ENTITIES(30),
     /** The events that live entities keep because they are not final yet. */
     EVENTS(20),
-    /**
-     * Data that is kept only to avoid reading or computing it again: half at the gateway, and a
-     * quarter each for old events and for the filter of stored keys.
-     */
+    /** Data that is kept only to avoid reading or computing it again; see {@link Cache}. */
     CACHES(15),
     /** The sessions of devices and streams. */
     SESSIONS(20),
@@ -35,6 +33,29 @@ public record MemoryBudget(long bytes) {
 
     Share(int percent) {
       this.percent = percent;
+    }
+  }
+
+  /** The parts of {@link Share#CACHES}, which add up to the whole share. */
+  public enum Cache {
+    /** The folds of events that have left memory. */
+    OLD_EVENTS(2),
+    /** The Bloom filters of stored keys. */
+    STORED_KEYS(2),
+    /** The gateway's recent changes. */
+    RECENT_CHANGES(2),
+    /** The gateway's latest states. */
+    LATEST_STATES(1),
+    /** The states from which the gateway computes patches. */
+    PATCH_BASES(1);
+
+    private static final int TOTAL_WEIGHT =
+        Stream.of(values()).mapToInt(cache -> cache.weight).sum();
+
+    private final int weight;
+
+    Cache(int weight) {
+      this.weight = weight;
     }
   }
 
@@ -60,5 +81,10 @@ public record MemoryBudget(long bytes) {
   /** Returns the size of a share in bytes. */
   public long bytes(Share share) {
     return bytes / 100 * share.percent;
+  }
+
+  /** Returns the size of a cache in bytes. */
+  public long bytes(Cache cache) {
+    return bytes(Share.CACHES) * cache.weight / Cache.TOTAL_WEIGHT;
   }
 }

@@ -40,9 +40,7 @@ public interface CheckpointStore {
   }
 
   /** See {@link JournalDatabase#replaceCheckpoints}. Blocks. */
-  default void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
-    throw new UnsupportedOperationException("this snapshot store cannot replace snapshots");
-  }
+  void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement);
 
   /** Returns the replicas of whose logs compaction has removed rows. May block on the database. */
   default Set<ReplicaId> compactedLogs() {

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** A journal in memory, as far as reading an entity needs one. */
 class MemoryLog implements ReplicaLog, CheckpointStore {
@@ -171,5 +172,10 @@ class MemoryLog implements ReplicaLog, CheckpointStore {
   @Override
   public CompletionStage<Void> importEnd(VersionVector held, Map<String, byte[]> states) {
     throw new UnsupportedOperationException("nobody joins here");
+  }
+
+  @Override
+  public void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
+    throw new UnsupportedOperationException();
   }
 }

@@ -11,7 +11,6 @@ import static dev.converge.pekko.journal.Samples.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.row.Snapshot;
@@ -37,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(TestDatabase.Kind.class)
 class CompactionTest {
-  private static final CheckpointRule ANY = (id, checkpoint, above) -> true;
+  private static final CheckpointRule ANY = (id, checkpoint) -> true;
 
   private final TestDatabase.Kind kind;
 
@@ -158,20 +157,17 @@ class CompactionTest {
   void no_row_leaves_without_a_checkpoint_that_a_fold_can_start_from() {
     checkpoint("k1", 500);
     checkpoint("k1", 1_501);
-    List<Dot> asked = new ArrayList<>();
-    CheckpointRule droppedSomething =
-        (id, checkpoint, above) -> {
-          if (checkpoint.position() == 1_501) {
-            asked.addAll(above);
-          }
-          return above.isEmpty();
+    List<Long> asked = new ArrayList<>();
+    CheckpointRule onlyTheOlder =
+        (id, checkpoint) -> {
+          asked.add(checkpoint.position());
+          return checkpoint.position() == 500;
         };
-    CompactionReport report = compact(upTo(1_000), droppedSomething);
-    // Row 1,001 is the first above the floor, and the newer checkpoint covers it.
-    assertThat(asked).containsExactly(Dot.of(TWO, 1_001));
+    CompactionReport report = compact(upTo(1_000), onlyTheOlder);
+    assertThat(asked).containsExactly(1_501L, 500L);
     assertThat(report.rows()).isEqualTo(250);
     assertThat(checkpoints("k1")).containsExactly(1_501L, 500L);
-    CompactionReport none = compact(upTo(1_000), (id, checkpoint, above) -> false);
+    CompactionReport none = compact(upTo(1_000), (id, checkpoint) -> false);
     assertThat(none.withoutBase()).isEqualTo(1);
     assertThat(none.rows()).isZero();
     assertThat(compact(upTo(1_000), ANY).rows()).isEqualTo(250);
@@ -186,7 +182,7 @@ class CompactionTest {
     assertThat(checkpoints("k1")).containsExactly(900L, 800L, 200L, 100L);
     checkpoint("k1", 900);
     assertThat(checkpoints("k1")).containsExactly(900L, 800L, 200L, 100L);
-    compact(upTo(1_000), (id, checkpoint, above) -> checkpoint.position() == 200);
+    compact(upTo(1_000), (id, checkpoint) -> checkpoint.position() == 200);
     assertThat(checkpoints("k1")).containsExactly(900L, 800L, 200L);
     checkpoint("k1", 1_000);
     checkpoint("k1", 1_100);

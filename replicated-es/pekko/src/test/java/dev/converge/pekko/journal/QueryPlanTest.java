@@ -42,7 +42,7 @@ class QueryPlanTest {
       assertThat(scanned(place, rowsOf + LogReader.at(H2Backend.INSTANCE), "ARRAY[5, 90, 2000]"))
           .isLessThanOrEqualTo(4);
       assertThat(scanned(place, rowsOf + LogReader.RANGE, "5", "14")).isLessThanOrEqualTo(11);
-      assertThat(scanned(place, LogReader.BEHIND, "2000", "10")).isLessThanOrEqualTo(11);
+      assertThat(scanned(place, EntityPositions.BEHIND, "2000", "10")).isLessThanOrEqualTo(11);
     }
   }
 
@@ -73,7 +73,7 @@ class QueryPlanTest {
             rowsOf + LogReader.LOG_ROWS,
             rowsOf + LogReader.at(SqliteBackend.INSTANCE),
             rowsOf + LogReader.RANGE,
-            LogReader.BEHIND,
+            EntityPositions.BEHIND,
             EntityRuns.START,
             EntityRuns.NEXT,
             PersistenceIds.FROM,

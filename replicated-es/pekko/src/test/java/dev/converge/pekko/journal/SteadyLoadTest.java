@@ -45,7 +45,7 @@ class SteadyLoadTest {
         }
         VersionVector old = VersionVector.of(Map.of(TWO, Math.max(0, last - 2 * EVENTS)));
         Retention retention = new Retention(time(1_000_000), old, old, time(1_000_000));
-        database.compact(retention, (id, checkpoint, above) -> true, null, "", ENTITIES);
+        database.compact(retention, (id, checkpoint) -> true, null, "", ENTITIES);
         if (round <= ROUNDS / 2) {
           early = Math.max(early, file.length());
         } else {

@@ -151,7 +151,7 @@ public final class SpaceReturn implements AutoCloseable {
     }
   }
 
-  /** Ends after the piece under way. */
+  /** Ends after the piece in progress. */
   @Override
   public void close() {
     boolean unused = UpkeepThreads.stop(upkeep);

@@ -12,7 +12,7 @@ import dev.converge.pekko.wire.LogRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row that has got its place and is to be written in the transaction under way.
+ * A row that has got its place and is to be written in the transaction in progress.
  *
  * @param key the persistence id; empty for a row that belongs to no entity
  * @param position where it stands: the sequence number of an ordinary message, or the node's next
