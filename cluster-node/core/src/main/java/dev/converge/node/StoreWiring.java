@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.node.store.StoreShare;
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.storage.NodeStorage;
@@ -63,7 +64,7 @@ final class StoreWiring {
         new RegionStore(
             storage.partitions().region().orElseThrow(),
             storage.partitions(),
-            new RegionStore.Settings(
+            new StoreShare.Settings(
                 config.name(),
                 storage.incarnations(),
                 replication.clock(),

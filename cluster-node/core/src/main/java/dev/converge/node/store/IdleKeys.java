@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
 final class IdleKeys {
   /** Keys of one rule, the one that changed longest ago first. Guarded by itself. */
   private static final class Keys {
-    final StoreExpiry.Rule rule;
+    final String prefix;
+    final Duration after;
     final LinkedHashMap<String, Long> changed = new LinkedHashMap<>();
 
     /** Changed since they were last taken to be stored. */
     Set<String> fresh = new HashSet<>();
 
-    Keys(StoreExpiry.Rule rule) {
-      this.rule = rule;
+    Keys(String prefix, Duration after) {
+      this.prefix = prefix;
+      this.after = after;
     }
   }
 
@@ -42,10 +44,11 @@ final class IdleKeys {
   /**
    * Creates an empty instance.
    *
+   * @param expiry the prefix and the idle time of each rule, in order
    * @param isStored whether {@link #takeFresh} will be asked for
    */
-  IdleKeys(StoreExpiry expiry, boolean isStored) {
-    expiry.rules().forEach(rule -> rules.add(new Keys(rule)));
+  IdleKeys(List<Map.Entry<String, Duration>> expiry, boolean isStored) {
+    expiry.forEach(rule -> rules.add(new Keys(rule.getKey(), rule.getValue())));
     this.isStored = isStored;
   }
 
@@ -64,7 +67,7 @@ final class IdleKeys {
 
   private @Nullable Keys of(String key) {
     for (Keys keys : rules) {
-      if (key.startsWith(keys.rule.prefix())) {
+      if (key.startsWith(keys.prefix)) {
         return keys;
       }
     }
@@ -128,7 +131,7 @@ final class IdleKeys {
     }
     synchronized (keys) {
       Long changed = keys.changed.get(key);
-      return changed != null && changed + keys.rule.after().toMillis() + grace <= count;
+      return changed != null && changed + keys.after.toMillis() + grace <= count;
     }
   }
 
@@ -144,7 +147,7 @@ final class IdleKeys {
   public List<Idle> idle(GraceOf grace, int limit) {
     List<Idle> idle = new ArrayList<>();
     for (Keys keys : rules) {
-      Duration after = keys.rule.after();
+      Duration after = keys.after;
       long last = count - after.toMillis();
       synchronized (keys) {
         for (Map.Entry<String, Long> one : keys.changed.entrySet()) {
@@ -194,7 +197,7 @@ final class IdleKeys {
 
   /** Returns the longest time of a rule in milliseconds, or the shortest. */
   public long time(LongBinaryOperator which) {
-    return rules.stream().mapToLong(keys -> keys.rule.after().toMillis()).reduce(which).orElse(0);
+    return rules.stream().mapToLong(keys -> keys.after.toMillis()).reduce(which).orElse(0);
   }
 
   /** Returns the number of keys that may expire. */

@@ -123,12 +123,8 @@ final class IdleTable {
   private static List<String> keys(byte[] body) {
     List<String> keys = new ArrayList<>();
     BinaryReader in = new BinaryReader(body, DecodingLimits.INPUT_SIZE);
-    try {
-      while (in.remaining() > 0) {
-        keys.add(in.readModifiedUtf8());
-      }
-    } catch (DecodingException e) {
-      throw new StoreDatabaseException("a row of store_idle is damaged: " + e.getMessage(), e);
+    while (in.remaining() > 0) {
+      keys.add(in.readModifiedUtf8());
     }
     return keys;
   }

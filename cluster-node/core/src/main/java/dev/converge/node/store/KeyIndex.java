@@ -1,5 +1,7 @@
 package dev.converge.node.store;
 
+import java.util.function.Consumer;
+import java.util.Set;
 import dev.converge.pekko.journal.IdOrder;
 import java.util.List;
 import java.util.NavigableSet;
@@ -14,15 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyIndex {
   private final AtomicInteger count = new AtomicInteger();
-  private final List<LocalBucket> buckets;
+  private final Consumer<Set<String>> addAll;
 
   /** The sorted keys, built on first use; complete once {@link #isWhole}. */
   private volatile @Nullable NavigableSet<String> order;
 
   private volatile boolean isWhole;
 
-  KeyIndex(List<LocalBucket> buckets) {
-    this.buckets = buckets;
+  /** Creates the index; {@code addAll} adds the keys of each bucket to a set, under its lock. */
+  KeyIndex(Consumer<Set<String>> addAll) {
+    this.addAll = addAll;
   }
 
   /** Returns the number of keys. */
@@ -60,11 +63,7 @@ final class KeyIndex {
       keys = new ConcurrentSkipListSet<>(IdOrder.BY_CODE_POINT);
       // Whoever changes a bucket from now on sees it; what came before stands in the bucket.
       order = keys;
-      for (LocalBucket bucket : buckets) {
-        synchronized (bucket) {
-          keys.addAll(bucket.state().keys());
-        }
-      }
+      addAll.accept(keys);
       isWhole = true;
     }
     return keys;

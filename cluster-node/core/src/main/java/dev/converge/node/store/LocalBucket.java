@@ -58,6 +58,14 @@ final class LocalBucket {
     static Step none(ORMap<String, Variant> delta, ORMap<String, Variant> state) {
       return new Step(delta, 0, state, List.of(), List.of(), List.of(), false);
     }
+
+    /** Returns a key's value after this step. */
+    <V extends CausalCrdt<V>> V valueOf(Key<V> key) {
+      return after
+          .get(key.name())
+          .flatMap(v -> v.get(key.type().causal()))
+          .orElseGet(key.type().causal()::empty);
+    }
   }
 
   /**
@@ -183,7 +191,7 @@ final class LocalBucket {
       Key<V> key, Mutation<V> mutation, Writer writer, boolean isAwaited, boolean mayGrow) {
     synchronized (this) {
       ORMap<String, Variant> before =
-          Buckets.widened(state, WriterRuns.begun(Buckets.context(state), writer, isSealed));
+          Buckets.widened(state, WriterRuns.begun(Buckets.context(state), writer.replica(), writer.life(), isSealed));
       NestedValues.requireType(before.get(key.name()), key.name(), key.type());
       boolean[] isDeletion = {false};
       ORMap<String, Variant> delta =
@@ -303,7 +311,7 @@ final class LocalBucket {
   public synchronized boolean seal(Writer writer) {
     isSealed = true;
     CausalContext context = Buckets.context(state);
-    CausalContext sealed = WriterRuns.sealed(context, writer);
+    CausalContext sealed = WriterRuns.sealed(context, writer.replica(), writer.life());
     widen(sealed);
     return sealed != context;
   }
@@ -315,7 +323,7 @@ final class LocalBucket {
   /** Returns whether dots of an earlier life are here, and the gap after them is open. */
   public boolean hasGap(Writer writer) {
     ORMap<String, Variant> present = state;
-    return present != Buckets.EMPTY && WriterRuns.hasGap(Buckets.context(present), writer);
+    return present != Buckets.EMPTY && WriterRuns.hasGap(Buckets.context(present), writer.replica(), writer.life());
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import java.util.Set;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
@@ -97,7 +98,7 @@ final class LocalStore {
       BucketRange range) {
     this.range = range;
     this.isFull = isFull != null ? isFull : new HeapRoom(this::dropCaches);
-    this.idle = new IdleKeys(expiry, isDurable);
+    this.idle = new IdleKeys(expiry.rules().stream().map(it -> Map.entry(it.prefix(), it.after())).toList(), isDurable);
     this.contact = new Contact(expiry.peers());
     this.limits = limits;
     this.isDurable = isDurable;
@@ -106,7 +107,7 @@ final class LocalStore {
         IntStream.range(0, Buckets.COUNT)
             .mapToObj(i -> range.contains(i) ? new LocalBucket(limits, isDurable) : absent)
             .toList();
-    this.keys = new KeyIndex(buckets);
+    this.keys = new KeyIndex(this::addKeysTo);
     if (!idle.isEmpty()) {
       keys.inOrder(); // needed at each change, under the lock of a bucket, where none may be built
     }
@@ -371,4 +372,19 @@ final class LocalStore {
     }
     return page;
   }
+
+  private void addKeysTo(Set<String> all) {
+    for (LocalBucket bucket : buckets) {
+      synchronized (bucket) {
+        all.addAll(bucket.state().keys());
+      }
+    }
+  }
+
+  static void checkLimit(int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
+    }
+  }
+
 }

@@ -133,4 +133,11 @@ final class NestedValues {
       throw new KeyTypeMismatchException(key, shown, type.name());
     }
   }
+
+  /** Returns a key's value in its entry, which must have the key's type. */
+  static <V extends CausalCrdt<V>> Optional<V> valueOf(Optional<Entry> entry, Key<V> key) {
+    requireType(entry.map(Entry::value), key.name(), key.type());
+    return entry.flatMap(e -> e.get(key.type()));
+  }
+
 }

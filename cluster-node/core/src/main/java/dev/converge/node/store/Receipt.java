@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.pekko.remote.Wire;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import java.util.concurrent.CompletionStage;
@@ -14,12 +15,22 @@ import org.apache.pekko.util.ByteString;
  * @param base how far the writer had counted in the bucket before the write
  */
 record Receipt(boolean isSaved, int regions, int bucket, long base, ByteString delta) {
+  static final Wire<Receipt> WIRE =
+      Wire.of(
+          Receipt.class,
+          Wire.COUNT.at("regions"),
+          StoreWire.BUCKET.at("bucket"),
+          Wire.NATURAL.at("base"),
+          Wire.BYTES
+              .<ByteString>as(ByteString::fromArrayUnsafe, ByteString::toArrayUnsafe)
+              .at("delta"));
+
   static final Receipt UNKNOWN = new Receipt(false, 1, 0, 0, ByteString.emptyByteString());
   private static final Receipt SAVED = new Receipt(true, 1, 0, 0, ByteString.emptyByteString());
 
   /** Returns the receipt of a write once its commit has ended. */
   static CompletionStage<Receipt> of(StoreShare share, StoreShare.Write write, boolean isAwaited) {
-    int regions = isAwaited ? share.store.nodes() : 1;
+    int regions = isAwaited ? share.store().nodes() : 1;
     Receipt saved =
         regions == 1
             ? SAVED
@@ -27,7 +38,7 @@ record Receipt(boolean isSaved, int regions, int bucket, long base, ByteString d
                 true,
                 regions,
                 write.bucket(),
-                base(write.step(), share.store.replica()),
+                base(write.step(), share.store().replica()),
                 StoreLoop.encoded(write.step().delta()));
     return write.isSaved().thenApply(isSaved -> isSaved ? saved : UNKNOWN);
   }

@@ -22,7 +22,7 @@ final class RegionConfirmations {
               Delivery.POLL,
               Wire.of(
                   Confirm.class,
-                  StoreWire.RECEIPT.at("receipt"),
+                  Receipt.WIRE.at("receipt"),
                   StoreWire.CONSISTENCY.at("consistency")),
               Wire.EMPTY)
           .withErrors(StoreWire.ERRORS);
@@ -35,25 +35,20 @@ final class RegionConfirmations {
   }
 
   private static CompletionStage<Empty> serve(StoreShare share, Confirm request) {
+    Receipt write = request.receipt();
     return share
-        .whileOpen(share.store.confirm(request.receipt(), request.consistency()))
+        .confirm(write.bucket(), write.base(), write.delta(), request.consistency())
         .thenApply(done -> Empty.VALUE);
   }
 
   /** Returns a write's result once it has reached its level, as {@link DistributedData} does. */
   <T> CompletionStage<T> complete(Receipt receipt, Consistency consistency, T result) {
     if (!receipt.isSaved()) {
-      return unknown(result).thenApply(done -> result);
+      return StoreWire.unknownOutcome(result).thenApply(done -> result);
     }
     return receipt.regions() == 1
         ? CompletableFuture.completedFuture(result)
         : confirm(receipt, consistency, result).thenApply(done -> result);
-  }
-
-  private static CompletionStage<Void> unknown(Object result) {
-    return CompletableFuture.failedFuture(
-        QuorumNotReachedException.ofUnknown(
-            new QuorumNotReachedException.Standing(result, longer -> unknown(result))));
   }
 
   private CompletionStage<Void> confirm(Receipt receipt, Consistency consistency, Object result) {
@@ -67,16 +62,12 @@ final class RegionConfirmations {
                 return null;
               }
               // Whatever has failed, the write is committed in this region.
-              var standing =
-                  new QuorumNotReachedException.Standing(
-                      result,
-                      longer ->
-                          confirm(receipt, new Consistency(consistency.level(), longer), result));
-              throw Failures.cause(error) instanceof QuorumNotReachedException late
-                  ? QuorumNotReachedException.ofWrite(
-                      late.reached(), late.required(), consistency.timeout(), standing)
-                  : QuorumNotReachedException.ofWrite(
-                      1, consistency.required(receipt.regions()), consistency.timeout(), standing);
+              throw StoreWire.unconfirmed(
+                  error,
+                  consistency,
+                  receipt.regions(),
+                  result,
+                  longer -> confirm(receipt, new Consistency(consistency.level(), longer), result));
             });
   }
 }

@@ -68,7 +68,7 @@ final class RegionExport {
     for (; share.buckets.contains(bucket) && rows.size() < RESPONSE_BYTES; bucket++) {
       try {
         StoreExport.rowsOf(
-            bucket, share.store.local().bucket(bucket).shared().state(), it -> ROW.write(rows, it));
+            bucket, share.local().bucket(bucket).shared().state(), it -> ROW.write(rows, it));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

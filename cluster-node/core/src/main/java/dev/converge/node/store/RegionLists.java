@@ -120,7 +120,7 @@ final class RegionLists {
     List<Listed> listed = new ArrayList<>();
     for (String prefix : query.prefixes()) {
       int missing = query.limit() - listed.size();
-      for (Entry entry : share.store.local().keys(prefix, query.after(), missing)) {
+      for (Entry entry : share.local().keys(prefix, query.after(), missing)) {
         long bytes = query.withSizes() ? SizeGuard.estimate(entry.value().causal().store()) : 0;
         listed.add(new Listed(entry.key(), entry.types(), bytes));
       }

@@ -78,7 +78,7 @@ final class RegionOperations {
   /** The components of {@link Name} define a message format. */
   private static final Wire<Name> NAME = Wire.of(Name.class);
 
-  private static final Wire<Reply> REPLY = Wire.of(Reply.class, StoreWire.RECEIPT.at("receipt"));
+  private static final Wire<Reply> REPLY = Wire.of(Reply.class, Receipt.WIRE.at("receipt"));
 
   /** Responds with bytes that the host can remember: each operation's exception or result. */
   private static final Service<Write, byte[]> WRITE =
@@ -259,7 +259,7 @@ final class RegionOperations {
   private static <V extends CausalCrdt<V>> CompletionStage<Outcome> update(
       StoreShare share, Key<V> key, Fields fields, boolean isAwaited) {
     StoreShare.Write write = share.update(key, key.type().operation(fields.text("op"), fields));
-    LazyJson value = key.type().lazyJson(ReplicatedStore.valueAfter(write.step(), key));
+    LazyJson value = key.type().lazyJson(write.step().valueOf(key));
     return outcome(share, key.name(), write, value, isAwaited);
   }
 

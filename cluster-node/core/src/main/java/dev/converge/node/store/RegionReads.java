@@ -93,8 +93,8 @@ final class RegionReads {
   private static CompletionStage<Optional<Entry>> findIn(StoreShare share, Find find) {
     CompletionStage<Optional<Entry>> found =
         find.session().isEmpty()
-            ? share.store.find(find.key(), find.level())
-            : share.store.find(find.key(), find.session(), find.timeout());
+            ? share.store().find(find.key(), find.level())
+            : share.store().find(find.key(), find.session(), find.timeout());
     return (find.isLocal() ? found : share.whileOpen(found))
         .thenCompose(entry -> share.committed(entry, IntStream.of(Buckets.of(find.key()))));
   }
@@ -120,7 +120,7 @@ final class RegionReads {
     BinaryWriter entries = new BinaryWriter();
     for (int i = 0; i < keys.size() && entries.size() < RESPONSE_BYTES; i++) {
       String key = keys.get(i);
-      StoreWire.entry(key).write(entries, share.store.local().entry(key));
+      StoreWire.entry(key).write(entries, share.local().entry(key));
     }
     return share.committed(entries.toByteArray(), keys.stream().mapToInt(Buckets::of));
   }
@@ -131,13 +131,13 @@ final class RegionReads {
   }
 
   private static CompletionStage<List<String>> serveRetired(StoreShare share, FindRetired find) {
-    LocalBucket bucket = share.store.local().bucket(Buckets.of(find.key()));
+    LocalBucket bucket = share.local().bucket(Buckets.of(find.key()));
     // Only a takeover asks, and only the host knows the members' releases.
     TakeoverAttempt.requireSupport(find.region(), share.olderMembers());
     Set<String> names = new TreeSet<>(Set.of(find.region()));
     DotRuns.of(Buckets.context(bucket.state()))
         .forEachRun((replica, first, last) -> names.add(replica.name()));
-    names.removeIf(name -> !share.store.isRetired(name));
+    names.removeIf(name -> !share.isRetired(name));
     return CompletableFuture.completedFuture(List.copyOf(names));
   }
 }

@@ -37,18 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionStore implements DistributedData, NodeStore, AutoCloseable {
   /**
-   * What all partitions have in common.
-   *
-   * @param incarnations gives a larger number each time, as for {@link ReplicatedStore}
-   */
-  public record Settings(
-      String region,
-      LongSupplier incarnations,
-      NodeClock clock,
-      StoreLimits limits,
-      StoreExpiry expiry) {}
-
-  /**
    * A partition's view of the other regions, by their names.
    *
    * @param transport takes and reports replica names
@@ -82,7 +70,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
    */
   public record Page(List<Entry> entries, Optional<String> next) {}
 
-  private final Settings settings;
+  private final StoreShare.Settings settings;
   private final int regions;
   private final WorkerThreads threads;
   private final StoreShares shares;
@@ -110,7 +98,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
   public RegionStore(
       Region region,
       Partitions partitions,
-      Settings settings,
+      StoreShare.Settings settings,
       int regions,
       CompletableFuture<Throwable> ended) {
     this.regions = regions;
@@ -245,7 +233,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
   @Override
   public <V extends CausalCrdt<V>> CompletionStage<Optional<V>> get(
       Key<V> key, Consistency consistency) {
-    return find(key.name(), consistency).thenApply(entry -> ReplicatedStore.valueOf(entry, key));
+    return find(key.name(), consistency).thenApply(entry -> NestedValues.valueOf(entry, key));
   }
 
   @Override
@@ -260,13 +248,13 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
 
   @Override
   public StoreSession seen(String key) {
-    return StoreSession.of(key, settings.region());
+    return settings.sessionOf(key);
   }
 
   /** {@inheritDoc} Blocks until all partitions have responded. */
   @Override
   public List<Entry> keys(String prefix, String after, int limit) {
-    ReplicatedStore.checkLimit(limit);
+    LocalStore.checkLimit(limit);
     List<Entry> entries = new ArrayList<>();
     Optional<String> next = Optional.of(after);
     while (next.isPresent() && entries.size() < limit) {

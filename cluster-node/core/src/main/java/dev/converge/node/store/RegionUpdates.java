@@ -94,7 +94,7 @@ final class RegionUpdates {
       Wire.<Verdict>oneOf(
           List.of(
               COPIED.tagged(0, Copy.class),
-              StoreWire.RECEIPT.as(Accepted::new, Accepted::receipt).tagged(1, Accepted.class)));
+              Receipt.WIRE.as(Accepted::new, Accepted::receipt).tagged(1, Accepted.class)));
 
   private static final Service<Key<?>, Copy> COPY =
       Service.of("store-copy/1", Delivery.REPEATABLE, KEY, COPIED).withErrors(StoreWire.ERRORS);
@@ -121,14 +121,14 @@ final class RegionUpdates {
   }
 
   private final ShareLocator shares;
-  private final RegionStore.Settings settings;
+  private final StoreShare.Settings settings;
   private final AtomicLong lastReservation = new AtomicLong();
   private final Map<Reservation, CompletableFuture<Boolean>> reservations =
       new ConcurrentHashMap<>();
 
   private record Reservation(long opening, long number) {}
 
-  RegionUpdates(ShareLocator shares, RegionStore.Settings settings) {
+  RegionUpdates(ShareLocator shares, StoreShare.Settings settings) {
     this.shares = shares;
     this.settings = settings;
     shares.serve(COPY, RegionUpdates::serveCopy);
@@ -156,7 +156,7 @@ final class RegionUpdates {
             () -> {
               StoreShare.Write write = share.update(key, mutation);
               return new Done<>(
-                  ReplicatedStore.valueAfter(write.step(), key),
+                  write.step().valueOf(key),
                   Receipt.of(share, write, isAwaited));
             });
     applied.thenCompose(Done::receipt).whenComplete((receipt, error) -> hold.close());
@@ -227,7 +227,7 @@ final class RegionUpdates {
     return new Copy(
         Version.of(share, value.causal()),
         reservation,
-        share.store.writer().life(),
+        share.writer().life(),
         StoreWire.encode(key, value));
   }
 
@@ -236,7 +236,7 @@ final class RegionUpdates {
     Version version = request.version();
     CompletableFuture<Boolean> reserved =
         reservations.remove(new Reservation(version.opening(), request.reservation()));
-    V delta = SequenceValue.markedIf(request.isDeletion(), StoreWire.decode(key, request.delta()));
+    V delta = StoreWire.decodeDelta(key, request.delta(), request.isDeletion());
     Mutation<V> ifUnchanged =
         (value, writer) -> {
           if (!Version.of(share, value.causal()).equals(version)) {

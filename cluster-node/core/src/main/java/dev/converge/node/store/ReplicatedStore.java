@@ -330,7 +330,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
           }
           int required = required(consistency);
           LocalBucket.Step step = apply(key, mutation, required > 1);
-          return spread(Buckets.of(key.name()), step, required, consistency, valueAfter(step, key));
+          return spread(Buckets.of(key.name()), step, required, consistency, step.valueOf(key));
         });
   }
 
@@ -357,13 +357,13 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   }
 
   /** Waits until enough nodes have a saved write, which was not made as an awaited one. */
-  CompletionStage<Void> confirm(Receipt write, Consistency consistency) {
+  CompletionStage<Void> confirm(int bucket, long base, ByteString delta, Consistency consistency) {
     Quorum quorum =
         new Quorum(
             numbers.incrementAndGet(),
-            write.bucket(),
-            write.base(),
-            write.delta(),
+            bucket,
+            base,
+            delta,
             required(consistency),
             others());
     // A peer refuses the delta until it has the earlier writes of the same commit.
@@ -401,13 +401,6 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     Set<String> others = new TreeSet<>(replicas.get());
     others.remove(writer.replica().name());
     return others;
-  }
-
-  static <V extends CausalCrdt<V>> V valueAfter(LocalBucket.Step step, Key<V> key) {
-    return step.after()
-        .get(key.name())
-        .flatMap(v -> v.get(key.type().causal()))
-        .orElseGet(key.type().causal()::empty);
   }
 
   @Override
@@ -479,12 +472,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   @Override
   public <V extends CausalCrdt<V>> CompletionStage<Optional<V>> get(
       Key<V> key, Consistency consistency) {
-    return find(key.name(), consistency).thenApply(entry -> valueOf(entry, key));
-  }
-
-  static <V extends CausalCrdt<V>> Optional<V> valueOf(Optional<Entry> entry, Key<V> key) {
-    NestedValues.requireType(entry.map(Entry::value), key.name(), key.type());
-    return entry.flatMap(e -> e.get(key.type()));
+    return find(key.name(), consistency).thenApply(entry -> NestedValues.valueOf(entry, key));
   }
 
   @Override
@@ -561,17 +549,11 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
 
   @Override
   public List<Entry> keys(String prefix, String after, int limit) {
-    checkLimit(limit);
+    LocalStore.checkLimit(limit);
     return local.keys(prefix, after, limit);
   }
 
-  static void checkLimit(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
-    }
-  }
-
-  /**
+    /**
    * Returns whether the store has caught up with all reachable peers since it started. Until then,
    * it may be missing keys that they have.
    */

@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.DotStore;
@@ -163,7 +164,15 @@ public final class StoreDatabase implements AutoCloseable {
 
   private void mark() throws SQLException {
     try {
-      boolean unused = tables.write(StoreRows::mark);
+      int needed = tables.write(StoreRows::mark);
+      if (needed > StoreRows.FORM) {
+        throw new StoreDatabaseException(
+            "the store's database requires format version "
+                + needed
+                + ", but this node supports version "
+                + StoreRows.FORM
+                + "; upgrade this node");
+      }
     } catch (SQLException | RuntimeException e) {
       tables.close();
       throw e;
@@ -180,8 +189,8 @@ public final class StoreDatabase implements AutoCloseable {
   public void load(LocalStore store) {
     try {
       IdleTable.Stored known =
-          store.idle().isEmpty() ? new IdleTable.Stored(0, 0, Map.of()) : idle.read();
-      StoreReader reader = new StoreReader(known.knownTo(), isLogging);
+          store.idle().isEmpty() ? new IdleTable.Stored(0, 0, Map.of()) : readIdle();
+      StoreReader reader = new StoreReader(known.knownTo(), isLogging, BucketCodec::decode);
       tables.readAll(
           connection -> {
             reader.read(connection, this::isRead);
@@ -216,6 +225,14 @@ public final class StoreDatabase implements AutoCloseable {
   /**
    * @param unknown buckets with changes of which it is not stored when they were, as after a crash
    */
+  private IdleTable.Stored readIdle() throws SQLException {
+    try {
+      return idle.read();
+    } catch (DecodingException e) {
+      throw new StoreDatabaseException("a row of store_idle is damaged: " + e.getMessage(), e);
+    }
+  }
+
   private static void loadIdle(LocalStore store, IdleTable.Stored known, BitSet unknown) {
     store.idle().countTo(known.counted());
     Map<String, Long> changed = new HashMap<>();

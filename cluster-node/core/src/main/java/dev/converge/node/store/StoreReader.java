@@ -1,5 +1,6 @@
 package dev.converge.node.store;
 
+import java.util.function.Function;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.clock.CausalContext;
@@ -28,6 +29,7 @@ final class StoreReader {
   private final Semaphore loadingBytes = new Semaphore(LOADING_BYTES);
   private final long knownTo;
   private final boolean hasLog;
+  private final Function<byte[], ORMap<String, Variant>> decoder;
   private final BitSet changedLately = new BitSet();
 
   /** The state of each bucket, used by one thread at a time. */
@@ -40,13 +42,13 @@ final class StoreReader {
    * A bucket being loaded. Its context is applied last, since a delta joined later may hold those
    * dots.
    */
-  private static final class Joined {
+  private final class Joined {
     private ORMap<String, Variant> state = Buckets.EMPTY;
     private CausalContext seen = CausalContext.empty();
     private boolean hasRemovedKey;
 
     private void join(StoreRows.Row row) {
-      ORMap<String, Variant> delta = BucketCodec.decode(row.body().toArrayUnsafe());
+      ORMap<String, Variant> delta = decoder.apply(row.body().toArrayUnsafe());
       if (row.kind() == StoreRows.DELTA) {
         int keys = state.size();
         for (String key : delta.keys()) {
@@ -70,7 +72,8 @@ final class StoreReader {
    * @param knownTo rows from this one on are late
    * @param hasLog whether some stand in a log
    */
-  public StoreReader(long knownTo, boolean hasLog) {
+  public StoreReader(long knownTo, boolean hasLog, Function<byte[], ORMap<String, Variant>> decoder) {
+    this.decoder = decoder;
     this.knownTo = knownTo;
     this.hasLog = hasLog;
   }

@@ -26,7 +26,7 @@ final class StoreRows {
   public static final int STATE = 2;
 
   /** The format version of the tables, and the first that has a log. */
-  private static final int FORM = 3;
+  static final int FORM = 3;
 
   /** Stands before all rows. Versions that know no log read it as a bucket, and refuse. */
   private static final byte[] MARK = {FORM, FORM};
@@ -62,29 +62,21 @@ final class StoreRows {
     void row(Row row);
   }
 
-  /** Says in the database which versions can read it. */
-  public static boolean mark(Connection connection) throws SQLException {
+  /** Returns the format version that a reader of the database needs; marks a new one with it. */
+  public static int mark(Connection connection) throws SQLException {
     try (PreparedStatement query =
             connection.prepareStatement(
                 "SELECT \"body\" FROM \"store_part\" WHERE \"bucket\" = 0 AND \"number\" = 0");
         ResultSet row = query.executeQuery()) {
       if (row.next()) {
-        int needed = row.getBytes(1)[1];
-        if (needed > FORM) {
-          throw new StoreDatabaseException(
-              "the store's database requires format version "
-                  + needed
-                  + ", but this node supports version "
-                  + FORM
-                  + "; upgrade this node");
-        }
-        return false;
+        return row.getBytes(1)[1];
       }
     }
     try (PreparedStatement insert =
         connection.prepareStatement("INSERT INTO \"store_part\" VALUES (0, 0, 0, ?)")) {
       insert.setBytes(1, MARK);
-      return insert.executeUpdate() > 0;
+      insert.executeUpdate();
+      return MARK[1];
     }
   }
 

@@ -1,5 +1,8 @@
 package dev.converge.node.store;
 
+import org.apache.pekko.util.ByteString;
+import dev.converge.pekko.NodeClock;
+import java.util.function.LongSupplier;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.BucketRange;
@@ -27,7 +30,24 @@ import org.slf4j.LoggerFactory;
  * The part of a region's store that one opening of a partition holds. It reads only what is
  * committed, and only under the partition's lease. Thread-safe.
  */
-final class StoreShare {
+public final class StoreShare {
+  /**
+   * What all partitions have in common.
+   *
+   * @param incarnations gives a larger number each time, as for {@link ReplicatedStore}
+   */
+  public record Settings(
+      String region,
+      LongSupplier incarnations,
+      NodeClock clock,
+      StoreLimits limits,
+      StoreExpiry expiry) {
+    /** Returns the session of a caller that has seen this region's writes to a key. */
+    StoreSession sessionOf(String key) {
+      return StoreSession.of(key, region);
+    }
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(StoreShare.class);
   private static final Duration SEAL_CHECK = Duration.ofSeconds(1);
   private static final Duration DATABASE_CHECK = Duration.ofSeconds(10);
@@ -37,7 +57,7 @@ final class StoreShare {
   final long opening;
 
   final BucketRange buckets;
-  final ReplicatedStore store;
+  private final ReplicatedStore store;
   final ChangeLog changes;
 
   /** Orders the writes to each bucket, so that a caller can reserve one. */
@@ -62,7 +82,7 @@ final class StoreShare {
   StoreShare(
       Partition partition,
       Partitions partitions,
-      RegionStore.Settings settings,
+      Settings settings,
       int regions,
       WorkerThreads threads,
       BooleanSupplier isHeapFull)
@@ -156,6 +176,27 @@ final class StoreShare {
 
   private PartitionUnavailableException unavailable() {
     return new PartitionUnavailableException(number(), "its store is closed on this worker");
+  }
+
+  ReplicatedStore store() {
+    return store;
+  }
+
+  LocalStore local() {
+    return store.local();
+  }
+
+  Writer writer() {
+    return store.writer();
+  }
+
+  boolean isRetired(String region) {
+    return store.isRetired(region);
+  }
+
+  /** Waits until enough regions have a saved write. */
+  CompletionStage<Void> confirm(int bucket, long base, ByteString delta, Consistency consistency) {
+    return whileOpen(store.confirm(bucket, base, delta, consistency));
   }
 
   /** Applies an update. Call it in the turn of the key's bucket. */

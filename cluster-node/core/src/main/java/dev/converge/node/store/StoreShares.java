@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreShares implements AutoCloseable {
   private final Partitions partitions;
-  private final RegionStore.Settings settings;
+  private final StoreShare.Settings settings;
   private final WorkerThreads threads;
   private final CompletableFuture<Throwable> ended;
   private final Map<Integer, StoreShare> open = new ConcurrentHashMap<>();
   private final Set<Opening> openings = ConcurrentHashMap.newKeySet();
   private final HeapRoom heap =
-      new HeapRoom(() -> stores().mapToLong(store -> store.local().dropCaches()).sum());
+      new HeapRoom(() -> open.values().stream().mapToLong(share -> share.local().dropCaches()).sum());
   private volatile boolean isClosed;
 
   StoreShares(
       Partitions partitions,
-      RegionStore.Settings settings,
+      StoreShare.Settings settings,
       WorkerThreads threads,
       CompletableFuture<Throwable> ended) {
     this.partitions = partitions;
@@ -93,11 +93,11 @@ final class StoreShares implements AutoCloseable {
   }
 
   private void serve(StoreShare share, Partition partition, RegionStore.Peers peers) {
-    share.store.retiredWhere(peers.isRetired());
-    share.store.connect(new ShareTransport(peers.transport(), partition), peers.members());
+    share.store().retiredWhere(peers.isRetired());
+    share.store().connect(new ShareTransport(peers.transport(), partition), peers.members());
     open.put(share.number(), share);
     share
-        .store
+        .store()
         .ended()
         .thenAccept(
             cause -> {
@@ -119,7 +119,7 @@ final class StoreShares implements AutoCloseable {
   }
 
   Stream<ReplicatedStore> stores() {
-    return open.values().stream().map(share -> share.store);
+    return open.values().stream().map(StoreShare::store);
   }
 
   StoreCondition condition() {
@@ -130,7 +130,7 @@ final class StoreShares implements AutoCloseable {
   private @Nullable CommitFailure failure() {
     CommitFailure failure = null;
     for (StoreShare share : open.values()) {
-      failure = share.store.condition().failure();
+      failure = share.store().condition().failure();
       if (failure == null) {
         return null;
       }

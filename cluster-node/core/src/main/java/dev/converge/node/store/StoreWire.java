@@ -1,5 +1,9 @@
 package dev.converge.node.store;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.time.Duration;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -36,16 +40,6 @@ final class StoreWire {
           Consistency.class,
           Wire.STRING.<Consistency.Level>as(Consistency.Level::valueOf, Enum::name).at("level"));
 
-  static final Wire<Receipt> RECEIPT =
-      Wire.of(
-          Receipt.class,
-          Wire.COUNT.at("regions"),
-          BUCKET.at("bucket"),
-          Wire.NATURAL.at("base"),
-          Wire.BYTES
-              .<ByteString>as(ByteString::fromArrayUnsafe, ByteString::toArrayUnsafe)
-              .at("delta"));
-
   private static final int MISMATCH = 1;
   private static final int LIMIT = 2;
   private static final int NO_RIGHTS = 3;
@@ -79,6 +73,11 @@ final class StoreWire {
     return key.type().causal().at(variant(key.name(), bytes).causal(), key.type().name());
   }
 
+  /** Decodes a delta, whose encoding does not say whether it only deletes. */
+  static <V extends CausalCrdt<V>> V decodeDelta(Key<V> key, byte[] bytes, boolean isDeletion) {
+    return SequenceValue.markedIf(isDeletion, decode(key, bytes));
+  }
+
   private static byte[] bucket(Entry entry) {
     return bucket(entry.key(), entry.value().causal().store(), entry.value().causal().context());
   }
@@ -90,6 +89,32 @@ final class StoreWire {
 
   private static Variant variant(String key, byte[] bucket) {
     return Variant.type().at(BucketCodec.decode(bucket).causal(), key);
+  }
+
+  /** Fails as a write does of which it is unknown whether it was committed. */
+  static CompletionStage<Void> unknownOutcome(Object result) {
+    return CompletableFuture.failedFuture(
+        QuorumNotReachedException.ofUnknown(
+            new QuorumNotReachedException.Standing(result, longer -> unknownOutcome(result))));
+  }
+
+  /**
+   * Returns the exception of a committed write whose wait for other regions has failed.
+   *
+   * @param again waits once more, with another timeout
+   */
+  static QuorumNotReachedException unconfirmed(
+      Throwable error,
+      Consistency consistency,
+      int regions,
+      Object result,
+      Function<Duration, CompletionStage<Void>> again) {
+    var standing = new QuorumNotReachedException.Standing(result, again);
+    return Failures.cause(error) instanceof QuorumNotReachedException late
+        ? QuorumNotReachedException.ofWrite(
+            late.reached(), late.required(), consistency.timeout(), standing)
+        : QuorumNotReachedException.ofWrite(
+            1, consistency.required(regions), consistency.timeout(), standing);
   }
 
   /** Only a write keeps its {@link CallException}, which leaves its outcome unknown. */

@@ -16,35 +16,33 @@ final class WriterRuns {
   private WriterRuns() {}
 
   /**
-   * Adds the start of this life of {@code writer}; returns {@code context} itself if it has that
+   * Adds the start of the run of {@code own} that begins at {@code life}; returns {@code context} itself if it has that
    * already.
    */
-  static CausalContext begun(CausalContext context, Writer writer, boolean isSealed) {
-    ReplicaId own = writer.replica();
-    if (writer.life() == 0 || context.next(own).sequence() > writer.life()) {
+  static CausalContext begun(CausalContext context, ReplicaId own, long life, boolean isSealed) {
+    if (life == 0 || context.next(own).sequence() > life) {
       return context;
     }
     return isSealed && context.vector().next(own).equals(context.next(own))
-        ? context.withRange(own, context.vector().get(own) + 1, writer.life())
-        : context.with(new Dot(own, writer.life()));
+        ? context.withRange(own, context.vector().get(own) + 1, life)
+        : context.with(new Dot(own, life));
   }
 
   /**
    * Closes the gap before this life; returns {@code context} itself if there is no gap, or nothing
    * before it.
    */
-  static CausalContext sealed(CausalContext context, Writer writer) {
-    ReplicaId own = writer.replica();
+  static CausalContext sealed(CausalContext context, ReplicaId own, long life) {
     long seen = context.vector().get(own);
-    return seen >= writer.life() || context.next(own).sequence() == 1
+    return seen >= life || context.next(own).sequence() == 1
         ? context
-        : context.withRange(own, seen + 1, writer.life());
+        : context.withRange(own, seen + 1, life);
   }
 
   /** Returns whether dots of an earlier life were seen, and the gap after them is open. */
-  static boolean hasGap(CausalContext context, Writer writer) {
-    return context.vector().get(writer.replica()) < writer.life()
-        && context.next(writer.replica()).sequence() > 1;
+  static boolean hasGap(CausalContext context, ReplicaId own, long life) {
+    return context.vector().get(own) < life
+        && context.next(own).sequence() > 1;
   }
 
   /** Returns the dots seen of {@code replica}, up to {@code last}. */
