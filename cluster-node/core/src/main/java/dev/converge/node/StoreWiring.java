@@ -1,13 +1,13 @@
 package dev.converge.node;
 
-import dev.converge.node.store.StoreShare;
 import dev.converge.node.cluster.Channels;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
-import dev.converge.node.store.RegionStore;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
+import dev.converge.node.store.StoreShare;
+import dev.converge.node.store.region.RegionStore;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.connection.PartitionTransport;
 import java.util.List;

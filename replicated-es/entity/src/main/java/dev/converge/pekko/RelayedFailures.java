@@ -30,6 +30,11 @@ public enum RelayedFailures {
     this.constructor = constructor;
   }
 
+  /** Returns the exception that a worker has reported about a partition, with its whole message. */
+  public static PartitionUnavailableException ofPartition(String message, int partition) {
+    return new PartitionUnavailableException(message, partition);
+  }
+
   public boolean includes(Throwable error) {
     return type.isInstance(error);
   }

@@ -85,7 +85,7 @@ public final class WireFailures {
     String message = new String(in.readBytes(), UTF_8);
     Throwable cause = in.readBoolean() ? read(in) : null;
     return switch (kind) {
-      case "partition" -> new PartitionUnavailableException(message, Wire.INT.read(in));
+      case "partition" -> RelayedFailures.ofPartition(message, Wire.INT.read(in));
       case "incompatible" -> new IncompatibleDataException(message, cause);
       case "unavailable", "timeout" -> new EntityUnavailableException(message, cause);
       case "erased" ->

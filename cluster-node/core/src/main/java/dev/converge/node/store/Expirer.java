@@ -2,6 +2,8 @@ package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
+import dev.converge.node.store.bucket.IdleKeys;
+import dev.converge.node.store.share.StoreResources;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;

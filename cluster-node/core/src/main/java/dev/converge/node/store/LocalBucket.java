@@ -13,6 +13,7 @@ import dev.converge.node.store.bucket.Digest;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.bucket.UnsentDeltas;
+import dev.converge.node.store.bucket.WriterRuns;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: reads take no lock, writes one per bucket.
  */
-final class LocalBucket {
+public final class LocalBucket {
   /** A run of dots that does not continue what was seen is not taken in if it is longer. */
   private static final long MAX_LOOSE_RUN = 10_000_000;
 
@@ -60,7 +61,7 @@ final class LocalBucket {
     }
 
     /** Returns a key's value after this step. */
-    <V extends CausalCrdt<V>> V valueOf(Key<V> key) {
+    public <V extends CausalCrdt<V>> V valueOf(Key<V> key) {
       return after
           .get(key.name())
           .flatMap(v -> v.get(key.type().causal()))
@@ -191,7 +192,9 @@ final class LocalBucket {
       Key<V> key, Mutation<V> mutation, Writer writer, boolean isAwaited, boolean mayGrow) {
     synchronized (this) {
       ORMap<String, Variant> before =
-          Buckets.widened(state, WriterRuns.begun(Buckets.context(state), writer.replica(), writer.life(), isSealed));
+          Buckets.widened(
+              state,
+              WriterRuns.begun(Buckets.context(state), writer.replica(), writer.life(), isSealed));
       NestedValues.requireType(before.get(key.name()), key.name(), key.type());
       boolean[] isDeletion = {false};
       ORMap<String, Variant> delta =
@@ -323,7 +326,8 @@ final class LocalBucket {
   /** Returns whether dots of an earlier life are here, and the gap after them is open. */
   public boolean hasGap(Writer writer) {
     ORMap<String, Variant> present = state;
-    return present != Buckets.EMPTY && WriterRuns.hasGap(Buckets.context(present), writer.replica(), writer.life());
+    return present != Buckets.EMPTY
+        && WriterRuns.hasGap(Buckets.context(present), writer.replica(), writer.life());
   }
 
   /**

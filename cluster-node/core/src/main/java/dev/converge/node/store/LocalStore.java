@@ -1,6 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.Set;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.causal.CausalCrdt;
@@ -11,6 +10,9 @@ import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Contact;
 import dev.converge.node.store.bucket.DotRuns;
+import dev.converge.node.store.bucket.HeapRoom;
+import dev.converge.node.store.bucket.IdleKeys;
+import dev.converge.node.store.bucket.KeyIndex;
 import dev.converge.node.store.bucket.Page;
 import dev.converge.pekko.journal.IdOrder;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -33,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * All buckets of this node, an index of their keys in order, and who wants to know of changes.
  * Knows nothing of other nodes. Thread-safe.
  */
-final class LocalStore {
+public final class LocalStore {
   private static final Logger LOG = LoggerFactory.getLogger(LocalStore.class);
 
   private final StoreLimits limits;
@@ -98,7 +101,10 @@ final class LocalStore {
       BucketRange range) {
     this.range = range;
     this.isFull = isFull != null ? isFull : new HeapRoom(this::dropCaches);
-    this.idle = new IdleKeys(expiry.rules().stream().map(it -> Map.entry(it.prefix(), it.after())).toList(), isDurable);
+    this.idle =
+        new IdleKeys(
+            expiry.rules().stream().map(it -> Map.entry(it.prefix(), it.after())).toList(),
+            isDurable);
     this.contact = new Contact(expiry.peers());
     this.limits = limits;
     this.isDurable = isDurable;
@@ -126,7 +132,7 @@ final class LocalStore {
   /**
    * Drops the decoded copies of texts and lists; returns about how many bytes they had. O(keys).
    */
-  long dropCaches() {
+  public long dropCaches() {
     long bytes = 0;
     for (LocalBucket bucket : buckets) {
       for (Map.Entry<String, DotStore> key : Buckets.store(bucket.state())) {
@@ -381,10 +387,9 @@ final class LocalStore {
     }
   }
 
-  static void checkLimit(int limit) {
+  public static void checkLimit(int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("limit must be at least 1, but was " + limit);
     }
   }
-
 }

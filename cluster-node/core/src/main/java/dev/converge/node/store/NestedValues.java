@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * Values under the fields of an {@code ormap}: each of a type that whoever wrote it first chose.
  */
-final class NestedValues {
+public final class NestedValues {
   /** Maps in maps; deeper ones could not travel. */
   static final int MAX_DEPTH = 8;
 
@@ -135,9 +135,8 @@ final class NestedValues {
   }
 
   /** Returns a key's value in its entry, which must have the key's type. */
-  static <V extends CausalCrdt<V>> Optional<V> valueOf(Optional<Entry> entry, Key<V> key) {
+  public static <V extends CausalCrdt<V>> Optional<V> valueOf(Optional<Entry> entry, Key<V> key) {
     requireType(entry.map(Entry::value), key.name(), key.type());
     return entry.flatMap(e -> e.get(key.type()));
   }
-
 }

@@ -11,7 +11,7 @@ public final class RepeatedRequestException extends StoreException {
 
   private final boolean isMismatch;
 
-  RepeatedRequestException(boolean isMismatch) {
+  public RepeatedRequestException(boolean isMismatch) {
     super(
         isMismatch
             ? "this 'Idempotency-Key' was already used for a different request; use a"

@@ -5,7 +5,10 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.cluster.ClusterListener;
 import dev.converge.node.store.QuorumNotReachedException.Standing;
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.share.StoreResources;
+import dev.converge.node.store.sync.AttachedTransport;
 import dev.converge.node.store.sync.Quorum;
+import dev.converge.node.store.sync.StoreActor;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.peer.PeerTransport;
@@ -359,13 +362,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   /** Waits until enough nodes have a saved write, which was not made as an awaited one. */
   CompletionStage<Void> confirm(int bucket, long base, ByteString delta, Consistency consistency) {
     Quorum quorum =
-        new Quorum(
-            numbers.incrementAndGet(),
-            bucket,
-            base,
-            delta,
-            required(consistency),
-            others());
+        new Quorum(numbers.incrementAndGet(), bucket, base, delta, required(consistency), others());
     // A peer refuses the delta until it has the earlier writes of the same commit.
     return Objects.requireNonNull(saver)
         .told()
@@ -553,7 +550,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return local.keys(prefix, after, limit);
   }
 
-    /**
+  /**
    * Returns whether the store has caught up with all reachable peers since it started. Until then,
    * it may be missing keys that they have.
    */

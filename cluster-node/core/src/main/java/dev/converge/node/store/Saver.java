@@ -3,6 +3,7 @@ package dev.converge.node.store;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.disk.SaveWaiters;
+import dev.converge.node.store.share.StoreResources;
 import dev.converge.node.store.sync.StoreMessage.Part;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.journal.CommitPace;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Sizes are estimates of the encoded form. That of a value of many dots is measured once, in
  * O(n), and then kept, in O(what has changed). Not thread-safe: guarded by its bucket's lock.
  */
-final class SizeGuard {
+public final class SizeGuard {
   /** Values of fewer dots, each by a small write, are surely small. */
   private static final int SMALL_DOTS = 64;
 

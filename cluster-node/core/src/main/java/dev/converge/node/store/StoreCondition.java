@@ -13,7 +13,7 @@ public final class StoreCondition {
   private volatile @Nullable String suspension;
 
   /** Creates a condition; {@code isSuspendable} tells whether writes may need the local disk. */
-  StoreCondition(
+  public StoreCondition(
       BooleanSupplier isHeapFull,
       Supplier<@Nullable CommitFailure> failure,
       boolean isSuspendable) {

@@ -1,13 +1,16 @@
 package dev.converge.node.store;
 
-import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
+import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.causal.DotStore;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
+import dev.converge.node.store.disk.IdleTable;
 import dev.converge.node.store.disk.LogWindow;
 import dev.converge.node.store.disk.PurgeMark;
+import dev.converge.node.store.disk.StoreReader;
+import dev.converge.node.store.disk.StoreRows;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;

@@ -4,6 +4,7 @@ import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
+import dev.converge.node.store.disk.StoreRows;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,13 +24,13 @@ public final class StoreExport {
   }
 
   /** Gives all rows to a taker. */
-  interface Source {
+  public interface Source {
     void each(Taker taker) throws IOException;
   }
 
   private final Source source;
 
-  StoreExport(Source source) {
+  public StoreExport(Source source) {
     this.source = source;
   }
 
@@ -52,7 +53,8 @@ public final class StoreExport {
     source.each(taker);
   }
 
-  static void rowsOf(int bucket, ORMap<String, Variant> state, Taker taker) throws IOException {
+  public static void rowsOf(int bucket, ORMap<String, Variant> state, Taker taker)
+      throws IOException {
     if (!Buckets.context(state).isEmpty()) {
       taker.take(new StoreRow(bucket, StoreRows.SEEN, BucketCodec.encodeSeen(state)));
       DeltaSlicer.<IOException>each(

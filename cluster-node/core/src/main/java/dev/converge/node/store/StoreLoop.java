@@ -4,6 +4,7 @@ import dev.converge.crdt.ORMap;
 import dev.converge.crdt.Variant;
 import dev.converge.node.store.StoreSync.Outgoing;
 import dev.converge.node.store.bucket.BucketRange;
+import dev.converge.node.store.share.StoreResources;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage;
 import dev.converge.node.store.sync.StoreMessage.Part;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * connection changes, the peer is treated as new, so that messages in flight are repeated.
  * Thread-safe.
  */
-final class StoreLoop implements AutoCloseable {
+public final class StoreLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
   private static final Duration TICK = Duration.ofMillis(100);
 

@@ -1,12 +1,17 @@
 package dev.converge.node.store;
 
-import org.apache.pekko.util.ByteString;
-import dev.converge.pekko.NodeClock;
-import java.util.function.LongSupplier;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.bucket.Buckets;
+import dev.converge.node.store.disk.IdleTable;
+import dev.converge.node.store.disk.StoreRows;
+import dev.converge.node.store.share.ChangeLog;
+import dev.converge.node.store.share.StoreResources;
+import dev.converge.node.store.share.StoreRun;
+import dev.converge.node.store.share.Turns;
+import dev.converge.node.store.share.WorkerThreads;
+import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
@@ -21,8 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +50,7 @@ public final class StoreShare {
       StoreLimits limits,
       StoreExpiry expiry) {
     /** Returns the session of a caller that has seen this region's writes to a key. */
-    StoreSession sessionOf(String key) {
+    public StoreSession sessionOf(String key) {
       return StoreSession.of(key, region);
     }
   }
@@ -54,14 +61,14 @@ public final class StoreShare {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   /** Differs for each opening of the partition. */
-  final long opening;
+  public final long opening;
 
-  final BucketRange buckets;
+  public final BucketRange buckets;
   private final ReplicatedStore store;
-  final ChangeLog changes;
+  public final ChangeLog changes;
 
   /** Orders the writes to each bucket, so that a caller can reserve one. */
-  final Turns<Integer> turns;
+  public final Turns<Integer> turns;
 
   private final Partition partition;
   private final Partitions partitions;
@@ -76,10 +83,10 @@ public final class StoreShare {
    *
    * @param isSaved completes with false if the commit fails
    */
-  record Write(int bucket, LocalBucket.Step step, CompletionStage<Boolean> isSaved) {}
+  public record Write(int bucket, LocalBucket.Step step, CompletionStage<Boolean> isSaved) {}
 
   /** Claims the partition's tables and loads them. O(bytes). */
-  StoreShare(
+  public StoreShare(
       Partition partition,
       Partitions partitions,
       Settings settings,
@@ -118,7 +125,7 @@ public final class StoreShare {
   }
 
   /** Returns the members whose release would ignore a takeover of rights. */
-  List<String> olderMembers() {
+  public List<String> olderMembers() {
     return partition.replicas().olderMembers();
   }
 
@@ -154,12 +161,12 @@ public final class StoreShare {
     }
   }
 
-  int number() {
+  public int number() {
     return partition.id().number();
   }
 
   /** Returns whether no other worker can be hosting the partition. */
-  boolean isServing() {
+  public boolean isServing() {
     return !isClosed
         && !store.ended().toCompletableFuture().isDone()
         && partitions
@@ -168,7 +175,7 @@ public final class StoreShare {
             .isPresent();
   }
 
-  void requireServing() {
+  public void requireServing() {
     if (!isServing()) {
       throw unavailable();
     }
@@ -178,34 +185,35 @@ public final class StoreShare {
     return new PartitionUnavailableException(number(), "its store is closed on this worker");
   }
 
-  ReplicatedStore store() {
+  public ReplicatedStore store() {
     return store;
   }
 
-  LocalStore local() {
+  public LocalStore local() {
     return store.local();
   }
 
-  Writer writer() {
+  public Writer writer() {
     return store.writer();
   }
 
-  boolean isRetired(String region) {
+  public boolean isRetired(String region) {
     return store.isRetired(region);
   }
 
   /** Waits until enough regions have a saved write. */
-  CompletionStage<Void> confirm(int bucket, long base, ByteString delta, Consistency consistency) {
+  public CompletionStage<Void> confirm(
+      int bucket, long base, ByteString delta, Consistency consistency) {
     return whileOpen(store.confirm(bucket, base, delta, consistency));
   }
 
   /** Applies an update. Call it in the turn of the key's bucket. */
-  <V extends CausalCrdt<V>> Write update(Key<V> key, Mutation<V> mutation) {
+  public <V extends CausalCrdt<V>> Write update(Key<V> key, Mutation<V> mutation) {
     return written(key.name(), () -> store.apply(key, mutation, false));
   }
 
   /** Deletes a key. Call it in the turn of the key's bucket. */
-  Write delete(String key) {
+  public Write delete(String key) {
     return written(key, () -> store.remove(key, false));
   }
 
@@ -220,7 +228,7 @@ public final class StoreShare {
   }
 
   /** Runs a step that does not wait, in the turn of a key's bucket. */
-  <T> CompletionStage<T> inTurn(String key, Supplier<T> step) {
+  public <T> CompletionStage<T> inTurn(String key, Supplier<T> step) {
     return turns.run(Buckets.of(key), () -> CompletableFuture.completedFuture(step.get()));
   }
 
@@ -228,7 +236,7 @@ public final class StoreShare {
    * Returns what was just read from these buckets once it is committed, because the next host would
    * not have it otherwise. The lease is checked after the read, since a pause may precede it.
    */
-  <T> CompletionStage<T> committed(T read, IntStream from) {
+  public <T> CompletionStage<T> committed(T read, IntStream from) {
     requireServing();
     CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
     for (int bucket : from.distinct().toArray()) {
@@ -249,7 +257,7 @@ public final class StoreShare {
 
   /** Returns a stage that also fails when the share closes, so that its caller finds the next. */
   @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
-  <T> CompletionStage<T> whileOpen(CompletionStage<T> stage) {
+  public <T> CompletionStage<T> whileOpen(CompletionStage<T> stage) {
     CompletableFuture<T> result = stage.toCompletableFuture().copy();
     waiting.add(result);
     var unused = result.whenComplete((value, error) -> waiting.remove(result));
@@ -260,7 +268,7 @@ public final class StoreShare {
   }
 
   /** Commits what is left and releases the memory. Idempotent. */
-  synchronized void close() {
+  public synchronized void close() {
     if (isClosed) {
       return;
     }

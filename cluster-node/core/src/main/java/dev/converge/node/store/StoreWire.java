@@ -1,9 +1,5 @@
 package dev.converge.node.store;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.time.Duration;
 import dev.converge.crdt.Variant;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
@@ -21,21 +17,24 @@ import dev.converge.pekko.remote.ErrorMapping;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.pekko.util.ByteString;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The formats and the exceptions that the store's calls between workers have in common. */
-final class StoreWire {
-  static final ErrorMapping ERRORS =
+public final class StoreWire {
+  public static final ErrorMapping ERRORS =
       ErrorMapping.flagged(StoreWire::writeFailure, StoreWire::readFailure, StoreWire::lost);
 
-  static final Wire<Integer> BUCKET = Wire.upTo(Buckets.COUNT - 1);
+  public static final Wire<Integer> BUCKET = Wire.upTo(Buckets.COUNT - 1);
 
   /** The components of {@link Consistency} define a message format. */
-  static final Wire<Consistency> CONSISTENCY =
+  public static final Wire<Consistency> CONSISTENCY =
       Wire.of(
           Consistency.class,
           Wire.STRING.<Consistency.Level>as(Consistency.Level::valueOf, Enum::name).at("level"));
@@ -54,7 +53,7 @@ final class StoreWire {
   private StoreWire() {}
 
   /** Returns the format of a key's content, which is a bucket without its other keys. */
-  static Wire<Optional<Entry>> entry(String key) {
+  public static Wire<Optional<Entry>> entry(String key) {
     return Wire.BYTES
         .optional()
         .<Optional<Entry>>as(
@@ -63,18 +62,19 @@ final class StoreWire {
   }
 
   /** Encodes a value or a delta, with its causal context. */
-  static <V extends CausalCrdt<V>> byte[] encode(Key<V> key, V value) {
+  public static <V extends CausalCrdt<V>> byte[] encode(Key<V> key, V value) {
     Causal<?> causal = value.causal();
     DotStore store = causal.store();
     return bucket(key.name(), DotMap.of(key.type().name(), store), causal.context());
   }
 
-  static <V extends CausalCrdt<V>> V decode(Key<V> key, byte[] bytes) {
+  public static <V extends CausalCrdt<V>> V decode(Key<V> key, byte[] bytes) {
     return key.type().causal().at(variant(key.name(), bytes).causal(), key.type().name());
   }
 
   /** Decodes a delta, whose encoding does not say whether it only deletes. */
-  static <V extends CausalCrdt<V>> V decodeDelta(Key<V> key, byte[] bytes, boolean isDeletion) {
+  public static <V extends CausalCrdt<V>> V decodeDelta(
+      Key<V> key, byte[] bytes, boolean isDeletion) {
     return SequenceValue.markedIf(isDeletion, decode(key, bytes));
   }
 
@@ -92,7 +92,7 @@ final class StoreWire {
   }
 
   /** Fails as a write does of which it is unknown whether it was committed. */
-  static CompletionStage<Void> unknownOutcome(Object result) {
+  public static CompletionStage<Void> unknownOutcome(Object result) {
     return CompletableFuture.failedFuture(
         QuorumNotReachedException.ofUnknown(
             new QuorumNotReachedException.Standing(result, longer -> unknownOutcome(result))));
@@ -103,7 +103,7 @@ final class StoreWire {
    *
    * @param again waits once more, with another timeout
    */
-  static QuorumNotReachedException unconfirmed(
+  public static QuorumNotReachedException unconfirmed(
       Throwable error,
       Consistency consistency,
       int regions,

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * turn comes, so a slow listener sees fewer changes and always the last one, and what waits for it
  * is bounded by the number of keys. Thread-safe.
  */
-final class Subscriptions {
+public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
 
   private final Executor executor;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A claim that a crash leaves behind lasts until the takeover is repeated at that node.
  */
-final class TakeoverAttempt {
+public final class TakeoverAttempt {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   private final ReplicaId from;
@@ -39,13 +39,13 @@ final class TakeoverAttempt {
 
   private volatile @Nullable NoRightsException refusal;
 
-  TakeoverAttempt(ReplicaId from, Predicate<String> isRetired) {
+  public TakeoverAttempt(ReplicaId from, Predicate<String> isRetired) {
     this.from = from;
     this.isRetired = isRetired;
   }
 
   /** Refuses if there are members that would acknowledge the claim and ignore it. */
-  static void requireSupport(String from, List<String> olderMembers) {
+  public static void requireSupport(String from, List<String> olderMembers) {
     if (!olderMembers.isEmpty()) {
       throw refused(
           from,
@@ -56,7 +56,7 @@ final class TakeoverAttempt {
   }
 
   /** Runs all steps; the last one is written at the level {@code consistency}. */
-  <V extends CausalCrdt<V>> CompletionStage<V> run(
+  public <V extends CausalCrdt<V>> CompletionStage<V> run(
       DistributedData store, Key<V> key, Takeover<V> takeover, Consistency consistency) {
     if (!isRetired.test(from.name())) {
       throw refused("it is not retired; transfer its rights on that node, or retire it first");

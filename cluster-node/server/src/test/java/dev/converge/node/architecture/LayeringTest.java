@@ -125,7 +125,7 @@ class LayeringTest {
     "com.networknt.., node.rules.DocumentSchema",
     "com.google.re2j.., node.rules.DocumentSchema",
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
-    "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.StoreActor)"
+    "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.sync.StoreActor)"
         + "|projection.JdbcProjections"
         + "|sharding.(ClusterSeat|Directory|Exchange|PartitionActor))",
     "org.apache.pekko.remote.., node.security.RemotingTls"

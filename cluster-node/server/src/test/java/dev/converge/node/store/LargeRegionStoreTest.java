@@ -10,6 +10,7 @@ import dev.converge.node.ConvergeNode;
 import dev.converge.node.extension.Converge;
 import dev.converge.node.json.Json;
 import dev.converge.node.region.TestRegion;
+import dev.converge.node.store.region.RegionStore;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The long forms of {@link RegionStoreTest}. */
+/** The long forms of {@code RegionStoreTest}. */
 @Tag("full")
 class LargeRegionStoreTest {
   private static final int KEYS = 1_000_000;

@@ -16,11 +16,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** The store's routes at one worker. Bodies are JSON with single quotes. */
-record StoreHttp(URI base) {
+public record StoreHttp(URI base) {
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  HttpResponse<String> send(String method, String path, String body, String... headers) {
+  public HttpResponse<String> send(String method, String path, String body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
             .timeout(Duration.ofSeconds(60))
@@ -34,16 +34,16 @@ record StoreHttp(URI base) {
     return CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
   }
 
-  JsonNode get(String path) {
+  public JsonNode get(String path) {
     return json(send("GET", path, ""));
   }
 
-  static JsonNode json(HttpResponse<String> response) {
+  public static JsonNode json(HttpResponse<String> response) {
     return Json.read(response.body().getBytes(UTF_8));
   }
 
   /** Passes the lines of an event stream to a list, until the returned action runs. */
-  Runnable events(String path, List<String> lines) {
+  public Runnable events(String path, List<String> lines) {
     HttpRequest request =
         HttpRequest.newBuilder(base.resolve(path)).header("Accept", "text/event-stream").build();
     Stream<String> body =
@@ -55,7 +55,7 @@ record StoreHttp(URI base) {
   }
 
   /** Sends a message to {@code /v1/stream}, and passes the replies to a list. */
-  Runnable stream(String message, List<String> replies) {
+  public Runnable stream(String message, List<String> replies) {
     WebSocket.Listener listener =
         new WebSocket.Listener() {
           private final StringBuilder reply = new StringBuilder();

@@ -8,7 +8,7 @@ import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.node.store.RecentRequests;
+import dev.converge.node.store.region.RecentRequests;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;

@@ -1,0 +1,106 @@
+package dev.converge.node.store.bucket;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * A check for whether the heap is too full for the in-memory store to grow. A node without room
+ * only collects garbage, dies, and cannot reload its data, so it refuses to grow before that.
+ *
+ * <p>The JVM knows what is in use after a collection of the old generation, but only from the last
+ * one, and something may have been deleted since. So where it says that there is no room, one is
+ * made to find out, though rarely. Thread-safe.
+ */
+public final class HeapRoom implements BooleanSupplier {
+  /** The part of the old generation that may be in use. */
+  private static final double MOST = 0.85;
+
+  private static final long LOOK_NANOS = 100_000_000;
+
+  /** The least time between two collections: absolute, and as a multiple of one's duration. */
+  private static final long COLLECT_NANOS = 10_000_000_000L;
+
+  private static final int COLLECT_TIMES = 20;
+
+  /** The part of the heap from which on dropped caches were worth a collection. */
+  private static final double MUCH = 0.02;
+
+  private final BooleanSupplier isFull;
+  private final BooleanSupplier dropCaches;
+  private final Runnable collect;
+  private final LongSupplier nanos;
+  private volatile long nextLook;
+  private volatile boolean isKnownFull;
+  private long nextCollect;
+
+  /**
+   * Watches this JVM's heap.
+   *
+   * @param dropCaches drops what is held softly, which the JVM counts as in use; returns its bytes
+   */
+  public HeapRoom(LongSupplier dropCaches) {
+    this(
+        HeapRoom::isOldFull,
+        () -> dropCaches.getAsLong() > MUCH * Runtime.getRuntime().maxMemory(),
+        System::gc,
+        System::nanoTime);
+  }
+
+  /**
+   * Watches an arbitrary heap.
+   *
+   * @param isFull whether it was full after the last collection
+   * @param dropCaches drops caches; returns whether they were large
+   */
+  HeapRoom(
+      BooleanSupplier isFull, BooleanSupplier dropCaches, Runnable collect, LongSupplier nanos) {
+    this.isFull = isFull;
+    this.dropCaches = dropCaches;
+    this.collect = collect;
+    this.nanos = nanos;
+    this.nextLook = nanos.getAsLong();
+    this.nextCollect = nextLook;
+  }
+
+  /** Returns whether there is no room. */
+  @Override
+  public boolean getAsBoolean() {
+    return nanos.getAsLong() - nextLook < 0 ? isKnownFull : look();
+  }
+
+  private synchronized boolean look() {
+    long now = nanos.getAsLong();
+    boolean isNowFull = isFull.getAsBoolean();
+    if (isNowFull && now - nextCollect >= 0) {
+      boolean hadCaches = dropCaches.getAsBoolean();
+      collect.run();
+      long took = nanos.getAsLong() - now;
+      now += took;
+      isNowFull = isFull.getAsBoolean();
+      // Caches may fill the heap again in a moment, and no write is to be refused for them.
+      nextCollect =
+          hadCaches && !isNowFull ? now : now + Math.max(COLLECT_NANOS, COLLECT_TIMES * took);
+    }
+    isKnownFull = isNowFull;
+    nextLook = now + LOOK_NANOS;
+    return isNowFull;
+  }
+
+  private static boolean isOldFull() {
+    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+      // Young generations have no such threshold.
+      MemoryUsage usage =
+          pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported()
+              ? pool.getCollectionUsage()
+              : null;
+      if (usage != null && usage.getMax() > 0 && usage.getUsed() > MOST * usage.getMax()) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.converge.node.store.bucket;
+
+import dev.converge.pekko.journal.IdOrder;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of all buckets: their number always, their order from when somebody first asks for it.
+ * To find a key's place among a million costs as much as to write it, and many a node is never
+ * asked for a list. Thread-safe.
+ */
+public final class KeyIndex {
+  private final AtomicInteger count = new AtomicInteger();
+  private final Consumer<Set<String>> addAll;
+
+  /** The sorted keys, built on first use; complete once {@link #isWhole}. */
+  private volatile @Nullable NavigableSet<String> order;
+
+  private volatile boolean isWhole;
+
+  /** Creates the index; {@code addAll} adds the keys of each bucket to a set, under its lock. */
+  public KeyIndex(Consumer<Set<String>> addAll) {
+    this.addAll = addAll;
+  }
+
+  /** Returns the number of keys. */
+  public int size() {
+    return count.get();
+  }
+
+  /** Adds a key. The caller holds its bucket's lock. */
+  public void add(String key) {
+    count.incrementAndGet();
+    NavigableSet<String> keys = order;
+    if (keys != null) {
+      keys.add(key);
+    }
+  }
+
+  /** Removes a key. The caller holds its bucket's lock. */
+  public void remove(String key) {
+    count.decrementAndGet();
+    NavigableSet<String> keys = order;
+    if (keys != null) {
+      keys.remove(key);
+    }
+  }
+
+  /** Returns all keys in order. The first call takes O(keys · log keys), later ones nothing. */
+  public NavigableSet<String> inOrder() {
+    NavigableSet<String> keys = order;
+    return keys != null && isWhole ? keys : built();
+  }
+
+  private synchronized NavigableSet<String> built() {
+    NavigableSet<String> keys = order;
+    if (keys == null) {
+      keys = new ConcurrentSkipListSet<>(IdOrder.BY_CODE_POINT);
+      // Whoever changes a bucket from now on sees it; what came before stands in the bucket.
+      order = keys;
+      addAll.accept(keys);
+      isWhole = true;
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,81 @@
+package dev.converge.node.store.bucket;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.ReplicaId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lives of a writer, as recorded in a bucket's context. Each process mints dots above all that
+ * an earlier one can have minted, so it uses none twice though it remembers none; between the lives
+ * is a gap of numbers, until it is known that none of them is used. {@code RestartGaps} says how
+ * that comes to be known.
+ */
+public final class WriterRuns {
+  private WriterRuns() {}
+
+  /**
+   * Adds the start of the run of {@code own} that begins at {@code life}; returns {@code context}
+   * itself if it has that already.
+   */
+  public static CausalContext begun(
+      CausalContext context, ReplicaId own, long life, boolean isSealed) {
+    if (life == 0 || context.next(own).sequence() > life) {
+      return context;
+    }
+    return isSealed && context.vector().next(own).equals(context.next(own))
+        ? context.withRange(own, context.vector().get(own) + 1, life)
+        : context.with(new Dot(own, life));
+  }
+
+  /**
+   * Closes the gap before this life; returns {@code context} itself if there is no gap, or nothing
+   * before it.
+   */
+  public static CausalContext sealed(CausalContext context, ReplicaId own, long life) {
+    long seen = context.vector().get(own);
+    return seen >= life || context.next(own).sequence() == 1
+        ? context
+        : context.withRange(own, seen + 1, life);
+  }
+
+  /** Returns whether dots of an earlier life were seen, and the gap after them is open. */
+  public static boolean hasGap(CausalContext context, ReplicaId own, long life) {
+    return context.vector().get(own) < life && context.next(own).sequence() > 1;
+  }
+
+  /** Returns the dots seen of {@code replica}, up to {@code last}. */
+  public static DotRuns known(CausalContext context, ReplicaId replica, long last) {
+    DotRuns[] own = {DotRuns.EMPTY};
+    DotRuns.of(context)
+        .between(null, new Dot(replica, last))
+        .forEachRun(
+            (other, from, to) -> {
+              if (other.equals(replica)) {
+                own[0] = own[0].with(replica, from, to);
+              }
+            });
+    return own[0];
+  }
+
+  /**
+   * Adds all dots of {@code replica} up to {@code last}, the first of its current life; returns
+   * null unless exactly {@code known} was seen of them.
+   */
+  public static @Nullable CausalContext closed(
+      CausalContext context, ReplicaId replica, long last, DotRuns known) {
+    long seen = context.vector().get(replica);
+    if (seen >= last) {
+      return context;
+    }
+    return withoutLast(known(context, replica, last), replica, last)
+            .equals(withoutLast(known, replica, last))
+        ? context.withRange(replica, seen + 1, last)
+        : null;
+  }
+
+  /** Removes the dot that starts a life, which only nodes that have seen more of that life know. */
+  private static DotRuns withoutLast(DotRuns runs, ReplicaId replica, long last) {
+    return runs.between(null, new Dot(replica, last - 1));
+  }
+}

@@ -1,0 +1,245 @@
+package dev.converge.node.store.region;
+
+import dev.converge.node.store.DistributedData;
+import dev.converge.node.store.StoreWire;
+import dev.converge.node.store.share.ChangeLog;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.threads.SerialExecutor;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds a worker's subscriptions from one partition. One long poll brings the names of the changed
+ * keys, and the values of those with subscribers are then read, one request at a time so that none
+ * goes back. If the poll cannot resume, as after a move, all subscribed keys are read again, and
+ * the {@link Audience} reports those that differ. Thread-safe; the state belongs to the lane.
+ */
+final class Follower implements Subscription.Subscriber {
+  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+  private static final Duration POLL = Duration.ofSeconds(10);
+
+  /** Changes that follow each other more closely are reported together. */
+  private static final Duration COALESCING = Duration.ofMillis(10);
+
+  private static final Duration RETRY = Duration.ofMillis(250);
+
+  /** Subscriptions end after an outage of this length, instead of silently going stale. */
+  private static final Duration OUTAGE_LIMIT = Duration.ofSeconds(30);
+
+  /** An outage may begin at the end of a poll's wait. */
+  private static final Subscription.Timing TIMING =
+      new Subscription.Timing(COALESCING, RETRY, POLL.plus(OUTAGE_LIMIT));
+
+  private static final int PAGE = 500;
+
+  private static final Wire<ChangeLog.Token> TOKEN =
+      Wire.of(ChangeLog.Token.class, Wire.FIXED64.at("opening"), Wire.NATURAL.at("count"));
+
+  private static final Service<ChangeLog.Token, ChangeLog.News> CHANGES =
+      Service.of(
+              "store-changes/1",
+              Delivery.POLL,
+              TOKEN,
+              Wire.of(ChangeLog.News.class, TOKEN.at("next")))
+          .withTimeout(Region.DEFAULT_TIMEOUT.plus(POLL))
+          .withErrors(StoreWire.ERRORS);
+
+  /** The listing of a prefix, for a new subscription or for all. */
+  private static final class Scan {
+    final String prefix;
+    final List<Watch> newcomers;
+    String after = "";
+    int keys;
+
+    Scan(String prefix, List<Watch> newcomers) {
+      this.prefix = prefix;
+      this.newcomers = newcomers;
+    }
+  }
+
+  private final int partition;
+  private final ShareLocator shares;
+  private final RegionReads reads;
+  private final RegionLists lists;
+  private final SerialExecutor lane;
+  private final Subscription polls;
+  private final Audience audience = new Audience();
+
+  /** The keys to read, each with the subscriptions that wait for its first value. */
+  private final Map<String, List<Watch>> due = new LinkedHashMap<>();
+
+  private final Deque<Scan> scans = new ArrayDeque<>();
+  private ChangeLog.Token token = ChangeLog.Token.NONE;
+  private boolean isReading;
+
+  /** When the reads last succeeded or began, in the lane's milliseconds. */
+  private long readAt;
+
+  Follower(
+      int partition,
+      ShareLocator shares,
+      RegionReads reads,
+      RegionLists lists,
+      SerialExecutor lane) {
+    this.partition = partition;
+    this.shares = shares;
+    this.reads = reads;
+    this.lists = lists;
+    this.lane = lane;
+    polls = new Subscription(this, TIMING, lane);
+  }
+
+  /** Registers the hosts' side of the poll. */
+  static void serve(ShareLocator shares) {
+    shares.serve(
+        CHANGES,
+        (share, token) ->
+            share
+                .whileOpen(share.changes.await(token, POLL))
+                .thenApplyAsync(hasNews -> share.changes.after(token), shares.executor));
+  }
+
+  void add(Watch watch) {
+    lane.execute(
+        () -> {
+          audience.add(watch);
+          if (watch.isPrefix) {
+            scans.add(new Scan(watch.name, List.of(watch)));
+          } else {
+            mark(watch.name).add(watch);
+          }
+          polls.start();
+          startReading();
+        });
+    watch.ended().thenRun(() -> lane.execute(() -> remove(watch)));
+  }
+
+  private void remove(Watch watch) {
+    audience.remove(watch);
+    scans.removeIf(scan -> scan.newcomers.contains(watch));
+    if (audience.isEmpty()) {
+      scans.clear();
+      due.clear();
+    }
+  }
+
+  private List<Watch> mark(String key) {
+    return due.computeIfAbsent(key, it -> new ArrayList<>(0));
+  }
+
+  @Override
+  public boolean isInterested() {
+    if (audience.isEmpty()) {
+      token = ChangeLog.Token.NONE; // changes are missed until the next start
+    }
+    return !audience.isEmpty();
+  }
+
+  @Override
+  public CompletionStage<?> poll() {
+    return CHANGES.call(shares.region, partition, token).thenAcceptAsync(this::take, lane);
+  }
+
+  private void take(ChangeLog.News news) {
+    if (news.isComplete()) {
+      news.keys().stream().filter(audience::wants).forEach(this::mark);
+    } else if (!token.equals(ChangeLog.Token.NONE)) {
+      audience.keys().forEach(this::mark);
+      scans.removeIf(scan -> scan.newcomers.isEmpty());
+      audience.prefixes().forEach(prefix -> scans.add(new Scan(prefix, List.of())));
+    }
+    token = news.next();
+    startReading();
+  }
+
+  private void startReading() {
+    if (!isReading) {
+      isReading = true;
+      readAt = lane.millis();
+      lane.execute(this::read);
+    }
+  }
+
+  /** Reads a page of changes and a page of a listing, so that neither holds up the other. */
+  private void read() {
+    // Without a token, a change after the read would be missed.
+    if (token.equals(ChangeLog.Token.NONE) || (due.isEmpty() && scans.isEmpty())) {
+      isReading = false;
+      return;
+    }
+    try {
+      report(due.keySet().stream().limit(PAGE).toList(), List.of());
+      scan();
+      readAt = lane.millis();
+      lane.execute(this::read);
+    } catch (RuntimeException e) {
+      failed(Failures.cause(e), lane.millis() - readAt > OUTAGE_LIMIT.toMillis());
+      lane.later(RETRY, this::read);
+    }
+  }
+
+  private void scan() {
+    Scan scan = scans.peek();
+    if (scan == null) {
+      return;
+    }
+    List<String> keys =
+        Stages.join(lists.names(partition, List.of(scan.prefix), scan.after, PAGE, false)).stream()
+            .map(RegionLists.Listed::key)
+            .toList();
+    report(keys, scan.newcomers);
+    scans.remove();
+    scan.keys += keys.size();
+    if (keys.size() == PAGE) {
+      scan.after = keys.get(PAGE - 1);
+      scans.add(scan);
+    } else {
+      scan.newcomers.forEach(watch -> watch.listed(scan.keys));
+    }
+  }
+
+  private void report(List<String> keys, List<Watch> newcomers) {
+    int done = 0;
+    while (done < keys.size()) {
+      for (DistributedData.Change change :
+          Stages.join(reads.first(partition, keys.subList(done, keys.size())))) {
+        List<Watch> waiting = new ArrayList<>(newcomers);
+        waiting.addAll(Objects.requireNonNullElse(due.remove(change.key()), List.of()));
+        audience.tell(change, waiting);
+        done++;
+      }
+    }
+  }
+
+  /** Reports a failed poll or read. */
+  @Override
+  public void failed(Throwable cause, boolean isPastDeadline) {
+    if (isPastDeadline && !audience.isEmpty()) {
+      LOG.warn(
+          "ending the subscriptions to the store in partition {}: {}",
+          partition,
+          cause.getMessage());
+      audience.all().forEach(Watch::close);
+    }
+  }
+
+  /** Stops reading. The caller ends the subscriptions. */
+  void close() {
+    polls.close();
+    lane.close();
+  }
+}
