@@ -5,10 +5,10 @@ import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.sync.Edge;
 import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
-import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.requests.NodeQuestions;
 import java.util.Optional;
 
 /** The services for devices and users: the index of groups, and the gateway. */

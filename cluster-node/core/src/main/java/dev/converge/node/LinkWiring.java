@@ -2,11 +2,11 @@ package dev.converge.node;
 
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
-import dev.converge.pekko.NodeQuestions;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.region.Region;
+import dev.converge.pekko.requests.NodeQuestions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

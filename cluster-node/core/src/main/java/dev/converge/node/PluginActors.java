@@ -3,7 +3,7 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.lifecycle.OptionalLibrary;
-import dev.converge.pekko.NodeQuestions;
+import dev.converge.pekko.requests.NodeQuestions;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;

@@ -11,6 +11,8 @@ import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.StoredCheckpoint;
 import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.merge.IdMerge;
+import dev.converge.pekko.merge.MergedStatus;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.region.Region;

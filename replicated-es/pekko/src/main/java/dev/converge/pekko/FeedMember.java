@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.feed.EventIndex;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPartition;
 import dev.converge.pekko.membership.ReplicasStatus;
 import dev.converge.pekko.partition.PartitionId;
 import java.util.List;

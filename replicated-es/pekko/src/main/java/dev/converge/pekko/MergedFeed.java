@@ -3,6 +3,7 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPartition;
 import dev.converge.pekko.feed.FeedScope;
 import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.pekko.feed.MergedRows;

@@ -9,6 +9,7 @@ import dev.converge.pekko.remote.ErrorMapping;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.remote.WireFailures;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.WireException;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;

@@ -14,6 +14,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.EntityVersion;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;

@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.pekko.entity.Feed;
+import dev.converge.pekko.remote.EntityVersion;
 import dev.converge.pekko.remote.Subscription;
 import dev.converge.pekko.remote.Subscription.Timing;
 import dev.converge.pekko.threads.Failures;

@@ -17,6 +17,7 @@ import dev.converge.pekko.entity.CommandGuard;
 import dev.converge.pekko.entity.Guardable;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.EntityVersion;
 import dev.converge.pekko.remote.Service;
 import java.time.Duration;
 import java.util.List;

@@ -18,6 +18,7 @@ import dev.converge.pekko.FeedServices.StateAt;
 import dev.converge.pekko.FeedWire.Status;
 import dev.converge.pekko.entity.FinalStates;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedPartition;
 import dev.converge.pekko.feed.FeedPlace;
 import dev.converge.pekko.feed.FeedSlice;
 import dev.converge.pekko.feed.FinalRows;

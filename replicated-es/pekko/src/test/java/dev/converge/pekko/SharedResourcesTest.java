@@ -14,6 +14,7 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.PeerStatus;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.requests.LinkQuestions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,13 +2,13 @@ package dev.converge.node.sync;
 
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.WireFailures;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.ErrorMapping;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Subscription;
 import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.remote.WireFailures;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.node.json.Json;
+import dev.converge.pekko.Entities;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.Wire;
 import java.lang.reflect.Field;
@@ -93,7 +94,7 @@ class RecordedCallsTest {
           field.setAccessible(true);
           Service<?, ?> service = (Service<?, ?>) field.get(null);
           assertThat(declared.put(service.name(), service)).as(service.name()).isNull();
-          if (type.getPackageName().equals("dev.converge.pekko")) {
+          if (type.getPackageName().equals(Entities.class.getPackageName())) {
             withHeader.add(service.name());
           }
         }

@@ -1,12 +1,11 @@
-package dev.converge.pekko;
+package dev.converge.pekko.feed;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.feed.LowestFinalTime;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The finality of one partition, as the merged feed reports it. Thread-safe; nothing blocks. */
-interface FeedPartition extends LowestFinalTime.Member {
+public interface FeedPartition extends LowestFinalTime.Member {
   /** Returns the nodes that delay this partition's own events. */
   CompletionStage<List<ReplicaId>> heldBackBy();
 

@@ -1,5 +1,8 @@
-package dev.converge.pekko;
+package dev.converge.pekko.requests;
 
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.peer.PeerStatus;
 import dev.converge.pekko.replication.PeerException;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.converge.pekko;
+package dev.converge.pekko.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

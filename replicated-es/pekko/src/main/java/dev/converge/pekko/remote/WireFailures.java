@@ -1,4 +1,4 @@
-package dev.converge.pekko;
+package dev.converge.pekko.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,18 +6,22 @@ import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.RelayedFailures;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.region.CallException;
-import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.WireException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * The format of failures between workers. The exceptions that {@link EntityRef} and {@link
- * FinalFeed} document keep their classes, except {@link WriteLevelNotReachedException}, whose state
+ * The format of failures between workers. The exceptions that {@code EntityRef} and {@code
+ * FinalFeed} document keep their classes, except {@code WriteLevelNotReachedException}, whose state
  * needs the entity's type. A subclass arrives as the documented class, and any other exception as a
  * {@link CallException}.
  *

@@ -1,15 +1,17 @@
-package dev.converge.pekko;
+package dev.converge.pekko.merge;
 
+import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.TypesStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
 /** Combines the statuses of partitions into that of their node. */
-final class MergedStatus {
+public final class MergedStatus {
   private MergedStatus() {}
 
-  static EntitiesStatus entities(List<EntitiesStatus> all) {
+  public static EntitiesStatus entities(List<EntitiesStatus> all) {
     return new EntitiesStatus(
         all.stream().mapToInt(EntitiesStatus::live).sum(),
         // The partitions share one limit.
@@ -24,7 +26,7 @@ final class MergedStatus {
   }
 
   /** Lists a difference once, although every partition finds it. */
-  static TypesStatus types(List<TypesStatus> all) {
+  public static TypesStatus types(List<TypesStatus> all) {
     return new TypesStatus(
         all.stream().flatMap(one -> one.differences().stream()).distinct().toList(),
         union(all, TypesStatus::incompatible));

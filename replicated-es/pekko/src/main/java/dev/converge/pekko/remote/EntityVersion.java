@@ -1,21 +1,22 @@
-package dev.converge.pekko;
+package dev.converge.pekko.remote;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.EntityAnswer;
 
 /**
  * What tells one {@link EntityAnswer} about an entity from another, without the state. Its
  * components define a message format.
  */
-record EntityVersion(VersionVector events, long parked, boolean isFinal) {
-  static final Wire<EntityVersion> WIRE = Wire.of(EntityVersion.class, Wire.NATURAL.at("parked"));
+public record EntityVersion(VersionVector events, long parked, boolean isFinal) {
+  public static final Wire<EntityVersion> WIRE =
+      Wire.of(EntityVersion.class, Wire.NATURAL.at("parked"));
 
-  static EntityVersion of(EntityAnswer<?> answer) {
+  public static EntityVersion of(EntityAnswer<?> answer) {
     return new EntityVersion(answer.version(), answer.parked(), answer.isFinal());
   }
 
   /** Returns whether this is news to a subscriber, who must never go back to an earlier state. */
-  boolean follows(EntityVersion known) {
+  public boolean follows(EntityVersion known) {
     return events.equals(known.events)
         ? parked != known.parked || (isFinal && !known.isFinal)
         : events.covers(known.events);

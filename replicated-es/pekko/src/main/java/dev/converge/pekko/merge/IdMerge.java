@@ -1,4 +1,4 @@
-package dev.converge.pekko;
+package dev.converge.pekko.merge;
 
 import dev.converge.pekko.journal.IdOrder;
 import java.util.ArrayList;
@@ -12,14 +12,14 @@ import java.util.function.Supplier;
  * that start near its share of the result and double, so the ids read stay within a small multiple
  * of the limit, plus a few for each source.
  */
-final class IdMerge {
+public final class IdMerge {
   /** Ids beyond a source's even share, which spare most sources a second query. */
   private static final int SLACK = 8;
 
   private IdMerge() {}
 
   /** A sorted list of ids. */
-  interface Source {
+  public interface Source {
     /** Returns {@code limit} ids after {@code after}, or fewer at the end of the list. */
     List<String> page(String after, int limit);
 
@@ -30,7 +30,7 @@ final class IdMerge {
   }
 
   /** Returns the first {@code limit} ids after {@code after} of all sources together. */
-  static List<String> first(List<Source> sources, String after, int limit) {
+  public static List<String> first(List<Source> sources, String after, int limit) {
     if (sources.size() == 1) {
       return sources.get(0).page(after, limit);
     }

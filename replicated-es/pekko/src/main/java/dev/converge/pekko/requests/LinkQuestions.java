@@ -1,5 +1,6 @@
-package dev.converge.pekko;
+package dev.converge.pekko.requests;
 
+import dev.converge.pekko.PeerQuestions;
 import dev.converge.pekko.peer.PeerLink;
 import java.time.Duration;
 import java.util.Set;
