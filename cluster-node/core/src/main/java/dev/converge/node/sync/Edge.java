@@ -140,14 +140,14 @@ public final class Edge implements AutoCloseable {
     String name = setup.config().name();
     PeerQuestions peers = setup.peers();
     Gateway gateway = setup.gateway(name, node, peers);
-    PartitionEvents events = PartitionEvents.of(gateway, node.layout());
+    PartitionEvents events = gateway.events();
     node.serve(events);
     RoomRelay rooms = new RoomRelay(name, gateway.rooms(), peers, node::now, setup.executor());
     Placement placement =
         new Placement(
             name,
             node,
-            DeviceEntries.of(node),
+            new LocalDeviceEntries(node),
             events,
             peers,
             PeerQuestions.NONE,
@@ -164,11 +164,11 @@ public final class Edge implements AutoCloseable {
     LocalNode local = host.node();
     new PartitionServices(region, local, new DeviceTypes(setup.types()))
         .start(new EntityCommands(local, setup.conflicts()));
-    DeviceEntries entries = new RemoteDeviceEntries(region, DeviceEntries.of(local));
+    DeviceEntries entries = new RemoteDeviceEntries(region, new LocalDeviceEntries(local));
     RegionNode node = new RegionNode(local, region, entries, wallMillis);
     PeerQuestions workers = new WorkerQuestions(region);
     Gateway gateway = setup.gateway(region.worker(), node, workers);
-    node.serve(PartitionEvents.of(gateway, node.layout()));
+    node.serve(gateway.events());
     local.serve(PartitionEvents.NONE);
     Set<String> others =
         setup.config().peers().stream().map(it -> it.name()).collect(Collectors.toSet());

@@ -328,6 +328,26 @@ public final class Gateway implements AutoCloseable {
         : Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON);
   }
 
+  /** Returns the listener through which the partitions notify this gateway. */
+  PartitionEvents events() {
+    return new PartitionEvents() {
+      @Override
+      public void opening(int partition) {
+        Gateway.this.opening(partition);
+      }
+
+      @Override
+      public void review(Predicate<String> devices) {
+        Gateway.this.review(devices);
+      }
+
+      @Override
+      public void reviewPartition(int partition) {
+        review(device -> node.layout().partitionOf(device) == partition);
+      }
+    };
+  }
+
   /** Ends the sessions of those among {@code devices} that were revoked or enrolled anew. */
   void review(Predicate<String> devices) {
     sessions.all().stream().filter(open -> devices.test(open.device())).forEach(handshakes::review);

@@ -115,7 +115,7 @@ final class OpenSession {
         && !DeviceRecord.isReader(device(), who);
   }
 
-  /** Returns {@link Checkpoint#scopes} for the checkpoints of this session. */
+  /** Returns the fingerprint of the scopes that this session's cursors carry; 0 for none. */
   int narrowedBy() {
     return denies.get() ? Scoped.fingerprint(who.scopes()) : 0;
   }

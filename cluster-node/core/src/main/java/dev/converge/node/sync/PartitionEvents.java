@@ -1,36 +1,16 @@
 package dev.converge.node.sync;
 
-import dev.converge.pekko.partition.PartitionLayout;
 import java.util.function.Predicate;
 
-/** What a gateway has to be told about its partitions. */
+/** The events in partitions that affect the sessions of a gateway. */
 interface PartitionEvents {
-  /** For a host whose sessions follow their partitions through a {@link PartitionMirror}. */
+  /** For a host whose sessions follow their partitions through a mirror. */
   PartitionEvents NONE = new PartitionEvents() {};
 
-  static PartitionEvents of(Gateway gateway, PartitionLayout layout) {
-    return new PartitionEvents() {
-      @Override
-      public void opening(int partition) {
-        gateway.opening(partition);
-      }
-
-      @Override
-      public void review(Predicate<String> devices) {
-        gateway.review(devices);
-      }
-
-      @Override
-      public void reviewPartition(int partition) {
-        gateway.review(device -> layout.partitionOf(device) == partition);
-      }
-    };
-  }
-
-  /** See {@link Gateway#opening}. */
+  /** Is called just before a partition opens, which may have lost history. */
   default void opening(int partition) {}
 
-  /** See {@link Gateway#review}. */
+  /** Reviews the sessions of devices that may have been revoked or enrolled anew. */
   default void review(Predicate<String> devices) {}
 
   /** Reviews the devices whose entries are in a partition. */

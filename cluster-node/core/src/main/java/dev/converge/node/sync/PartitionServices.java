@@ -121,7 +121,7 @@ final class PartitionServices {
 
   static final Service<Safe, Reply<Empty>> SAFE =
       SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
-          .withTimeout(Upstream.SAFE_LIMIT.plusSeconds(5));
+          .withTimeout(PartitionSide.SAFE_LIMIT.plusSeconds(5));
 
   /** A late copy of a refused write could take effect, so the device alone repeats writes. */
   static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE =

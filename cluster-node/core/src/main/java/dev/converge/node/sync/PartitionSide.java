@@ -18,6 +18,9 @@ import java.util.concurrent.CompletionStage;
  * partition's logs. Thread-safe; nothing blocks.
  */
 interface PartitionSide {
+  /** The longest single wait for a majority; see {@link #safe}. */
+  Duration SAFE_LIMIT = Duration.ofSeconds(30);
+
   PartitionId id();
 
   /**

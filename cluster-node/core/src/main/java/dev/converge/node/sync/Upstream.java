@@ -8,7 +8,6 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.pekko.SessionToken;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
  * run it, and watches until a majority has it. Thread-safe.
  */
 final class Upstream {
-  static final Duration SAFE_LIMIT = Duration.ofSeconds(30);
 
   private static final long SHORTEST_PAUSE = 1_000;
   private static final int SMALL_BATCH = 50;
@@ -168,7 +166,7 @@ final class Upstream {
       return;
     }
     partition
-        .safe(rows, SAFE_LIMIT)
+        .safe(rows, PartitionSide.SAFE_LIMIT)
         .whenComplete(
             (done, error) -> {
               open.waits().stopWatching(number);
