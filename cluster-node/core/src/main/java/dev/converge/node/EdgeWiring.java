@@ -1,9 +1,9 @@
 package dev.converge.node;
 
+import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.sync.Edge;
-import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;

@@ -13,7 +13,7 @@ import dev.converge.node.index.IndexDefinition;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
-import dev.converge.node.sync.DeviceRegistry;
+import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.node.timer.TimerIndexes;
 import dev.converge.pekko.EntityType;

@@ -10,7 +10,7 @@ import dev.converge.node.security.access.Credentials.RefusedException;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
-import dev.converge.node.sync.DeviceRegistry;
+import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.pekko.threads.Failures;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

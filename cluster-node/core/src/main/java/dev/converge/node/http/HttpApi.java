@@ -1,13 +1,13 @@
 package dev.converge.node.http;
 
 import com.typesafe.config.Config;
+import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
-import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;

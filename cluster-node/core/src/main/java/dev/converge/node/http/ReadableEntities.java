@@ -1,9 +1,9 @@
 package dev.converge.node.http;
 
+import dev.converge.node.access.UserGroups;
 import dev.converge.node.index.Candidates;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.User;
-import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;

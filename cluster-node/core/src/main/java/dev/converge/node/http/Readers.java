@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.access.UserGroups;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.User;
-import dev.converge.node.sync.UserGroups;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityDamagedException;

@@ -6,6 +6,7 @@ import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
+import dev.converge.node.sync.gateway.Gateway;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;

@@ -1,26 +1,15 @@
 /**
- * The gateway of devices: takes their commands, runs them as events of this node under the devices'
- * own names for them, and sends states back. {@code docs/sync-protocol.md} says what is spoken.
- *
- * <p>{@link dev.converge.node.sync.Gateway} is the way in, from any transport: a message of frames
- * comes, a message of frames goes. Behind it
+ * Device sync on a node; {@code docs/sync-protocol.md} specifies the protocol. {@link
+ * dev.converge.node.sync.DeviceServices} assembles the subpackages, each of which uses only those
+ * listed after it.
  *
  * <pre>
- * SessionRelay         messages of sessions at other gateways
- * Handshakes           who gets a session, and which of its filters
- * Sessions, SyncLink   what each device has said, and its socket or stream
- * SessionFrames        the frames of a session
- * Histories            devices that hold what the cluster has lost; DigestCheck finds the rest
- * Upstream             Throttle, Quotas, then Admission: commands to entities, and verdicts
- * Downstream           states since a Checkpoint, found by RecentChanges or the ScopeIndex
- * EncodedStates        states and patches, made once for all devices
- * Rooms, RoomRelay     presence with cursors, across nodes
- * DeviceRegistry       enrolment, tokens, revocation
- * DeviceDirectory      who is online, and how far behind
- * NodeSide             the node, with a PartitionSide for each open partition
- * RegionNode           the same on a worker, with a RemotePartition for each partition
- * PartitionServices    what a partition's host does for the workers
- * Edge                 the wiring to a node
+ * gateway    the messages of devices, from any transport
+ * region     the partitions of a region, as a worker's gateway sees them
+ * rooms      presence, across nodes and workers
+ * session    the state of one device's session
+ * partition  what a gateway needs from partitions, and its local implementation
+ * registry   enrolment, tokens and revocation
  * </pre>
  */
 @NullMarked

@@ -145,7 +145,7 @@ class LayeringTest {
   void decisions_are_taken_without_actors_and_http() {
     noClasses()
         .that()
-        .resideInAnyPackage("dev.converge.node.entity..", "dev.converge.node.sync..")
+        .resideInAnyPackage("dev.converge.node.access..", "dev.converge.node.changes..", "dev.converge.node.derived..", "dev.converge.node.entity..", "dev.converge.node.sync..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.pekko..", "java.net.http..")

@@ -6,7 +6,7 @@ import dev.converge.node.http.Router;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.sync.Edge;
-import dev.converge.node.sync.Gateway;
+import dev.converge.node.sync.gateway.Gateway;
 import dev.converge.node.telemetry.TelemetryService;
 import java.util.Optional;
 

@@ -13,7 +13,7 @@ import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
 import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
-import dev.converge.node.sync.Gateway;
+import dev.converge.node.sync.gateway.Gateway;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;

@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Problem;
 import dev.converge.node.json.Fields;
-import dev.converge.node.sync.Conflicts;
+import dev.converge.node.sync.partition.Conflicts;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 import java.util.ArrayList;

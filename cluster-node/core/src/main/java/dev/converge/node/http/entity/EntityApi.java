@@ -6,7 +6,7 @@ import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.RuleCheck;
 import dev.converge.node.index.IndexService;
-import dev.converge.node.sync.Conflicts;
+import dev.converge.node.sync.partition.Conflicts;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import java.util.Optional;

@@ -13,7 +13,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.load.ByteLimit;
 import dev.converge.node.security.access.Principal;
-import dev.converge.node.sync.SyncLink;
+import dev.converge.node.sync.gateway.SyncLink;
 import dev.converge.pekko.threads.Failures;
 import java.security.MessageDigest;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
-import dev.converge.node.sync.SimulatedGateway;
+import dev.converge.node.sync.gateway.SimulatedGateway;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.Scheduler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

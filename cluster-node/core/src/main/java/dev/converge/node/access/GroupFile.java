@@ -1,0 +1,256 @@
+package dev.converge.node.access;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.DerivedTables;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.JournalGroup;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The SQLite file with one partition's (group, entity) and (user, group, source) entries.
+ *
+ * <p>An entry carries the number of the <em>step</em> in which its entity last changed, and each
+ * step the log positions that it reached. A cursor from any node thus maps to the last step that it
+ * covers. An entry whose entity has left the group stays for a while, with the time of that.
+ *
+ * <p>Any thread may call {@link #read}; the other methods are for one thread at a time. All but the
+ * getters block.
+ */
+final class GroupFile implements AutoCloseable {
+  private static final int FORMAT = 2;
+
+  /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */
+  static final String BUILT = "*";
+
+  /** So many of the latest steps are kept; of older ones, ever fewer. */
+  private static final long DENSE_STEPS = 10_000;
+
+  private static final List<String> TABLES =
+      List.of(
+          "CREATE TABLE IF NOT EXISTS progress (format INTEGER PRIMARY KEY, owner TEXT NOT NULL,"
+              + " up_to TEXT NOT NULL, seen TEXT NOT NULL, build_after TEXT NOT NULL,"
+              + " is_marked INTEGER NOT NULL, granted_at TEXT NOT NULL)",
+          "CREATE TABLE IF NOT EXISTS step (number INTEGER PRIMARY KEY, up_to TEXT NOT NULL)",
+          "CREATE TABLE IF NOT EXISTS entry (grp TEXT NOT NULL, entity TEXT NOT NULL,"
+              + " step INTEGER NOT NULL, left_at INTEGER NOT NULL, PRIMARY KEY (grp, entity))"
+              + " WITHOUT ROWID",
+          "CREATE INDEX IF NOT EXISTS entry_by_entity ON entry (entity, left_at)",
+          "CREATE INDEX IF NOT EXISTS entry_by_step ON entry (grp, step)",
+          "CREATE INDEX IF NOT EXISTS entry_left ON entry (left_at) WHERE left_at > 0",
+          "CREATE TABLE IF NOT EXISTS granted (user_id TEXT NOT NULL, grp TEXT NOT NULL,"
+              + " source TEXT NOT NULL, PRIMARY KEY (user_id, grp, source)) WITHOUT ROWID",
+          "CREATE INDEX IF NOT EXISTS granted_by_source ON granted (source)",
+          "CREATE TABLE IF NOT EXISTS deleted (entity TEXT PRIMARY KEY) WITHOUT ROWID",
+          "CREATE TABLE IF NOT EXISTS unreadable (entity TEXT PRIMARY KEY) WITHOUT ROWID");
+
+  /** The changes of one transaction. */
+  interface Change {
+    void apply(GroupWrites writes) throws SQLException;
+  }
+
+  /** The queries of one snapshot. */
+  interface Query<T> {
+    T run(GroupReads reads) throws SQLException;
+  }
+
+  /**
+   * What the file includes.
+   *
+   * @param isMarked whether entries carry the number of the step after {@code step}
+   * @param grantedAt positions that cover every event that has changed a grant
+   */
+  private record Progress(
+      VersionVector upTo,
+      String buildAfter,
+      long step,
+      boolean isMarked,
+      VersionVector grantedAt) {}
+
+  private final DerivedTables tables;
+  private final String owner;
+  private final Supplier<VersionVector> held;
+
+  private Progress progress;
+
+  /**
+   * Opens or creates the file.
+   *
+   * @param rules the hash of the access rules
+   * @param held returns the journal's present log positions
+   * @throws SQLException also if the file is of another journal or other rules; delete it then
+   */
+  GroupFile(
+      Path folder, ReplicaId self, String rules, Supplier<VersionVector> held, JournalGroup group)
+      throws SQLException {
+    this.owner = self.name() + '~' + self.incarnation() + ' ' + rules;
+    this.held = held;
+    this.progress = new Progress(held.get(), "", 0, false, VersionVector.empty());
+    this.tables = new DerivedTables(in(folder), TABLES, group);
+    try {
+      tables.write(
+          connection -> {
+            try (Statements sql = new Statements(connection)) {
+              resume(sql);
+              return save(sql, progress);
+            }
+          });
+    } catch (SQLException | RuntimeException e) {
+      tables.close();
+      throw e;
+    }
+  }
+
+  static DerivedFile in(Path folder) {
+    return new DerivedFile(folder, "groups");
+  }
+
+  static VersionVector positions(String token) {
+    return SessionToken.parse(token).positions();
+  }
+
+  private void resume(Statements sql) throws SQLException {
+    long step = sql.number("SELECT max(number) FROM step");
+    sql.query(
+        "SELECT * FROM progress",
+        row -> {
+          if (row.getInt("format") != FORMAT) {
+            throw new SQLException("it has format version " + row.getInt("format"));
+          }
+          if (!owner.equals(row.getString("owner"))) {
+            throw new SQLException("it belongs to other access rules or another incarnation");
+          }
+          if (!held.get().covers(positions(row.getString("seen")))) {
+            throw new SQLException("it includes events that the journal has lost");
+          }
+          progress =
+              new Progress(
+                  positions(row.getString("up_to")),
+                  row.getString("build_after"),
+                  step,
+                  row.getInt("is_marked") != 0,
+                  positions(row.getString("granted_at")));
+          return false;
+        });
+  }
+
+  /** Stores the progress. States may be newer than {@link #upTo}, but not newer than "seen". */
+  private Progress save(Statements sql, Progress next) throws SQLException {
+    sql.update(
+        "REPLACE INTO progress VALUES (?, ?, ?, ?, ?, ?, ?)",
+        FORMAT,
+        owner,
+        SessionToken.of(next.upTo()).text(),
+        SessionToken.of(held.get()).text(),
+        next.buildAfter(),
+        next.isMarked() ? 1 : 0,
+        SessionToken.of(next.grantedAt()).text());
+    return next;
+  }
+
+  /** Returns the log positions up to which every row is reflected in the entries. */
+  VersionVector upTo() {
+    return progress.upTo();
+  }
+
+  /**
+   * Returns the last key that the build has indexed; empty at first, and {@link #BUILT} at last.
+   */
+  String buildAfter() {
+    return progress.buildAfter();
+  }
+
+  /** Applies changes and stores the progress that they make, in one transaction. */
+  GroupChanges write(VersionVector reached, String buildAfter, Change change) throws SQLException {
+    Progress before = progress;
+    GroupChanges changes = new GroupChanges();
+    progress =
+        tables.write(
+            connection -> {
+              try (Statements sql = new Statements(connection)) {
+                change.apply(new GroupWrites(sql, before.step() + 1, changes));
+                VersionVector upTo = before.upTo().merge(reached);
+                boolean isMarked = before.isMarked() || !changes.groups().isEmpty();
+                // Cursors that exist already must not cover a new step.
+                boolean endsStep =
+                    isMarked
+                        && buildAfter.equals(BUILT)
+                        && (before.step() == 0 || !upTo.equals(before.upTo()));
+                long step = before.step() + (endsStep ? 1 : 0);
+                if (endsStep) {
+                  sql.update("INSERT INTO step VALUES (?, ?)", step, SessionToken.of(upTo).text());
+                }
+                VersionVector grantedAt =
+                    changes.users().isEmpty() ? before.grantedAt() : held.get();
+                return save(
+                    sql, new Progress(upTo, buildAfter, step, isMarked && !endsStep, grantedAt));
+              }
+            });
+    return changes;
+  }
+
+  /** Advances over rows that change no entry. That is stored with the next write. */
+  void skipTo(VersionVector reached) throws SQLException {
+    Progress before = progress;
+    if (before.isMarked() && !before.upTo().covers(reached)) {
+      write(reached, before.buildAfter(), writes -> {});
+      return;
+    }
+    progress =
+        new Progress(
+            before.upTo().merge(reached),
+            before.buildAfter(),
+            before.step(),
+            before.isMarked(),
+            before.grantedAt());
+  }
+
+  void saveProgress() throws SQLException {
+    write(progress.upTo(), progress.buildAfter(), writes -> {});
+  }
+
+  /** Forgets the departures before a time, and most old steps. */
+  void prune(long leftBefore) throws SQLException {
+    long last = progress.step();
+    int departures =
+        tables.write(
+            connection -> {
+              try (Statements sql = new Statements(connection)) {
+                for (long gap = 16; gap / 16 * DENSE_STEPS < last; gap *= 16) {
+                  sql.update(
+                      "DELETE FROM step WHERE number < ? AND number % ? <> 1",
+                      last - gap / 16 * DENSE_STEPS, gap);
+                }
+                return sql.update(
+                    "DELETE FROM entry WHERE left_at > 0 AND left_at < ?", leftBefore);
+              }
+            });
+    if (departures > 0) {
+      scrub(); // some may be of erased entities
+    }
+  }
+
+  /** Removes the bytes of deleted entries from the file, in the background. */
+  void scrub() {
+    var unused = tables.scrub();
+  }
+
+  /** Runs queries on one snapshot of the file; fails once the file is closed. */
+  <T> T read(Query<T> query) throws SQLException {
+    return tables.read(
+        connection -> {
+          try (Statements sql = new Statements(connection)) {
+            return query.run(new GroupReads(sql));
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    tables.close();
+  }
+}

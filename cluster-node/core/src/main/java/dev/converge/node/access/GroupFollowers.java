@@ -1,0 +1,136 @@
+package dev.converge.node.access;
+
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.IndexHandover;
+import dev.converge.node.derived.JournalFollower.Setup;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.threads.ThreadScheduler;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/** The indexes of groups in the partitions that are open here, and their threads. Thread-safe. */
+final class GroupFollowers implements AutoCloseable {
+  private static final long PENDING_BYTES = 8 << 20;
+
+  private final NodeConfig config;
+  private final AccessRules rules;
+  private final Optional<Path> sharedDir;
+  private final NavigableMap<String, EntityType<?, ?, ?>> types = new TreeMap<>();
+  private final ThreadScheduler updates;
+  private final ThreadScheduler queries;
+  private final Map<Integer, GroupFollower> followers = new ConcurrentHashMap<>();
+
+  /**
+   * Creates the threads' pools.
+   *
+   * @param sharedDir present on a worker, which passes each file on to the next host
+   */
+  GroupFollowers(
+      NodeConfig config,
+      Collection<HostedType<?, ?, ?>> hosted,
+      AccessRules rules,
+      Optional<Path> sharedDir,
+      CompletableFuture<Throwable> ended) {
+    this.config = config;
+    this.rules = rules;
+    this.sharedDir = sharedDir;
+    this.updates = new ThreadScheduler("group-index", 1, ended);
+    this.queries = new ThreadScheduler("group-queries", 2, ended);
+    updates.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    for (HostedType<?, ?, ?> type : hosted) {
+      if (rules.types().contains(type.type().name())) {
+        types.put(type.type().name(), type.type());
+      }
+    }
+  }
+
+  /** Indexes a partition until it closes, and reports its changes to {@code news}. */
+  void attach(Partition partition, GroupNews news) {
+    DerivedFile file = GroupFile.in(NodeStorage.localDir(config, partition.id()));
+    int number = partition.id().number();
+    Optional<IndexHandover> handover =
+        sharedDir.map(shared -> new IndexHandover(shared, number, file));
+    if (!rules.isEnabled()) {
+      file.deleteUnused();
+      handover.ifPresent(IndexHandover::discard);
+      return;
+    }
+    long pendingBytes = PENDING_BYTES / partition.id().count();
+    Setup setup = new Setup(partition, file, handover, updates, pendingBytes);
+    GroupFollower follower = new GroupFollower(setup, rules, types, news);
+    try {
+      follower.takeOver(); // on the thread of the updates, the copy would delay other partitions
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "the outdated groups.db in " + file.folder() + " cannot be deleted; delete it by hand",
+          e);
+    }
+    follower.start();
+    followers.put(number, follower);
+    partition.onClose(
+        () -> {
+          followers.remove(number, follower);
+          follower.close();
+        });
+  }
+
+  /** Returns the index of a partition, or throws if that is closed. */
+  GroupFollower of(int partition) {
+    GroupFollower follower = followers.get(partition);
+    if (follower == null) {
+      throw unavailable(partition);
+    }
+    return follower;
+  }
+
+  static PartitionUnavailableException unavailable(int partition) {
+    return new PartitionUnavailableException(partition, "it is not open on this node");
+  }
+
+  /** Returns whether rows are in a partition, or will never come because their time is final. */
+  boolean has(int number, Stamp stamp) {
+    Partition partition = of(number).partition();
+    if (partition.database().held().covers(partition.replicas().reachable(stamp.rows()))
+        || partition.entities().finalTime().millis() > stamp.time()) {
+      return true;
+    }
+    partition.replicas().requestFinality();
+    return false;
+  }
+
+  <T> CompletionStage<T> read(int partition, GroupFile.Query<T> query) {
+    return CompletableFuture.allOf()
+        .thenApply(now -> of(partition))
+        .thenApplyAsync(follower -> follower.read(query), queries);
+  }
+
+  /** Returns the executor for {@link GroupFollower#read}. */
+  Executor queries() {
+    return queries;
+  }
+
+  @Override
+  public void close() {
+    followers.values().forEach(GroupFollower::close);
+    followers.clear();
+    updates.shutdown();
+    queries.shutdown();
+  }
+}

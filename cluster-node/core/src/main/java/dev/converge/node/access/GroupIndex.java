@@ -1,0 +1,29 @@
+package dev.converge.node.access;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.Stamp;
+import java.util.concurrent.CompletionStage;
+
+/** The indexes of groups in all partitions. Thread-safe; nothing blocks. */
+interface GroupIndex extends AutoCloseable {
+  /** Returns the changes of all partitions. */
+  GroupNews news();
+
+  /** Makes sure that {@link #news} is notified of every later change. */
+  default void follow() {}
+
+  /** Works like {@link GroupFollower#catchUp}. */
+  CompletionStage<VersionVector> catchUp(int partition);
+
+  /** Works like {@link GroupFollowers#has}. */
+  CompletionStage<Boolean> has(int partition, Stamp stamp);
+
+  /** Returns a user's grants from all partitions, with every change before the call. */
+  CompletionStage<GroupReads.Grants> grants(String user);
+
+  /** Queries the index of a partition as it is. */
+  <T> CompletionStage<T> read(int partition, GroupQuery<T> query);
+
+  @Override
+  default void close() {}
+}

@@ -1,0 +1,82 @@
+package dev.converge.node.access;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.access.GroupReads.Grants;
+import dev.converge.node.changes.Stamp;
+import dev.converge.pekko.Partitions;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+
+/** The groups of a node that hosts all its partitions. Thread-safe; nothing blocks. */
+final class LocalGroups implements GroupIndex {
+  private static final long CACHED_GROUPS = 20_000;
+
+  private record Cached(long version, Grants grants) {}
+
+  private final GroupFollowers followers;
+  private final int partitionCount;
+  private final GroupNews news;
+  private final Cache<String, Cached> cache =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(CACHED_GROUPS)
+          .<String, Cached>weigher((user, cached) -> 2 + cached.grants().groups().size())
+          .build();
+
+  LocalGroups(Partitions partitions, GroupFollowers followers, Executor executor) {
+    this.followers = followers;
+    this.partitionCount = partitions.layout().count();
+    this.news = new GroupNews(executor);
+    partitions.onOpen(partition -> followers.attach(partition, news));
+  }
+
+  @Override
+  public GroupNews news() {
+    return news;
+  }
+
+  @Override
+  public CompletionStage<VersionVector> catchUp(int partition) {
+    return CompletableFuture.allOf().thenCompose(now -> followers.of(partition).catchUp());
+  }
+
+  @Override
+  public CompletionStage<Boolean> has(int partition, Stamp stamp) {
+    return CompletableFuture.completedFuture(followers.has(partition, stamp));
+  }
+
+  @Override
+  public CompletionStage<Grants> grants(String user) {
+    List<GroupFollower> all = IntStream.range(0, partitionCount).mapToObj(followers::of).toList();
+    return CompletableFuture.allOf(
+            all.stream()
+                .map(one -> one.catchUpWithGrants().toCompletableFuture())
+                .toArray(CompletableFuture[]::new))
+        .thenCompose(
+            done -> {
+              long version = news.grantsVersion();
+              Cached cached = cache.getIfPresent(user);
+              return cached != null && cached.version() == version
+                  ? CompletableFuture.completedFuture(cached.grants())
+                  : CompletableFuture.supplyAsync(
+                      () -> readGrants(user, all, version), followers.queries());
+            });
+  }
+
+  private Grants readGrants(String user, List<GroupFollower> all, long version) {
+    Grants grants =
+        Grants.union(all.stream().map(one -> one.read(new GroupQuery.OfUser(user))).toList());
+    cache.put(user, new Cached(version, grants));
+    return grants;
+  }
+
+  @Override
+  public <T> CompletionStage<T> read(int partition, GroupQuery<T> query) {
+    return followers.read(partition, query);
+  }
+}

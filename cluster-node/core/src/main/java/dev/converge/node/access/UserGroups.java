@@ -1,0 +1,210 @@
+package dev.converge.node.access;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.node.access.GroupReads.Grants;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.threads.Polling;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The groups of users and the entities of groups, from an index in each partition, on whichever
+ * worker that is. Without access rules it has no threads and no files. Requests fail with {@link
+ * EntityUnavailableException} if a partition that they need is closed, its index is behind, or the
+ * node exceeds {@code max-lag}. Thread-safe; nothing blocks.
+ */
+public final class UserGroups implements AutoCloseable {
+  /** How long a request waits for memberships that its device has seen at another node. */
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final Duration PAUSE = Duration.ofMillis(25);
+
+  /**
+   * A user with all groups.
+   *
+   * @param at positions that cover the events which the groups result from
+   */
+  public record Member(User user, VersionVector at) {}
+
+  private final AccessRules rules;
+  private final PartitionLayout layout;
+  private final GroupFollowers followers;
+  private final GroupIndex index;
+
+  /**
+   * The parts of a node that its groups need.
+   *
+   * @param executor for short work that follows updates
+   * @param ended is given an error that ends one of the threads
+   */
+  public record Setup(
+      NodeConfig config,
+      Partitions partitions,
+      Collection<HostedType<?, ?, ?>> hosted,
+      AccessRules rules,
+      Executor executor,
+      CompletableFuture<Throwable> ended) {
+    private GroupFollowers followers(Optional<Path> sharedDir) {
+      return new GroupFollowers(config, hosted, rules, sharedDir, ended);
+    }
+  }
+
+  private UserGroups(Setup setup, GroupFollowers followers, GroupIndex index) {
+    this.rules = setup.rules();
+    this.layout = setup.partitions().layout();
+    this.followers = followers;
+    this.index = index;
+  }
+
+  /** Starts the groups of a node that hosts all its partitions. */
+  public static UserGroups local(Setup setup) {
+    return local(setup, setup.followers(Optional.empty()));
+  }
+
+  private static UserGroups local(Setup setup, GroupFollowers followers) {
+    GroupIndex index = new LocalGroups(setup.partitions(), followers, setup.executor());
+    return new UserGroups(setup, followers, index);
+  }
+
+  /** Starts the groups of a worker, and serves the queries of the others. */
+  public static UserGroups inRegion(Setup setup, Region region) {
+    GroupFollowers followers = setup.followers(Optional.of(region.sharedDir()));
+    if (!setup.rules().isEnabled()) {
+      return local(setup, followers); // which only deletes the files of former rules
+    }
+    Partitions partitions = setup.partitions();
+    new GroupServices(region, followers, setup.rules(), setup.executor()).start(partitions);
+    GroupIndex index = new RegionGroups(region, partitions.layout().count(), setup.executor());
+    return new UserGroups(setup, followers, index);
+  }
+
+  /** Returns the rules that the index applies. */
+  public AccessRules rules() {
+    return rules;
+  }
+
+  public GroupNews news() {
+    return index.news();
+  }
+
+  /** Works like {@link GroupNews#version}, and makes sure that later changes are reported. */
+  public long version() {
+    index.follow();
+    return index.news().version();
+  }
+
+  /** Returns a user with the groups of every membership that this node had before the call. */
+  public CompletionStage<User> of(User user) {
+    return member(user, List.of()).thenApply(Member::user);
+  }
+
+  /**
+   * Works like {@link #of(User)}, at a node that has what the user's device has seen.
+   *
+   * @param seen the stamps of the device's access token
+   */
+  public CompletionStage<Member> member(User user, List<Stamp> seen) {
+    return Polling.until(() -> has(seen), PAUSE, System.nanoTime() + WAIT_NANOS)
+        .thenCompose(has -> has ? grants(user.id()) : CompletableFuture.failedFuture(behind()))
+        .thenApply(grants -> new Member(user.with(grants.groups()), grants.at()));
+  }
+
+  static void requireContact(AccessRules rules) {
+    if (rules.isLagging()) {
+      throw new EntityUnavailableException(
+          "this node has been out of contact with a majority for longer than"
+              + " converge.access.max-lag; use another node",
+          null);
+    }
+  }
+
+  private CompletionStage<Boolean> has(List<Stamp> seen) {
+    requireContact(rules);
+    CompletionStage<Boolean> hasAll = completedFuture(true);
+    for (Stamp stamp : seen) {
+      for (Map.Entry<Integer, VersionVector> rows :
+          Logs.byPartition(layout, stamp.rows()).entrySet()) {
+        Stamp own = new Stamp(rows.getValue(), stamp.time());
+        hasAll = hasAll.thenCombine(index.has(rows.getKey(), own), Boolean::logicalAnd);
+      }
+    }
+    return hasAll;
+  }
+
+  private static EntityUnavailableException behind() {
+    return new EntityUnavailableException(
+        "this node has not received the user's latest memberships yet; retry, or use another node",
+        null);
+  }
+
+  private CompletionStage<Grants> grants(String user) {
+    return rules.grantingTypes().isEmpty()
+        ? completedFuture(Grants.union(List.of()))
+        : index.grants(user);
+  }
+
+  /**
+   * Lists the ids of a type that are in any of these groups, sorted. It includes every change that
+   * this node had before the call. A state may have changed since, so check its readers.
+   *
+   * @param after only ids after this one; empty for all
+   */
+  public CompletionStage<List<String>> ids(
+      Set<String> groups, String type, String prefix, String after, int limit) {
+    if (limit <= 0) {
+      return completedFuture(List.of());
+    }
+    Wanted want = Wanted.of(List.of(Filter.all(type, prefix)));
+    String start = Keys.key(type, after);
+    CompletionStage<Listing> all = completedFuture(Listing.EMPTY);
+    for (int number : layout.partitionsOf(prefix)) {
+      all =
+          all.thenCombine(
+              catchUp(number)
+                  .thenCompose(
+                      upTo -> read(number, new GroupQuery.All(groups, want, start, limit))),
+              Listing::and);
+    }
+    return all.thenApply(found -> found.keys().stream().limit(limit).map(Keys::idOf).toList());
+  }
+
+  /** Works like {@link GroupFollower#catchUp}. */
+  public CompletionStage<VersionVector> catchUp(int partition) {
+    return index.catchUp(partition);
+  }
+
+  /** Queries the index of a partition as it is. */
+  public <T> CompletionStage<T> read(int partition, GroupQuery<T> query) {
+    return index.read(partition, query);
+  }
+
+  @Override
+  public void close() {
+    index.close();
+    followers.close();
+  }
+}

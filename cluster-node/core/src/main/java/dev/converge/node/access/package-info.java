@@ -1,0 +1,16 @@
+/**
+ * The index of access groups: the groups of each user, and the entities of each group. The gateway
+ * and the HTTP API use it through {@link dev.converge.node.access.UserGroups}.
+ *
+ * <pre>
+ * GroupIndex                   all partitions: LocalGroups, or RegionGroups on a worker
+ * GroupServices, GroupLog      the hosts' side of RegionGroups
+ * GroupFollower, GroupUpdater  keep the GroupFile of one partition up to date
+ * GroupReads, GroupWrites      the SQL
+ * GroupNotifier                wakes the users whose groups have changed
+ * </pre>
+ */
+@NullMarked
+package dev.converge.node.access;
+
+import org.jspecify.annotations.NullMarked;

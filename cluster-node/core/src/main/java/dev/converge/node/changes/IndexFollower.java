@@ -1,0 +1,151 @@
+package dev.converge.node.changes;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.ManagedFile;
+import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.threads.ThreadScheduler;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The upkeep and the queries of one partition's {@link ScopeIndex}, on the thread of {@link
+ * ScopeIndexes}. While the index fails or lags, the answer is "unknown" and the gateway reads the
+ * entities themselves. {@link #open} and {@link #since} may be called by any thread.
+ */
+public final class IndexFollower {
+  private static final ManagedFile.Description DESCRIPTION =
+      new ManagedFile.Description("the scope index", "devices will catch up slowly");
+
+  /** The most batches that a device waits for. */
+  private static final int BATCHES = 20;
+
+  /** The queries of all devices share one thread, so a large one takes several turns. */
+  private static final int FILTERS_AT_ONCE = 100;
+
+  private final Path folder;
+  private final JournalDatabase log;
+  private final ThreadScheduler worker;
+  private final Runnable onLag;
+
+  // Of the worker's thread alone.
+  private @Nullable ManagedFile<ScopeIndex> file;
+  private long completeAt;
+  private long lag;
+
+  /** Creates a follower that calls {@code onLag} each time it has measured its {@link #lag}. */
+  IndexFollower(Path folder, JournalDatabase log, ThreadScheduler worker, Runnable onLag) {
+    this.folder = folder;
+    this.log = log;
+    this.worker = worker;
+    this.completeAt = worker.nanoTime();
+    this.onLag = onLag;
+  }
+
+  /** Opens the index in the background. A new one begins with the rows that are held now. */
+  void open() {
+    VersionVector held = log.held();
+    worker.execute(() -> open(held));
+  }
+
+  private void open(VersionVector held) {
+    file =
+        new ManagedFile<>(
+            ScopeIndex.file(folder),
+            DESCRIPTION,
+            () -> new ScopeIndex(folder, log.self(), held, log::log, log.group()));
+    try {
+      file.open();
+    } catch (IOException | SQLException | RuntimeException e) {
+      failed(e);
+    }
+  }
+
+  /** Returns the nanoseconds for which the index has been behind the journal. */
+  long lag() {
+    return lag;
+  }
+
+  /** Returns the index if it has all that was committed before the call. */
+  @Nullable ScopeIndex follow() {
+    return follow(worker.isShutdown() ? 1 : BATCHES);
+  }
+
+  private @Nullable ScopeIndex follow(int batches) {
+    VersionVector held = log.held();
+    try {
+      for (int i = 0; i < batches && file != null; i++) {
+        if (file.isOutdated()) {
+          file.discard();
+        }
+        ScopeIndex index = file.open();
+        if (index.follow(held) == 0) {
+          completeAt = worker.nanoTime();
+          lag = 0;
+          onLag.run();
+          return index;
+        }
+      }
+    } catch (IOException | SQLException | JournalException e) {
+      failed(e);
+    }
+    lag = worker.nanoTime() - completeAt;
+    onLag.run();
+    return null;
+  }
+
+  /** Answers as {@link RecentChanges#since}. */
+  public CompletionStage<Optional<Listing>> since(
+      VersionVector place, Wanted want, String after, int limit) {
+    CompletionStage<Optional<Listing>> all = completedFuture(Optional.of(Listing.EMPTY));
+    for (Wanted part : want.parts(FILTERS_AT_ONCE)) {
+      all =
+          all.thenCompose(
+              before ->
+                  before.isEmpty()
+                      ? completedFuture(before)
+                      : query(place, part, after, limit)
+                          .thenApply(found -> found.map(before.get()::and)));
+    }
+    return all;
+  }
+
+  private CompletionStage<Optional<Listing>> query(
+      VersionVector place, Wanted want, String after, int limit) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          ScopeIndex complete = follow();
+          try {
+            return complete == null ? Optional.empty() : complete.since(place, want, after, limit);
+          } catch (SQLException e) {
+            failed(e);
+            return Optional.empty();
+          }
+        },
+        worker);
+  }
+
+  private void failed(Exception e) {
+    if (file != null) {
+      file.failed(e);
+    }
+  }
+
+  void close() {
+    try {
+      follow(1);
+    } finally {
+      if (file != null) {
+        file.close();
+        file = null;
+      }
+    }
+  }
+}

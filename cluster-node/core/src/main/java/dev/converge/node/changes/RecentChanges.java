@@ -1,0 +1,301 @@
+package dev.converge.node.changes;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.journal.RowListener;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entities that changed last, in memory, and the devices that wait for the next change. A
+ * device that syncs often costs no look at the database. Thread-safe; a commit costs O(rows · log
+ * capacity).
+ */
+public final class RecentChanges implements RowListener {
+  /**
+   * The changes between two positions, for a worker that follows the partition.
+   *
+   * @param newest the places of each changed entity's newest events; null if they are unknown
+   */
+  public record Delta(VersionVector upTo, @Nullable Map<String, VersionVector> newest) {}
+
+  private final int capacity;
+  private final Executor executor;
+
+  /** {origin → LSN} of the newest events by entity, the one that changed last at the end. */
+  private final LinkedHashMap<String, VersionVector> newest = new LinkedHashMap<>();
+
+  /** The keys of {@link #newest}, sorted. */
+  private final NavigableSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
+
+  /** The same keys by the places of their newest events. */
+  private final Map<ReplicaId, NavigableMap<Long, String>> byPlace = new HashMap<>();
+
+  private final Map<String, Set<CompletableFuture<Void>>> waitingForKey = new HashMap<>();
+  private final Map<String, Set<CompletableFuture<Void>>> waitingForPrefix = new HashMap<>();
+
+  /** One for each worker that follows the partition. */
+  private final List<CompletableFuture<Void>> waitingForRow = new ArrayList<>();
+
+  /** All changes that this does not cover are in {@link #newest}. */
+  private VersionVector since;
+
+  /** All that has been taken in. */
+  private VersionVector upTo;
+
+  /**
+   * Starts without changes.
+   *
+   * @param held what is in the journal already
+   * @param executor wakes those who wait, so that the thread of a commit does not
+   */
+  public RecentChanges(int capacity, VersionVector held, Executor executor) {
+    this.capacity = capacity;
+    this.executor = executor;
+    this.since = held;
+    this.upTo = held;
+  }
+
+  /** Returns {origin → LSN} up to which commits have been taken in. */
+  public synchronized VersionVector upTo() {
+    return upTo;
+  }
+
+  @Override
+  public void committed(List<LogRow> rows) {
+    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    synchronized (this) {
+      for (LogRow row : rows) {
+        take(row, woken);
+      }
+      takeRowWaiters(woken);
+    }
+    wake(woken);
+  }
+
+  /**
+   * Accounts for rows of which no listener was told, as when a joining replica imports a journal.
+   */
+  public void skipTo(VersionVector held) {
+    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    synchronized (this) {
+      if (!upTo.covers(held)) {
+        skip(held, woken);
+      }
+    }
+    wake(woken);
+  }
+
+  private void skip(VersionVector to, List<CompletableFuture<Void>> woken) {
+    upTo = upTo.merge(to);
+    since = since.merge(to);
+    waitingForKey.values().forEach(woken::addAll);
+    waitingForPrefix.values().forEach(woken::addAll);
+    takeRowWaiters(woken);
+  }
+
+  private void takeRowWaiters(List<CompletableFuture<Void>> woken) {
+    if (!waitingForRow.isEmpty()) {
+      woken.addAll(waitingForRow);
+      waitingForRow.clear();
+    }
+  }
+
+  /** Completes when there are rows behind {@code place}. The caller may complete it earlier. */
+  public synchronized CompletableFuture<Void> nextRow(VersionVector place) {
+    if (!place.covers(upTo)) {
+      return CompletableFuture.allOf();
+    }
+    CompletableFuture<Void> next = new CompletableFuture<>();
+    waitingForRow.removeIf(CompletableFuture::isDone);
+    waitingForRow.add(next);
+    return next;
+  }
+
+  /**
+   * Returns the changes behind {@code place}, unless they are too old or more than {@code most}.
+   */
+  public synchronized Delta after(VersionVector place, int most) {
+    if (!place.covers(since)) {
+      return new Delta(upTo, null);
+    }
+    Map<String, VersionVector> changed = new LinkedHashMap<>();
+    for (Map.Entry<ReplicaId, NavigableMap<Long, String>> log : byPlace.entrySet()) {
+      for (String key : log.getValue().tailMap(place.get(log.getKey()), false).values()) {
+        changed.put(key, Objects.requireNonNull(newest.get(key)));
+        if (changed.size() > most) {
+          return new Delta(upTo, null);
+        }
+      }
+    }
+    return new Delta(upTo, changed);
+  }
+
+  /** Takes in what another instance has returned {@link #after} this one's {@link #upTo}. */
+  public void apply(Delta delta) {
+    Map<String, VersionVector> changed = delta.newest();
+    if (changed == null) {
+      skipTo(delta.upTo());
+      return;
+    }
+    List<CompletableFuture<Void>> woken = new ArrayList<>();
+    synchronized (this) {
+      changed.forEach((key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, woken)));
+      upTo = upTo.merge(delta.upTo());
+    }
+    wake(woken);
+  }
+
+  private void wake(List<CompletableFuture<Void>> woken) {
+    if (!woken.isEmpty()) {
+      executor.execute(() -> woken.forEach(waiter -> waiter.complete(null)));
+    }
+  }
+
+  private void take(LogRow row, List<CompletableFuture<Void>> woken) {
+    long before = upTo.get(row.origin());
+    if (row.lsn() > before + 1) {
+      skip(upTo.with(row.origin(), row.lsn() - 1), woken);
+    }
+    if (row.lsn() > before) {
+      upTo = upTo.with(row.origin(), row.lsn());
+    }
+    if (row.entry() instanceof LogEntry.Event event) {
+      note(event.key(), row.origin(), row.lsn(), woken);
+    }
+  }
+
+  private void note(String key, ReplicaId origin, long lsn, List<CompletableFuture<Void>> woken) {
+    VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
+    newest.put(key, known.with(origin, lsn));
+    keys.add(key);
+    places(origin).remove(known.get(origin));
+    places(origin).put(lsn, key);
+    woken.addAll(Objects.requireNonNullElse(waitingForKey.remove(key), Set.of()));
+    for (int i = key.length(); i > 0 && !waitingForPrefix.isEmpty(); i--) {
+      woken.addAll(
+          Objects.requireNonNullElse(waitingForPrefix.remove(key.substring(0, i)), Set.of()));
+    }
+    if (newest.size() > capacity) {
+      dropEldest();
+    }
+  }
+
+  private NavigableMap<Long, String> places(ReplicaId origin) {
+    return byPlace.computeIfAbsent(origin, first -> new TreeMap<>());
+  }
+
+  private void dropEldest() {
+    Map.Entry<String, VersionVector> eldest = newest.entrySet().iterator().next();
+    since = since.merge(eldest.getValue());
+    eldest.getValue().entries().forEach((origin, lsn) -> places(origin).remove(lsn));
+    keys.remove(eldest.getKey());
+    newest.remove(eldest.getKey());
+  }
+
+  /**
+   * Lists the first {@code limit} wanted keys behind {@code after} that changed since {@code
+   * place}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever are
+   * fewer.
+   */
+  public synchronized Optional<Listing> since(
+      VersionVector place, Wanted want, String after, int limit) {
+    if (!place.covers(since)) {
+      return Optional.empty();
+    }
+    List<String> changed = new ArrayList<>();
+    if (!walkWanted(place, want, after, limit, changed)) {
+      byPlace.forEach(
+          (origin, rows) ->
+              rows.tailMap(place.get(origin), false).values().stream()
+                  .filter(want::has)
+                  .forEach(changed::add));
+    }
+    return Optional.of(Listing.first(changed, after, limit));
+  }
+
+  /** Gives up, returning false, after as many steps as there are rows behind {@code place}. */
+  private boolean walkWanted(
+      VersionVector place, Wanted want, String after, int limit, List<String> changed) {
+    long steps = Logs.rowsBetween(place, upTo) - want.keys().size();
+    if (steps < 0) {
+      return false;
+    }
+    want.keys().stream().filter(key -> hasChanged(key, place)).forEach(changed::add);
+    for (String prefix : want.prefixes()) {
+      int full = changed.size() + limit;
+      boolean isAhead = IdOrder.BY_CODE_POINT.compare(prefix, after) > 0;
+      for (String key : keys.tailSet(isAhead ? prefix : after, isAhead)) {
+        if (!key.startsWith(prefix) || changed.size() == full) {
+          break;
+        }
+        if (steps-- == 0) {
+          return false;
+        }
+        if (hasChanged(key, place)) {
+          changed.add(key);
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean hasChanged(String key, VersionVector place) {
+    VersionVector last = newest.get(key);
+    return last != null && !place.covers(last);
+  }
+
+  /** Returns true only if an entity is known to have no event behind {@code place}. */
+  public synchronized boolean isUnchanged(String key, VersionVector place) {
+    return place.covers(since) && !hasChanged(key, place);
+  }
+
+  /**
+   * Completes when something that is wanted changes behind {@code place}; at once if it has. The
+   * caller has to {@link #forget} it afterwards.
+   */
+  public synchronized CompletableFuture<Void> next(VersionVector place, Wanted want) {
+    if (since(place, want, "", 1).map(those -> !those.keys().isEmpty()).orElse(true)) {
+      return CompletableFuture.allOf();
+    }
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    want.keys().forEach(key -> add(waitingForKey, key, changed));
+    want.prefixes().forEach(prefix -> add(waitingForPrefix, prefix, changed));
+    return changed;
+  }
+
+  /** Removes a waiter. O(keys). */
+  public synchronized void forget(CompletableFuture<Void> waiter, Wanted want) {
+    want.keys().forEach(key -> remove(waitingForKey, key, waiter));
+    want.prefixes().forEach(prefix -> remove(waitingForPrefix, prefix, waiter));
+  }
+
+  private static void add(
+      Map<String, Set<CompletableFuture<Void>>> to, String key, CompletableFuture<Void> waiter) {
+    to.computeIfAbsent(key, one -> new HashSet<>(2)).add(waiter);
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
+  private static void remove(
+      Map<String, Set<CompletableFuture<Void>>> from, String key, CompletableFuture<Void> waiter) {
+    from.computeIfPresent(
+        key, (one, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
+  }
+}

@@ -1,0 +1,185 @@
+package dev.converge.node.changes;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.derived.DerivedFile;
+import dev.converge.node.derived.LogPage;
+import dev.converge.node.derived.ManagedFile;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.journal.Tables;
+import dev.converge.pekko.sql.ColumnTypes;
+import dev.converge.pekko.wire.LogRow;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The place of each entity's newest event in each log, sorted by key, in an SQLite file of its own.
+ * A device that was away for long learns from one range scan which entities of its scope have
+ * changed, also after their rows were compacted out of the journal.
+ *
+ * <p>The index follows the journal in batches, apart from its commits, and can be deleted at the
+ * price of slower catching up. Not thread-safe; every method blocks.
+ */
+final class ScopeIndex implements ManagedFile.Open {
+  private static final int BATCH = 5_000;
+  private static final long BATCH_BYTES = 8 << 20;
+
+  /** The journal's rows, as {@code ReplicaLog.log} gives them: without those compacted away. */
+  interface Rows {
+    List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes);
+  }
+
+  /** All events behind {@code since}, up to {@code upTo}, are in the index. */
+  private record Progress(VersionVector since, VersionVector upTo) {}
+
+  private final Tables tables;
+  private final ReplicaId self;
+  private final Rows rows;
+  private Progress progress;
+
+  static DerivedFile file(Path folder) {
+    return new DerivedFile(folder, "scope-index");
+  }
+
+  private static List<String> definitions(ColumnTypes types) {
+    return List.of(
+        "CREATE TABLE IF NOT EXISTS latest (origin TEXT NOT NULL, entity TEXT NOT NULL, lsn BIGINT NOT NULL, PRIMARY KEY (origin, entity))"
+            + types.byKey(),
+        "CREATE TABLE IF NOT EXISTS progress (replica TEXT PRIMARY KEY, since TEXT NOT NULL, up_to TEXT NOT NULL)");
+  }
+
+  /** Opens the index, or begins one at {@code held} if there is none that fits this journal. */
+  ScopeIndex(Path folder, ReplicaId self, VersionVector held, Rows rows, JournalGroup group)
+      throws SQLException {
+    this.self = self;
+    this.rows = rows;
+    this.tables = Tables.open(file(folder).address(), ScopeIndex::definitions, group);
+    try {
+      this.progress = tables.write(connection -> resume(connection, held));
+    } catch (SQLException | RuntimeException e) {
+      tables.close();
+      throw e;
+    }
+  }
+
+  private Progress resume(Connection connection, VersionVector held) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      try (ResultSet row = statement.executeQuery("SELECT replica, since, up_to FROM progress")) {
+        if (row.next() && row.getString(1).equals(name(self))) {
+          VersionVector upTo = SessionToken.parse(row.getString(3)).positions();
+          if (held.covers(upTo)) {
+            return new Progress(SessionToken.parse(row.getString(2)).positions(), upTo);
+          }
+        }
+      }
+      statement.execute("DELETE FROM latest");
+      statement.execute("DELETE FROM progress");
+    }
+    return save(connection, new Progress(held, held));
+  }
+
+  private Progress save(Connection connection, Progress next) throws SQLException {
+    try (PreparedStatement put =
+        connection.prepareStatement("REPLACE INTO progress VALUES (?, ?, ?)")) {
+      put.setString(1, name(self));
+      put.setString(2, SessionToken.of(next.since()).text());
+      put.setString(3, SessionToken.of(next.upTo()).text());
+      put.executeUpdate();
+    }
+    return next;
+  }
+
+  private static String name(ReplicaId replica) {
+    return replica.name() + '~' + replica.incarnation();
+  }
+
+  /** Takes in one batch of each log; returns how many rows up to {@code held} are left. */
+  long follow(VersionVector held) throws SQLException {
+    for (Map.Entry<ReplicaId, Long> log : held.entries().entrySet()) {
+      if (progress.upTo().get(log.getKey()) < log.getValue()) {
+        follow(log.getKey(), log.getValue());
+      }
+    }
+    return Logs.rowsBetween(progress.upTo(), held);
+  }
+
+  private void follow(ReplicaId origin, long held) throws SQLException {
+    long after = progress.upTo().get(origin);
+    LogPage page = LogPage.of(rows.log(origin, after, BATCH, BATCH_BYTES), after, held);
+    VersionVector since =
+        page.isComplete() ? progress.since() : progress.since().with(origin, page.compactedTo());
+    Progress next = new Progress(since, progress.upTo().with(origin, page.last()));
+    progress =
+        tables.write(
+            connection -> {
+              try (PreparedStatement put =
+                  connection.prepareStatement("REPLACE INTO latest VALUES (?, ?, ?)")) {
+                for (Map.Entry<String, Long> entity : page.latest().entrySet()) {
+                  put.setString(1, name(origin));
+                  put.setString(2, entity.getKey());
+                  put.setLong(3, entity.getValue());
+                  put.addBatch();
+                }
+                put.executeBatch();
+              }
+              return save(connection, next);
+            });
+  }
+
+  /** Answers as {@link RecentChanges#since}, of the rows followed so far. */
+  Optional<Listing> since(VersionVector place, Wanted want, String after, int limit)
+      throws SQLException {
+    if (!place.covers(progress.since())) {
+      return Optional.empty();
+    }
+    return tables.read(
+        connection -> {
+          List<String> changed = new ArrayList<>();
+          // No UTF-8 has the byte FF, so a prefix with it is behind all keys that begin so.
+          try (PreparedStatement range =
+              connection.prepareStatement(
+                  "SELECT entity FROM latest WHERE origin = ?1 AND lsn > ?2 AND entity >= max(?3, ?5) AND entity <> ?3 AND entity <= ?5 || iif(?6, x'FF', '') ORDER BY entity LIMIT ?4")) {
+            for (Map.Entry<ReplicaId, Long> log : progress.upTo().entries().entrySet()) {
+              if (log.getValue() > place.get(log.getKey())) {
+                range.setString(1, name(log.getKey()));
+                range.setLong(2, place.get(log.getKey()));
+                range.setString(3, after);
+                range.setInt(4, limit);
+                scan(range, want.keys(), false, changed);
+                scan(range, want.prefixes(), true, changed);
+              }
+            }
+          }
+          return Optional.of(Listing.first(changed, after, limit));
+        });
+  }
+
+  private static void scan(
+      PreparedStatement range, Set<String> starts, boolean arePrefixes, List<String> found)
+      throws SQLException {
+    for (String start : starts) {
+      range.setString(5, start);
+      range.setBoolean(6, arePrefixes);
+      try (ResultSet keys = range.executeQuery()) {
+        while (keys.next()) {
+          found.add(keys.getString(1));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    tables.close();
+  }
+}

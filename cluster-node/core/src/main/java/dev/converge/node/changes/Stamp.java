@@ -1,0 +1,59 @@
+package dev.converge.node.changes;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Log positions with a time at which they existed. Positions alone do not identify a history: a
+ * node whose files were put back gives them out again, but to later events.
+ *
+ * @param rows {origin → LSN}
+ * @param time none of these rows is later, in milliseconds since 1970
+ */
+public record Stamp(VersionVector rows, long time) {
+  boolean isEmpty() {
+    return rows.isEmpty();
+  }
+
+  public Stamp merge(Stamp other) {
+    return other.isEmpty() ? this : new Stamp(rows.merge(other.rows), Math.max(time, other.time));
+  }
+
+  /** Returns the positions of all these stamps. */
+  public static VersionVector rowsOf(List<Stamp> stamps) {
+    return stamps.stream().map(Stamp::rows).reduce(VersionVector.empty(), VersionVector::merge);
+  }
+
+  /** Returns the text of {@code mark.history}: each stamp's token and time, joined by dots. */
+  public static String text(Stamp known, List<Stamp> pending) {
+    return Stream.concat(Stream.of(known), pending.stream())
+        .filter(stamp -> !stamp.isEmpty())
+        .map(stamp -> SessionToken.of(stamp.rows).text() + '.' + stamp.time)
+        .collect(Collectors.joining("."));
+  }
+
+  /**
+   * Reads what {@link #text} gave.
+   *
+   * @throws IllegalArgumentException if it is anything else
+   */
+  public static List<Stamp> parse(String text, PartitionLayout layout) {
+    // One is known. An open partition has one that is pending, and a closed one up to two.
+    int most = layout.isPartitioned() ? 1 + 2 * layout.count() : 2;
+    String[] parts = text.isEmpty() ? new String[0] : text.split("\\.", -1);
+    if (parts.length % 2 == 1 || parts.length > 2 * most) {
+      throw new IllegalArgumentException(
+          "invalid history token: it has " + parts.length + " parts");
+    }
+    List<Stamp> stamps = new ArrayList<>();
+    for (int i = 0; i < parts.length; i += 2) {
+      stamps.add(new Stamp(SessionToken.parse(parts[i]).positions(), Long.parseLong(parts[i + 1])));
+    }
+    return stamps;
+  }
+}

@@ -1,0 +1,14 @@
+/**
+ * Finds the selected entities that have changed since given log positions.
+ *
+ * <pre>
+ * KeySelection, KeyPage  the keys and prefixes to look for, and a page of the result
+ * RecentChanges          the latest changes, in memory
+ * ScopeIndex             older changes, in a file that a ScopeFollower keeps up to date
+ * LogPositions           divides positions by partition; TimedPositions adds when they existed
+ * </pre>
+ */
+@NullMarked
+package dev.converge.node.changes;
+
+import org.jspecify.annotations.NullMarked;

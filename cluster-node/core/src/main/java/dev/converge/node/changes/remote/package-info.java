@@ -1,0 +1,8 @@
+/**
+ * What the calls of the gateway and of the access groups to other workers have in common: formats,
+ * errors and coalescing.
+ */
+@NullMarked
+package dev.converge.node.changes.remote;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,351 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.converge.edge.protocol.Checksum;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.FrameProblem;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.edge.protocol.Parts;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.history.Author;
+import dev.converge.node.json.BadInputException;
+import dev.converge.node.json.Numbers;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.User;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.sync.gateway.WriteChain.Attempt;
+import dev.converge.node.sync.partition.Commands;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.EntityCommands;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.Scoped;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the writes of devices one by one, and runs those that pass: a {@link WriteChain} for each
+ * entity, side by side. Thread-safe.
+ */
+final class Admission {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  /** The longest that a command waits for its author's context and for its commit. */
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+
+  /** The milliseconds after which a write is sent again that waits for an upgrade of the node. */
+  private static final long UPGRADE_PAUSE = 30_000;
+
+  private static final long ACCESS_PAUSE = 1_000;
+  private static final Set<Verdict.Is> UNSETTLED =
+      Set.of(Verdict.Is.WAIT, Verdict.Is.AGAIN, Verdict.Is.RENAMED);
+
+  private final NodeSide node;
+  private final DeviceTypes types;
+  private final Limits limits;
+  private final EntityCommands local;
+  private final Histories histories;
+  private final Duration earlier;
+  private final PartStore parts;
+
+  /**
+   * Creates the admission for the devices of a node.
+   *
+   * @param earlier how long a write waits for others of the device on which it was made
+   */
+  Admission(
+      NodeSide node,
+      DeviceTypes types,
+      Limits limits,
+      EntityCommands commands,
+      Histories histories,
+      Duration earlier,
+      PartStore parts) {
+    this.node = node;
+    this.types = types;
+    this.limits = limits;
+    this.local = commands;
+    this.histories = histories;
+    this.earlier = earlier;
+    this.parts = parts;
+  }
+
+  /**
+   * Returns a verdict for each write, in their order; never fails.
+   *
+   * @param isRepeat whether the batch may have run before
+   */
+  CompletionStage<List<Verdict>> run(OpenSession open, Frame.Write write, boolean isRepeat) {
+    Batch batch = new Batch(open, write, isRepeat);
+    User user = open.who().user().orElse(null);
+    CompletionStage<Void> done =
+        user == null
+            ? batch.run(write.items(), null)
+            : batch.runInStages(WriteStages.of(write.items(), node.rules()), user);
+    return done.thenApply(all -> batch.verdicts);
+  }
+
+  /** A batch on its way. Used by one thread after the other. */
+  private final class Batch {
+    private final OpenSession open;
+    private final Frame.Write write;
+    private final boolean isRepeat;
+    private final Commands commands = node.commands(local);
+    private final Map<List<String>, WriteChain> byEntity = new HashMap<>();
+
+    /** The verdicts on the first writes. */
+    private final List<Verdict> verdicts = new ArrayList<>();
+
+    Batch(OpenSession open, Frame.Write write, boolean isRepeat) {
+      this.open = open;
+      this.write = write;
+      this.isRepeat = isRepeat;
+    }
+
+    /** Runs the next writes side by side. */
+    CompletionStage<Void> run(List<WriteItem> items, @Nullable User user) {
+      List<WriteChain> chains = new ArrayList<>();
+      Principal writer = open.record().writer(open.who());
+      for (WriteItem item : items) {
+        WriteChain chain =
+            byEntity.computeIfAbsent(
+                List.of(item.type(), item.id()),
+                key -> new WriteChain(open.device(), earlier, commands));
+        chain.add(item, new Checked(commands, open, writer, user, item, write.until()).attempt());
+        chains.add(chain);
+      }
+      CompletableFuture<?>[] running =
+          commands.inOrder(
+              () ->
+                  chains.stream()
+                      .distinct()
+                      .map(chain -> chain.run().toCompletableFuture())
+                      .toArray(CompletableFuture<?>[]::new));
+      return CompletableFuture.allOf(running)
+          .thenRun(
+              () -> {
+                for (int i = 0; i < items.size(); i++) {
+                  verdicts.add(chains.get(i).verdict(items.get(i).name()));
+                }
+              });
+    }
+
+    /** Runs each stage with the groups that the user has after the one before. */
+    CompletionStage<Void> runInStages(List<List<WriteItem>> stages, User user) {
+      CompletionStage<Void> all = CompletableFuture.allOf();
+      for (List<WriteItem> stage : stages) {
+        all = all.thenCompose(before -> runStage(stage, user));
+      }
+      return all;
+    }
+
+    private CompletionStage<Void> runStage(List<WriteItem> stage, User user) {
+      if (verdicts.stream().anyMatch(verdict -> UNSETTLED.contains(verdict.is()))) {
+        return putOff(stage, "an earlier write that may affect the user's access has no verdict");
+      }
+      return node.groups()
+          .member(user, accessToken())
+          .<CompletionStage<Void>>handle(
+              (member, error) ->
+                  error == null
+                      ? run(stage, member.user())
+                      : putOff(stage, String.valueOf(Failures.cause(error).getMessage())))
+          .thenCompose(next -> next);
+    }
+
+    private List<Stamp> accessToken() {
+      String token = write.access();
+      try {
+        return token == null ? List.of() : Stamp.parse(token, node.layout());
+      } catch (IllegalArgumentException e) {
+        return List.of(); // it grants nothing, and must not block the device's queue
+      }
+    }
+
+    private CompletionStage<Void> putOff(List<WriteItem> items, String why) {
+      String rule = isRepeat ? Verdict.UNDECIDED : Verdict.ACCESS;
+      for (WriteItem item : items) {
+        verdicts.add(
+            new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, ACCESS_PAUSE));
+      }
+      return CompletableFuture.allOf();
+    }
+  }
+
+  /** Takes a piece of a large command. A reader is asked for none, as its write is refused. */
+  Frame piece(OpenSession open, Frame.Piece piece) {
+    return open.who().role().includes(Role.WRITE)
+        ? parts.take(sender(open), piece)
+        : new Frame.Have(piece.ask(), piece.size(), piece.size());
+  }
+
+  /** Identifies a device together with its caller, as anybody may use an unenrolled name. */
+  static String sender(OpenSession open) {
+    return open.device() + ' ' + open.who().name();
+  }
+
+  /**
+   * Puts commands that came in pieces in the place of their references, before they are charged and
+   * {@linkplain #run run}. Each content serves once in a batch: a short message must not grow to
+   * hundreds of large commands.
+   */
+  List<WriteItem> withParts(OpenSession open, List<WriteItem> items) {
+    Set<String> used = new HashSet<>();
+    List<WriteItem> whole = new ArrayList<>();
+    for (WriteItem item : items) {
+      String sum = Parts.referredTo(item.command());
+      byte[] command = sum == null || !used.add(sum) ? null : parts.whole(sender(open), sum);
+      try {
+        whole.add(command == null ? item : item.withCommand(FrameCodec.json(command)));
+      } catch (FrameProblem e) {
+        whole.add(item.withCommand(NullNode.instance)); // refused as no command
+      }
+    }
+    return whole;
+  }
+
+  /** The checks of one write. */
+  private final class Checked {
+    private final OpenSession open;
+    private final Commands commands;
+    private final Principal writer;
+    private final @Nullable User user;
+    private final WriteItem item;
+    private final @Nullable String lacking;
+    private final int size;
+    private final boolean isIntact;
+    private final RunOptions options;
+
+    Checked(
+        Commands commands,
+        OpenSession open,
+        Principal writer,
+        @Nullable User user,
+        WriteItem item,
+        long until) {
+      this.open = open;
+      this.commands = commands;
+      this.writer = writer;
+      this.user = user;
+      this.item = item;
+      this.lacking = Parts.referredTo(item.command());
+      byte[] content = Checksum.content(item.type(), item.id(), item.command());
+      String sum = Checksum.of(content);
+      this.size = content.length;
+      this.isIntact = item.sum().isEmpty() || sum.equals(item.sum());
+      this.options =
+          new RunOptions(
+              new OriginId(item.name().request(open.device())),
+              null,
+              WriteLevel.local(),
+              LIMIT,
+              lacking == null && isIntact ? Long.valueOf(Long.parseUnsignedLong(sum, 16)) : null,
+              List.of(),
+              until,
+              Author.of(writer));
+    }
+
+    Attempt attempt() {
+      if (!writer.role().includes(Role.WRITE)) {
+        return refused(
+            Frame.Problem.NOT_ALLOWED,
+            "the token has the role read, but writing requires the role write");
+      }
+      if (!writer.scopes().hasEntity(item.type(), item.id())) {
+        return refused(Frame.Problem.NOT_ALLOWED, Scoped.refusal(item.type(), item.id()).detail());
+      }
+      if (lacking != null && !parts.isTooLarge(sender(open), lacking)) {
+        return decided(
+            Verdict.again(
+                item.name(), Parts.MISSING, "the gateway does not have the command's parts", 0));
+      }
+      HostedType<?, ?, ?> type = types.find(item.type());
+      if (type == null) {
+        return afterUpgrade("unknown entity type '" + item.type() + "' on this node");
+      }
+      int present = types.version(type);
+      if (item.schema() > present) {
+        return afterUpgrade(
+            "this node supports only up to version " + present + " of '" + item.type() + "'");
+      }
+      if (lacking != null || size > limits.item()) {
+        return refused(
+            Frame.Problem.TOO_LARGE,
+            "the command exceeds the limit of " + limits.item() + " bytes");
+      }
+      return isIntact
+          ? parsed(type)
+          : refused(Frame.Problem.BAD_CHECKSUM, "the command does not match its checksum");
+    }
+
+    private Attempt parsed(HostedType<?, ?, ?> type) {
+      try {
+        Key.checkNew(item.id());
+        Numbers.check(item.command());
+        SessionToken seen =
+            item.seen().isEmpty() ? SessionToken.EMPTY : SessionToken.parse(item.seen());
+        if (histories.isLost(open, seen.positions())) {
+          return refused(
+              Verdict.STALE_CONTEXT,
+              "the write is based on a state that the cluster has lost; submit it again"
+                  + " based on the current state");
+        }
+        Commands.Command command = commands.parse(type, item, user);
+        return own ->
+            own.size() > WriteChain.MOST_RUNS
+                ? refused(Frame.Problem.TOO_LARGE, "'own' contains too many runs").apply(own)
+                : command.run(options.withSeen(seen, own));
+      } catch (BadInputException
+          | StoreLimitException
+          | IllegalArgumentException
+          | CommandRefusedException e) {
+        return refused("command", String.valueOf(e.getMessage()));
+      } catch (UserCodeException e) {
+        LOG.warn("a device's command to {} '{}' failed", item.type(), item.id(), e);
+        return refused(EntityCommands.CODE_FAILED, String.valueOf(e.getMessage()));
+      }
+    }
+
+    private Attempt refused(String rule, String why) {
+      boolean mayRead = user == null && open.who().scopes().hasEntity(item.type(), item.id());
+      Commands.Refusal refusal = new Commands.Refusal(mayRead, rule, why);
+      return own -> commands.refuse(types.find(item.type()), item, options, refusal);
+    }
+
+    private Attempt afterUpgrade(String why) {
+      return decided(
+          new Verdict(
+              item.name(), Verdict.Is.WAIT, null, Frame.Problem.SCHEMA, why, null, UPGRADE_PAUSE));
+    }
+  }
+
+  private static Attempt decided(Verdict verdict) {
+    return own -> completedFuture(Optional.of(verdict));
+  }
+}

@@ -1,0 +1,276 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.sync.gateway.EncodedStates.Encoded;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.Scoped;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code changes} frame in the making: first the entities that the device names as behind, then
+ * those of a listing, until the frame is full or a busy gateway runs out of time. Used by one
+ * thread after the other.
+ */
+final class ChangesPage {
+  /** So many entities are read side by side, once the first ones have proved to be small. */
+  private static final int AT_ONCE = 64;
+
+  /**
+   * The most bytes of states that one round of reads keeps; later ones are read again. The round's
+   * first state is kept in addition, even if it arrives last, so that every round makes progress.
+   */
+  private static final long ROUND_BYTES = 2 << 20;
+
+  /** Stands for a state that did not fit its round. */
+  private static final Encoded DROPPED =
+      new Encoded(EntityState.gone("", "", ""), SessionToken.EMPTY, null, 0, false);
+
+  /** Reading an entity costs about as much as so many bytes of state. */
+  private static final int READ_COST = 512;
+
+  /** Ends a page that reads many states without sending them, as one with conditions may. */
+  private static final long MAX_COST = 8 << 20;
+
+  /** If so many listed entities fail together, and none succeeds, the fault is the gateway's. */
+  private static final int MANY = 8;
+
+  /** The usual bytes of an item beside its id and state. */
+  private static final int ENVELOPE = 64;
+
+  private final long deadline;
+  private final BooleanSupplier isBusy;
+  private final EncodedStates states;
+  private final Function<String, CompletableFuture<Encoded>> reader;
+  private final @Nullable UserPage user;
+  private final OpenSession open;
+  private final Checkpoint from;
+  private final Wanted behind;
+  private final @Nullable String end;
+  private final int room;
+  private final List<String> keys;
+  private final List<EntityState> items = new ArrayList<>();
+  private final AtomicLong cost = new AtomicLong();
+  private int next;
+  private long size;
+  private boolean isCutShort;
+
+  /** Creates an empty page; {@code reader} returns an entity as the caller may see it. */
+  ChangesPage(
+      EncodedStates states,
+      Function<String, CompletableFuture<Encoded>> reader,
+      @Nullable UserPage user,
+      OpenSession open,
+      Checkpoint from,
+      Wanted behind,
+      Listing listing,
+      int room,
+      Duration patience,
+      BooleanSupplier isBusy) {
+    this.deadline = System.nanoTime() + patience.toNanos();
+    this.isBusy = isBusy;
+    this.states = states;
+    this.reader = reader;
+    this.user = user;
+    this.open = open;
+    this.from = from;
+    this.behind = behind;
+    this.end = listing.end();
+    this.room = room;
+    this.keys = new ArrayList<>(behind.keys());
+    listing.keys().stream().filter(key -> !behind.keys().contains(key)).forEach(keys::add);
+  }
+
+  CompletionStage<ChangesPage> fill() {
+    if (isFull()) {
+      return completedFuture(this);
+    }
+    List<CompletableFuture<Encoded>> reads = new ArrayList<>();
+    AtomicLong bytes = new AtomicLong();
+    for (String key : keys.subList(next, Math.min(keys.size(), next + open.statesPerRound()))) {
+      boolean isFirst = reads.isEmpty();
+      reads.add(
+          read(key)
+              .thenApply(
+                  state -> {
+                    cost.addAndGet(READ_COST + state.size());
+                    return bytes.addAndGet(state.size()) <= ROUND_BYTES || isFirst
+                        ? state
+                        : DROPPED;
+                  }));
+    }
+    CompletableFuture<Void> all = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new));
+    return all.handle((done, error) -> true)
+        .completeOnTimeout(false, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
+        .thenCompose(
+            isDone -> {
+              if (mustCutShort(all)) {
+                take(reads);
+                isCutShort = !isFull();
+                return completedFuture(this);
+              }
+              return all.handle((done, error) -> error)
+                  .thenCompose(
+                      error -> {
+                        if (error != null && !isolate(reads)) {
+                          return CompletableFuture.failedFuture(error);
+                        }
+                        take(reads);
+                        long fit = ROUND_BYTES * reads.size() / (1 + bytes.get());
+                        open.statesPerRound((int) Math.max(1, Math.min(AT_ONCE, fit)));
+                        return fill();
+                      });
+            });
+  }
+
+  private CompletableFuture<Encoded> read(String key) {
+    String type = Keys.typeOf(key);
+    String id = Keys.idOf(key);
+    return open.who().scopes().hasEntity(type, id)
+        ? reader.apply(key)
+        : completedFuture(Encoded.failed(key, Scoped.refusal(type, id)));
+  }
+
+  /**
+   * Replaces the reads that have failed by their problems. Returns false if the device is better
+   * off at another gateway, or could not be told what the cursor skips.
+   */
+  private boolean isolate(List<CompletableFuture<Encoded>> reads) {
+    int listed = next + reads.size() - Math.max(next, behind.keys().size());
+    if (!open.can(Capabilities.PROBLEMS)
+        || (listed >= MANY
+            && reads.stream().allMatch(CompletableFuture::isCompletedExceptionally))) {
+      return false;
+    }
+    for (int i = 0; i < reads.size(); i++) {
+      String key = keys.get(next + i);
+      reads.set(
+          i, reads.get(i).exceptionally(e -> EncodedStates.unavailable(key, Failures.cause(e))));
+    }
+    return true;
+  }
+
+  /**
+   * Returns whether reads are late or have failed because of overload. The device then keeps its
+   * session; a failure at an idle gateway sends it to another one instead.
+   */
+  private boolean mustCutShort(CompletableFuture<Void> reads) {
+    Throwable error = reads.handle((done, e) -> e).getNow(null);
+    Throwable cause = error == null ? null : Failures.cause(error);
+    boolean isLate =
+        cause == null
+            ? System.nanoTime() - deadline >= 0
+            : cause instanceof EntityUnavailableException;
+    return cause instanceof ReadDeferredException || (isLate && isBusy.getAsBoolean());
+  }
+
+  /** Adds the states up to the first that is missing. */
+  private void take(List<CompletableFuture<Encoded>> reads) {
+    for (CompletableFuture<Encoded> read : reads) {
+      if (isFull() || !read.isDone() || read.isCompletedExceptionally() || read.join() == DROPPED) {
+        return;
+      }
+      add(keys.get(next++), read.join());
+    }
+  }
+
+  /** Returns the work that the page has caused, in bytes of state. */
+  long cost() {
+    return cost.get();
+  }
+
+  /** Returns whether the gateway was too busy to make any progress. */
+  boolean isDeferred() {
+    return isCutShort && next == 0;
+  }
+
+  /**
+   * A device asks again for named states that it could not take. So that they cannot hold up the
+   * listing, they are not held to its room, and one listed key always follows them.
+   */
+  private boolean isFull() {
+    int named = behind.keys().size();
+    return next == keys.size()
+        || (next > 0 && next != named && cost.get() >= MAX_COST)
+        || (next < named ? size >= Pace.USUAL.size() : next > named && size >= room);
+  }
+
+  private void add(String key, Encoded encoded) {
+    EntityState state = encoded.state();
+    if (state.problem() != null) {
+      if (open.can(Capabilities.PROBLEMS)) {
+        items.add(state);
+        size += ENVELOPE + key.length() + encoded.size();
+      }
+      return;
+    }
+    // Under access rules an entity's groups can change without an event of its own.
+    boolean hasChanged =
+        state.erased() != null
+            || (user != null && user.isAlwaysSent(key))
+            || !from.token().covers(encoded.seen());
+    if (!hasChanged && !behind.has(key)) {
+      return;
+    }
+    boolean isWanted;
+    try {
+      isWanted = !state.gone() && encoded.meetsConditions(open.hello().want());
+    } catch (UserCodeException e) {
+      add(key, EncodedStates.unavailable(key, e));
+      return;
+    }
+    if (isWanted) {
+      items.add(states.send(open, key, encoded, behind.has(key)));
+      size += ENVELOPE + key.length() + encoded.size();
+    } else if (behind.keys().contains(key)
+        || (hasChanged && !from.token().equals(SessionToken.EMPTY))) {
+      open.with(session -> session.sent(key, null));
+      items.add(EntityState.gone(state.type(), state.id(), state.seen()));
+      size += ENVELOPE + key.length();
+    }
+  }
+
+  /**
+   * Returns the frame.
+   *
+   * @param upTo the token that holds after the last page
+   * @param question see {@link Checkpoint.Page#question}
+   */
+  Frame.Changes frame(long ask, SessionToken upTo, String question, long finalTo, long now) {
+    // While nothing happens the text stays the same, so that devices need not store it.
+    long time = upTo.equals(from.token()) && from.time() >= open.since() ? from.time() : now;
+    String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
+    Checkpoint reached;
+    if (last == null) {
+      // Not what other gateways have sent beyond that: of an entity that the device wants since a
+      // moment ago they had nothing to send, and it has not come here.
+      reached = new Checkpoint(upTo, null, time, open.narrowedBy());
+    } else if (next < behind.keys().size() || (isCutShort && next == behind.keys().size())) {
+      reached = from;
+    } else {
+      reached =
+          new Checkpoint(
+              from.token(), new Checkpoint.Page(upTo, last, question), time, open.narrowedBy());
+    }
+    return new Frame.Changes(ask, items, reached.text(), finalTo, last != null);
+  }
+}

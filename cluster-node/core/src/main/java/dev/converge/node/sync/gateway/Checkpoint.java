@@ -1,0 +1,167 @@
+package dev.converge.node.sync.gateway;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionId;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A device's progress in syncing the entities that it wants. It is kept by the device alone, and
+ * every node can go on from it: it names places in the logs of replicas.
+ *
+ * @param token all that changed up to here was sent
+ * @param page where a longer list of changes was interrupted; null between lists
+ * @param time at which these places existed, see {@code Stamp}; 0 if an older node made it
+ * @param scopes the fingerprint of the token's scopes if these kept something from being sent; else
+ *     0
+ */
+public record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes) {
+  /** Nothing was sent. */
+  public static final Checkpoint START = new Checkpoint(SessionToken.EMPTY, null);
+
+  /**
+   * Time and scopes travel as an entry of the token, with an incarnation that no replica has, since
+   * older nodes refuse any other addition. They ignore the entry.
+   */
+  private static final long NO_REPLICA = 1L << 62;
+
+  private static final String STAMP = "_";
+
+  /** With a partition's suffix, names the entry that has {@link #timeOf} that partition. */
+  private static final String OWN_TIME = "_time";
+
+  /** Covers nothing, but is no first load: entities that no filter takes are sent as gone. */
+  static final Checkpoint AGAIN =
+      new Checkpoint(
+          SessionToken.of(VersionVector.empty().with(new ReplicaId("_again", NO_REPLICA), 1)),
+          null);
+
+  private static final String BETWEEN = ".";
+
+  public Checkpoint(SessionToken token, @Nullable Page page) {
+    this(token, page, 0, 0);
+  }
+
+  /**
+   * A part of a list.
+   *
+   * @param upTo the token that holds after the last part
+   * @param last the last entity that was sent, in the order of keys
+   * @param question what had to be sent whatever the checkpoint says, see {@link #question}: the
+   *     list goes on for the same question alone
+   */
+  public record Page(SessionToken upTo, String last, String question) {}
+
+  /** Returns a short text for keys that somebody lacks; empty for none. */
+  public static String question(SortedSet<String> prefixes) {
+    return prefixes.isEmpty()
+        ? ""
+        : Integer.toUnsignedString(List.copyOf(prefixes).hashCode(), Character.MAX_RADIX);
+  }
+
+  /** Returns the positions in the logs that it relies on. */
+  VersionVector rows() {
+    SessionToken all = page == null ? token : token.merge(page.upTo());
+    return without(all, replica -> replica.incarnation() >= NO_REPLICA).positions();
+  }
+
+  /**
+   * Returns the time at which the positions in a partition existed. It is earlier than {@link
+   * #time} if the cursor has advanced while that partition was closed.
+   */
+  long timeOf(PartitionId partition) {
+    long own = token.positions().get(ownTime(partition));
+    return own == 0 ? time : own;
+  }
+
+  /** Returns a copy that keeps {@link #timeOf} a partition, as its logs cannot be compared now. */
+  Checkpoint unverifiedIn(PartitionId partition) {
+    VersionVector positions = token.positions();
+    return partition.own(positions).isEmpty()
+        ? this
+        : with(SessionToken.of(positions.with(ownTime(partition), timeOf(partition))));
+  }
+
+  /** Returns a copy in which a partition has no time of its own. */
+  Checkpoint verifiedIn(PartitionId partition) {
+    ReplicaId entry = ownTime(partition);
+    return token.positions().get(entry) == 0 ? this : with(without(token, entry::equals));
+  }
+
+  private Checkpoint with(SessionToken other) {
+    return new Checkpoint(other, page, time, scopes);
+  }
+
+  private static ReplicaId ownTime(PartitionId partition) {
+    return new ReplicaId(partition.replicaName(OWN_TIME), NO_REPLICA);
+  }
+
+  private static SessionToken without(SessionToken token, Predicate<ReplicaId> which) {
+    Map<ReplicaId, Long> entries = new TreeMap<>(token.positions().entries());
+    return entries.keySet().removeIf(which) ? SessionToken.of(VersionVector.of(entries)) : token;
+  }
+
+  private static boolean isStamp(ReplicaId replica) {
+    return replica.incarnation() >= NO_REPLICA && replica.name().equals(STAMP);
+  }
+
+  private String stamped(SessionToken last) {
+    ReplicaId stamp = new ReplicaId(STAMP, NO_REPLICA + scopes);
+    return last.equals(SessionToken.EMPTY)
+        ? last.text()
+        : SessionToken.of(last.positions().with(stamp, time)).text();
+  }
+
+  /** Returns the text, for {@link #parse}. */
+  public String text() {
+    if (page == null) {
+      return stamped(token);
+    }
+    String last =
+        Base64.getUrlEncoder()
+            .withoutPadding()
+            .encodeToString(page.last().getBytes(StandardCharsets.UTF_8));
+    String text = String.join(BETWEEN, token.text(), stamped(page.upTo()), last);
+    return page.question().isEmpty() ? text : text + BETWEEN + page.question();
+  }
+
+  /**
+   * Reads what {@link #text} gave, here or at another node. Ignores a {@link GroupCursor}.
+   *
+   * @throws IllegalArgumentException if it is anything else
+   */
+  public static Checkpoint parse(String text) {
+    int groups = text.indexOf(GroupCursor.MARK);
+    String[] parts = (groups < 0 ? text : text.substring(0, groups)).split("\\.", -1);
+    if (parts.length == 2 || parts.length > 4) {
+      throw new IllegalArgumentException(
+          "invalid sync cursor (checkpoint): it has " + parts.length + " parts");
+    }
+    SessionToken stamped = SessionToken.parse(parts[parts.length == 1 ? 0 : 1]);
+    Optional<ReplicaId> stamp =
+        stamped.positions().entries().keySet().stream().filter(Checkpoint::isStamp).findFirst();
+    long time = stamp.map(stamped.positions()::get).orElse(0L);
+    int scopes = stamp.map(entry -> (int) entry.incarnation()).orElse(0);
+    SessionToken last = without(stamped, Checkpoint::isStamp);
+    if (parts.length == 1) {
+      return new Checkpoint(last, null, time, scopes);
+    }
+    return new Checkpoint(
+        without(SessionToken.parse(parts[0]), Checkpoint::isStamp),
+        new Page(
+            last,
+            new String(Base64.getUrlDecoder().decode(parts[2]), StandardCharsets.UTF_8),
+            parts.length == 3 ? "" : parts[3]),
+        time,
+        scopes);
+  }
+}

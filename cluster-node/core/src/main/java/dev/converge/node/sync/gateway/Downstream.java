@@ -1,0 +1,426 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Digest;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.load.CallerTurns;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.security.access.User;
+import dev.converge.node.sync.gateway.EncodedStates.Encoded;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.session.GatewaySession;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.Scoped;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way down: finds the states that a device lacks. Changed entities are looked up in memory,
+ * then in the scope index; for a checkpoint older than both, all wanted entities are compared with
+ * it. So no checkpoint is ever too old. Thread-safe.
+ */
+final class Downstream {
+  /** Below the 60 s after which proxies give up by default. */
+  private static final Duration LONGEST_DELAY = Duration.ofSeconds(50);
+
+  /** A device that has waited so many milliseconds for a partition should try another gateway. */
+  static final long LONGEST_OUTAGE = 30_000;
+
+  /** A list from the database costs about as much as so many bytes of state. */
+  private static final int LIST_COST = 1 << 10;
+
+  private final CallerTurns turns;
+  private final CallerTurns readTurns;
+  private final NodeSide node;
+  private final DeviceTypes types;
+  private final EncodedStates states;
+  private final UserStates userStates;
+  private final DigestCheck digests;
+  private final SyncMetrics metrics;
+  private final Pace pace;
+  private final BooleanSupplier isBusy;
+
+  Downstream(
+      NodeSide node,
+      DeviceTypes types,
+      EncodedStates states,
+      SyncMetrics metrics,
+      Pace pace,
+      BooleanSupplier isBusy) {
+    this.turns = node.newTurns();
+    this.readTurns = node.newTurns();
+    this.node = node;
+    this.types = types;
+    this.states = states;
+    this.userStates = new UserStates(node, states);
+    this.digests = new DigestCheck(node, types, states);
+    this.metrics = metrics;
+    this.pace = pace;
+    this.isBusy = isBusy;
+  }
+
+  /**
+   * Answers as soon as there is news, or the delay is over. A busy gateway answers with a part of
+   * the news, or none, and says that there is more. Fails if an entity cannot be read for another
+   * reason, and the device cannot be told so.
+   *
+   * @param held the rest of the cursor of a user under access rules; null for other callers
+   */
+  CompletionStage<Frame.Changes> changes(
+      OpenSession open, Frame.Got got, Checkpoint from, @Nullable GroupCursor held) {
+    // Ids outside the scopes stay, to be answered with their problem.
+    Wanted named =
+        new Wanted(
+            Wanted.of(got.behind()).keys(),
+            Wanted.of(Scoped.of(open.who().scopes(), got.behind()).granted()).prefixes());
+    WantedPartitions wanted = new WantedPartitions(node, open.with(GatewaySession::want), named);
+    if (!wanted.isComplete()
+        && (held != null || open.waits().hasWaitedForPartition(LONGEST_OUTAGE, node.now()))) {
+      return CompletableFuture.failedFuture(wanted.unavailable());
+    }
+    long behind = Logs.rowsBetween(from.token().positions(), wanted.upTo());
+    metrics.behind(behind);
+    open.activity().behind(behind);
+    long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
+    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
+    return poll(new Request(open, wanted, got, from, held), until);
+  }
+
+  /** A {@code got} with its session and its parsed cursor. */
+  private record Request(
+      OpenSession open,
+      WantedPartitions wanted,
+      Frame.Got got,
+      Checkpoint from,
+      @Nullable GroupCursor held) {
+    /** Returns an answer that makes no progress. */
+    Frame.Changes unchanged(long finalTo) {
+      String cursor = from.text() + (held == null ? "" : held.text());
+      return new Frame.Changes(got.ask(), List.of(), cursor, finalTo, true);
+    }
+  }
+
+  /** Works like {@link DigestCheck#differs}; a busy gateway does not compare. */
+  CompletionStage<Boolean> differs(OpenSession open, Checkpoint from, Digest digest) {
+    return isBusy.getAsBoolean() ? completedFuture(false) : digests.differs(open, from, digest);
+  }
+
+  private CompletionStage<Frame.Changes> poll(Request request, long until) {
+    OpenSession open = request.open();
+    WantedPartitions wanted = request.wanted();
+    Wanted want = wanted.want();
+    long began = System.nanoTime();
+    return pageInTurn(request)
+        .thenCompose(
+            page -> {
+              Frame.Changes changes = page.changes();
+              if (page.lacksPartition()) {
+                // The device asks again at once.
+                return afterDeferral(began).thenApply(later -> changes);
+              }
+              if (page.isDeferred()) {
+                return afterDeferral(began)
+                    .thenCompose(
+                        later ->
+                            until - System.nanoTime() > 0
+                                    && !open.state().hasNews()
+                                    && !open.state().hasReplaced(want)
+                                ? poll(request, until)
+                                : completedFuture(changes));
+              }
+              if (!changes.more()) {
+                open.activity().behind(0);
+              }
+              long left = until - System.nanoTime();
+              if (left <= 0 || hasContent(changes) || open.state().hasNews()) {
+                return completedFuture(changes);
+              }
+              UserPage user = page.user();
+              CompletableFuture<Void> wake =
+                  user != null
+                      ? user.nextChange()
+                      : wanted.nextChange(Checkpoint.parse(changes.from()).token().positions());
+              open.state().wakeOnNews(wake);
+              if (open.state().hasReplaced(want)) {
+                wake.complete(null);
+              }
+              return wake.completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
+                  .thenCompose(
+                      woken -> {
+                        boolean isDisplaced = !open.state().forget(wake);
+                        // Behind the last page of a list, the device has to ask with its new
+                        // checkpoint.
+                        return request.from().page() != null
+                                || isDisplaced
+                                || open.state().hasReplaced(want)
+                            ? completedFuture(changes)
+                            : poll(request, until);
+                      });
+            });
+  }
+
+  private static boolean hasContent(Frame.Changes changes) {
+    return changes.more()
+        || !changes.items().isEmpty()
+        || changes.access() != null
+        || changes.sums() != null;
+  }
+
+  private CompletionStage<Boolean> afterDeferral(long began) {
+    metrics.deferred("reads", 1);
+    long left = began + pace.deferral().toNanos() - System.nanoTime();
+    return left <= 0
+        ? completedFuture(true)
+        : new CompletableFuture<Boolean>().completeOnTimeout(true, left, TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * An answer.
+   *
+   * @param lacksPartition whether nothing more can be sent until a partition opens
+   * @param user what access rules have added to it; null if nothing
+   */
+  private record Page(
+      Frame.Changes changes,
+      boolean isDeferred,
+      boolean lacksPartition,
+      long cost,
+      @Nullable UserPage user) {}
+
+  /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
+  private CompletionStage<Page> pageInTurn(Request request) {
+    WantedPartitions wanted = request.wanted();
+    Frame.Got got = request.got();
+    long lists = 0;
+    for (WantedPartitions.Part part : wanted.parts()) {
+      lists += part.want().prefixes().size() + part.want().keys().size() / 8 + got.behind().size();
+    }
+    return turns
+        .run(
+            request.open().who().name(),
+            LIST_COST * lists,
+            pace.deferral(),
+            () -> page(request),
+            Page::cost)
+        .exceptionallyCompose(
+            error ->
+                Failures.cause(error) instanceof CallerTurns.NoTurnException
+                    ? completedFuture(
+                        new Page(request.unchanged(wanted.finalTo()), true, false, 0, null))
+                    : CompletableFuture.failedFuture(error));
+  }
+
+  /** Discards a page during which a partition closed: its cursor would skip the failed reads. */
+  private CompletionStage<Page> page(Request request) {
+    WantedPartitions wanted = request.wanted();
+    if (!wanted.isCurrent()) {
+      return completedFuture(new Page(request.unchanged(0), false, true, 0, null));
+    }
+    // Read first, so that the listings include all events up to it.
+    long finalTo = wanted.finalTo();
+    GroupCursor held = request.held();
+    CompletionStage<Page> made =
+        held == null
+            ? fill(request, finalTo, null)
+            : UserPage.begin(node, request.open(), wanted, held)
+                .thenCompose(user -> fill(request, finalTo, user));
+    return made.handle((page, error) -> wanted.isCurrent())
+        .thenCompose(isCurrent -> isCurrent ? made : page(request));
+  }
+
+  private CompletionStage<Page> fill(Request request, long finalTo, @Nullable UserPage user) {
+    OpenSession open = request.open();
+    WantedPartitions wanted = request.wanted();
+    Frame.Got got = request.got();
+    Checkpoint from = user == null ? request.from() : user.resume(request.from());
+    Checkpoint.Page page = from.page();
+    String question = wanted.question();
+    // With another question the list begins again: what is lacking now may have been passed over.
+    String after = page != null && page.question().equals(question) ? page.last() : "";
+    SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from));
+    CompletionStage<Listing> listed = completedFuture(Listing.EMPTY);
+    for (WantedPartitions.Part part : wanted.parts()) {
+      listed = listed.thenCompose(others -> list(part, from, after, user).thenApply(others::and));
+    }
+    wanted.requestFinality();
+    int room = got.room() == 0 ? pace.size() : Math.min(got.room(), pace.size());
+    return listed
+        .thenCompose(
+            listing ->
+                new ChangesPage(
+                        states,
+                        key -> latest(open, key, user),
+                        user,
+                        open,
+                        from,
+                        wanted.behind(),
+                        listing,
+                        room,
+                        pace.patience(),
+                        isBusy)
+                    .fill())
+        .<Page>thenCompose(
+            filled -> {
+              Frame.Changes changes = filled.frame(got.ask(), upTo, question, finalTo, node.now());
+              if (user != null) {
+                return user.finish(got, changes)
+                    .thenApply(
+                        all -> new Page(all, filled.isDeferred(), false, filled.cost(), user));
+              }
+              if (changes.more() || wanted.isComplete()) {
+                return completedFuture(
+                    new Page(changes, filled.isDeferred(), false, filled.cost(), null));
+              }
+              return completedFuture(
+                  new Page(
+                      new Frame.Changes(got.ask(), changes.items(), changes.from(), finalTo, true),
+                      false,
+                      true,
+                      filled.cost(),
+                      null));
+            });
+  }
+
+  private CompletableFuture<Encoded> latest(OpenSession open, String key, @Nullable UserPage page) {
+    CompletableFuture<Encoded> read = states.latest(key, open.hasCode(Keys.typeOf(key)));
+    if (page == null) {
+      return read;
+    }
+    User user = page.user();
+    return read.thenCompose(state -> userStates.shownTo(user, key, state));
+  }
+
+  private CompletionStage<Listing> list(
+      WantedPartitions.Part part, Checkpoint from, String after, @Nullable UserPage user) {
+    if (user != null) {
+      return user.list(part, from, after, pace.entities());
+    }
+    part.partition().requireConfirmed();
+    // A first load lists all that is wanted anyway.
+    Set<String> lacking = new TreeSet<>(part.lacking());
+    if (from.token().equals(SessionToken.EMPTY)) {
+      lacking.removeAll(part.want().prefixes());
+    }
+    return changed(part.partition(), from.token().positions(), part.want(), after)
+        .thenCombine(all(part.partition(), lacking, after), Listing::and);
+  }
+
+  private CompletionStage<Listing> changed(
+      PartitionSide partition, VersionVector place, Wanted want, String after) {
+    Optional<Listing> inMemory = partition.recent().since(place, want, after, pace.entities());
+    if (inMemory.isPresent()) {
+      metrics.lookup("memory");
+      return completedFuture(inMemory.get());
+    }
+    return partition
+        .changed(place, want, after, pace.entities())
+        .thenCompose(
+            indexed -> {
+              metrics.lookup(indexed.isPresent() ? "index" : "scan");
+              return indexed.isPresent()
+                  ? completedFuture(indexed.get())
+                  : all(partition, want.prefixes(), after)
+                      .thenApply(Listing.first(want.keys(), after, pace.entities())::and);
+            });
+  }
+
+  /** Lists the next entities of the journal, changed or not. */
+  private CompletionStage<Listing> all(
+      PartitionSide partition, Set<String> prefixes, String after) {
+    CompletionStage<Listing> all = completedFuture(Listing.EMPTY);
+    for (String prefix : prefixes) {
+      HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
+      boolean isBegun = after.startsWith(prefix);
+      if (type != null && (isBegun || IdOrder.BY_CODE_POINT.compare(after, prefix) < 0)) {
+        // One after the other: thousands at once would hold up the lists of all other devices.
+        String afterId = isBegun ? Keys.idOf(after) : "";
+        all =
+            all.thenCompose(
+                others ->
+                    partition
+                        .ids(type.type(), Keys.idOf(prefix), afterId, pace.entities())
+                        .thenApply(ids -> ids.stream().map(type.type()::key).toList())
+                        .thenApply(
+                            keys ->
+                                keys.isEmpty()
+                                    ? others
+                                    : others.and(Listing.first(keys, after, pace.entities()))));
+      }
+    }
+    return all;
+  }
+
+  /** Reads one entity at the level that the device asks for. */
+  CompletionStage<Frame.Answer> read(OpenSession open, Frame.Read read) {
+    if (!open.who().scopes().hasEntity(read.type(), read.id())) {
+      return completedFuture(
+          new Frame.Answer(read.ask(), null, Scoped.refusal(read.type(), read.id())));
+    }
+    HostedType<?, ?, ?> type = types.find(read.type());
+    if (type == null) {
+      return completedFuture(
+          new Frame.Answer(read.ask(), null, EncodedStates.unknownType(read.type())));
+    }
+    String key = Keys.key(read.type(), read.id());
+    String after = read.after();
+    ReadLevel level =
+        read.strong()
+            ? ReadLevel.majority()
+            : after == null || after.isEmpty()
+                ? ReadLevel.local()
+                : ReadLevel.session(SessionToken.parse(after));
+    // Reads may wait for other nodes, so they have turns apart from pages.
+    return readTurns
+        .run(
+            open.who().name(),
+            0,
+            pace.patience(),
+            () -> shown(open, key, states.read(type, read.id(), level, open.hasCode(read.type()))),
+            Encoded::size)
+        .thenApply(
+            state -> {
+              Frame.Problem problem = state.state().problem();
+              return problem != null
+                  ? new Frame.Answer(read.ask(), null, problem)
+                  : new Frame.Answer(read.ask(), states.send(open, key, state, true), null);
+            });
+  }
+
+  private CompletionStage<Encoded> shown(
+      OpenSession open, String key, CompletionStage<Encoded> read) {
+    User caller = open.who().user().orElse(null);
+    if (caller == null) {
+      return read;
+    }
+    // The reason of a lasting failure may describe the state.
+    return read.exceptionallyCompose(
+            error ->
+                EncodedStates.mayPass(Failures.cause(error))
+                    ? CompletableFuture.failedFuture(error)
+                    : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
+        .thenCompose(
+            state ->
+                node.groups().of(caller).thenCompose(user -> userStates.shownTo(user, key, state)));
+  }
+}

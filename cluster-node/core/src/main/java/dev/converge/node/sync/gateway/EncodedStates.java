@@ -1,0 +1,380 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.StatePatch;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.sync.gateway.PatchBases.Version;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * States as devices get them. An entity that many devices follow is read and encoded once for each
+ * change, and recent versions are kept as the bases of patches. Thread-safe.
+ */
+final class EncodedStates {
+  private static final Logger LOG = LoggerFactory.getLogger(EncodedStates.class);
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /** A patch of a smaller state saves less than its token costs. */
+  private static final int PATCH_FROM = 200;
+
+  /** What {@link FrameCodec} reads, less the levels of the message around a patch. */
+  private static final int MAX_DEPTH = 66;
+
+  private static final int MAX_DIGITS = 1_000;
+
+  /**
+   * An entity, ready to be sent.
+   *
+   * @param shown the state as HTTP shows it, for conditions; null if the entity is erased
+   * @param size the {@link DecodedSize} of the state as JSON
+   * @param isComplete false if there is no state, or this node cannot fold all of its events yet
+   * @param readers the groups that its type's own rule lets read this state
+   * @param isDeleted whether it is a deleted document with rules of its own
+   */
+  record Encoded(
+      EntityState state,
+      SessionToken seen,
+      @Nullable Supplier<JsonNode> shown,
+      int size,
+      boolean isComplete,
+      Set<String> readers,
+      boolean isDeleted) {
+    Encoded(
+        EntityState state,
+        SessionToken seen,
+        @Nullable Supplier<JsonNode> shown,
+        int size,
+        boolean isComplete) {
+      this(state, seen, shown, size, isComplete, Set.of(), false);
+    }
+
+    Encoded withReaders(Set<String> groups, boolean isDeleted) {
+      return new Encoded(state, seen, shown, size, isComplete, groups, isDeleted);
+    }
+
+    /** Returns a copy for these readers, whose {@link #seen} covers the deciding entity too. */
+    Encoded decidedBy(Encoded decider, Set<String> groups) {
+      return new Encoded(
+          state, seen.merge(decider.seen()), shown, size, isComplete, groups, isDeleted);
+    }
+
+    /** Returns the notice of an entity that cannot be sent. */
+    static Encoded failed(String key, Frame.Problem problem) {
+      return new Encoded(
+          EntityState.failed(Keys.typeOf(key), Keys.idOf(key), problem),
+          SessionToken.EMPTY,
+          null,
+          problem.detail().length(),
+          false);
+    }
+
+    /**
+     * Returns false if filters name the entity, and none of them takes its state.
+     *
+     * @throws UserCodeException if the state cannot be rendered
+     */
+    boolean meetsConditions(List<Filter> want) {
+      boolean isRejected = false;
+      for (Filter filter : want) {
+        if (filter.has(state.type(), state.id())) {
+          if (shown == null || filter.where().isEmpty() || filter.matches(shown.get())) {
+            return true;
+          }
+          isRejected = true;
+        }
+      }
+      return !isRejected;
+    }
+  }
+
+  private record Name(String key, boolean code) {}
+
+  private record Read(VersionVector at, CompletableFuture<Encoded> result, int size) {}
+
+  private final NodeSide node;
+  private final DeviceTypes types;
+  private final Throttle throttle;
+  private final Cache<Name, Read> reads;
+  private final PatchBases versions;
+
+  EncodedStates(NodeSide node, DeviceTypes types, Throttle throttle, GatewayMemory memory) {
+    this.node = node;
+    this.types = types;
+    this.throttle = throttle;
+    // Expires soon, since a repair changes a state without a commit.
+    this.reads =
+        Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .expireAfterWrite(Duration.ofSeconds(10))
+            .maximumWeight(memory.latestStates())
+            .<Name, Read>weigher((name, read) -> heap(read.size()))
+            .build();
+    this.versions = new PatchBases(memory.patchBases());
+  }
+
+  private static int heap(int jsonBytes) {
+    return (int) Math.min(Integer.MAX_VALUE, 1_000 + 5L * jsonBytes);
+  }
+
+  /**
+   * Returns an entity with all that was committed before the call, or its problem if another
+   * attempt would end the same way. Fails with {@link ReadDeferredException} if the gateway is too
+   * busy, and with what the entity throws if that may pass.
+   *
+   * @param code whether the state is wanted as the bytes of its codec
+   */
+  CompletableFuture<Encoded> latest(String key, boolean code) {
+    HostedType<?, ?, ?> type = types.find(Keys.typeOf(key));
+    if (type == null) {
+      return completedFuture(Encoded.failed(key, unknownType(Keys.typeOf(key))));
+    }
+    int number = node.layout().partitionOf(Keys.idOf(key));
+    PartitionSide partition = node.find(number).orElse(null);
+    if (partition == null) {
+      return CompletableFuture.failedFuture(node.unavailable(number));
+    }
+    RecentChanges recent = partition.recent();
+    Name name = new Name(key, code);
+    Read cached = reads.getIfPresent(name);
+    if (cached != null
+        && !cached.result().isCompletedExceptionally()
+        && recent.isUnchanged(key, cached.at())) {
+      return cached.result();
+    }
+    VersionVector at = recent.upTo();
+    ReadLevel level = ReadLevel.session(SessionToken.of(at));
+    CompletableFuture<Encoded> result =
+        throttle
+            .run(1, () -> read(partition, type, Keys.idOf(key), level, code))
+            .thenApply(state -> state.orElseThrow(ReadDeferredException::new))
+            .exceptionallyCompose(
+                error ->
+                    mayPass(Failures.cause(error))
+                        ? CompletableFuture.failedFuture(error)
+                        : completedFuture(unavailable(key, Failures.cause(error))))
+            .toCompletableFuture();
+    Read begun = new Read(at, result, 0);
+    reads.put(name, begun);
+    return result.thenApply(
+        found -> {
+          reads.asMap().replace(name, begun, new Read(at, result, found.size()));
+          return found;
+        });
+  }
+
+  /** Returns whether a read failed for a reason that may pass, or that other nodes may not have. */
+  static boolean mayPass(Throwable cause) {
+    return cause instanceof ReadDeferredException
+        || cause instanceof TimeoutException
+        || cause instanceof JournalException
+        || cause instanceof RejectedExecutionException
+        || (cause instanceof EntityUnavailableException
+            && !(cause instanceof IncompatibleDataException)
+            && !(cause.getCause() instanceof UserCodeException));
+  }
+
+  static Encoded unavailable(String key, Throwable cause) {
+    LOG.warn("cannot send {} to devices: {}", key, cause.getMessage());
+    return Encoded.failed(
+        key, Frame.Problem.of(Frame.Problem.UNAVAILABLE, String.valueOf(cause.getMessage())));
+  }
+
+  static Frame.Problem unknownType(String type) {
+    return Frame.Problem.of(Frame.Problem.UNKNOWN_TYPE, "unknown entity type '" + type + "'");
+  }
+
+  /** Forgets the states of a partition that reopens, as it may give out positions again. */
+  void forget(int partition) {
+    Predicate<String> isThere = key -> node.layout().partitionOf(Keys.idOf(key)) == partition;
+    reads.asMap().keySet().removeIf(name -> isThere.test(name.key()));
+    versions.removeIf(isThere);
+  }
+
+  /** Releases the bases of patches that no session has used for a long time. */
+  void expire() {
+    versions.evict();
+  }
+
+  /** Reads an entity at a level, past the cache. */
+  CompletionStage<Encoded> read(
+      HostedType<?, ?, ?> type, String id, ReadLevel level, boolean code) {
+    int number = node.layout().partitionOf(id);
+    PartitionSide partition = node.find(number).orElse(null);
+    if (partition == null) {
+      return CompletableFuture.failedFuture(node.unavailable(number));
+    }
+    // A state's token must name no other partition, or no later state would cover it.
+    ReadLevel own =
+        level instanceof ReadLevel.Session session
+            ? ReadLevel.session(Logs.own(partition.id(), session.token()))
+            : level;
+    return read(partition, type, id, own, code);
+  }
+
+  private <C, E, S> CompletionStage<Encoded> read(
+      PartitionSide partition, HostedType<C, E, S> type, String id, ReadLevel level, boolean code) {
+    return partition
+        .read(type.type(), id, level, LIMIT)
+        .thenApply(answer -> withReaders(encode(type, id, answer, code), answer))
+        .exceptionallyCompose(
+            error -> {
+              if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
+                return CompletableFuture.failedFuture(error);
+              }
+              SessionToken seen = SessionToken.of(partition.held());
+              String why = String.valueOf(erased.getMessage());
+              return completedFuture(
+                  new Encoded(
+                      EntityState.erased(type.type().name(), id, seen.text(), 0, why),
+                      seen,
+                      null,
+                      0,
+                      false));
+            });
+  }
+
+  private Encoded withReaders(Encoded encoded, EntityAnswer<?> answer) {
+    AccessRules rules = node.rules();
+    String type = encoded.state().type();
+    return rules.types().contains(type)
+            && rules.decidingType(type).equals(type)
+            && !answer.version().isEmpty()
+        ? encoded.withReaders(
+            rules.readers(type, encoded.state().id(), answer.state()),
+            AccessRules.isDeleted(answer.state()))
+        : encoded;
+  }
+
+  private static <S> Encoded encode(
+      HostedType<?, ?, S> type, String id, EntityAnswer<S> answer, boolean code) {
+    String name = type.type().name();
+    String seen = answer.token().text();
+    long time = answer.time().millis();
+    S state = answer.state();
+    @Nullable StateCodec<S> codec = type.type().states();
+    if (!code || codec == null) {
+      JsonNode shown = type.state(state);
+      requireReadable(shown, 1);
+      return new Encoded(
+          EntityState.shown(name, id, seen, time, shown),
+          answer.token(),
+          () -> shown,
+          DecodedSize.ofJson(FrameCodec.bytes(shown)),
+          answer.parked() == 0);
+    }
+    String bytes;
+    try {
+      bytes = Base64.getEncoder().encodeToString(codec.encode(state));
+    } catch (Throwable e) {
+      throw UserCode.failure("the state codec of type '" + name + "'", e);
+    }
+    String version = SessionToken.of(answer.version()).text();
+    return new Encoded(
+        new EntityState(
+            name, id, seen, time, TextNode.valueOf(bytes), codec.version(), version, null),
+        answer.token(),
+        () -> type.state(state),
+        bytes.length(),
+        answer.parked() == 0);
+  }
+
+  /** Refuses a state that would make devices refuse the whole message. */
+  private static void requireReadable(JsonNode value, int depth) {
+    if (value.isContainerNode() && depth > MAX_DEPTH) {
+      throw new IllegalStateException(
+          "its state is nested more than " + MAX_DEPTH + " levels deep");
+    }
+    boolean mayBeLong = value.isBigDecimal() || (value.isBigInteger() && !value.canConvertToLong());
+    if (mayBeLong && value.asText().length() > MAX_DIGITS) {
+      throw new IllegalStateException(
+          "its state contains a number with more than " + MAX_DIGITS + " digits");
+    }
+    value.forEach(inner -> requireReadable(inner, depth + 1));
+  }
+
+  /**
+   * Notes that a state goes to a session, and returns the smallest form that its device can use.
+   *
+   * @param next for a user under access rules, a result of {@link UserStates#shownTo}
+   * @param whole whether the device has asked for the whole state
+   */
+  EntityState send(OpenSession open, String key, Encoded next, boolean whole) {
+    EntityState smallest = smallest(open, key, next, whole);
+    return open.who().user().isEmpty()
+        ? smallest
+        : smallest.withGroups(next.readers().stream().sorted().toList());
+  }
+
+  private EntityState smallest(OpenSession open, String key, Encoded next, boolean whole) {
+    EntityState state = next.state();
+    if (!open.can(Capabilities.PATCH)) {
+      return state;
+    }
+    boolean isLarge = next.size() >= PATCH_FROM;
+    String before = open.with(session -> session.sent(key, isLarge ? state.seen() : null));
+    if (!isLarge) {
+      return state;
+    }
+    boolean wantsPatch = !whole && before != null;
+    Version patch = new Version(key, state.form(), state.seen(), before);
+    EntityState known = wantsPatch ? versions.get(patch) : null;
+    // Before the new version is added, which may evict its base.
+    EntityState base =
+        wantsPatch && known == null
+            ? versions.get(new Version(key, state.form(), requireNonNull(before), null))
+            : null;
+    versions.put(new Version(key, state.form(), state.seen(), null), state, heap(next.size()));
+    if (base == null) {
+      return known == null ? state : known;
+    }
+    EntityState smallest = state.against(base);
+    StatePatch steps = smallest.patch();
+    int size = steps == null ? next.size() : DecodedSize.ofJson(FrameCodec.bytes(steps.steps()));
+    versions.put(patch, smallest, heap(size));
+    return smallest;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.converge.node.sync.gateway;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.load.ByteLimit;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.memory.DecodedSize;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A message on its way through a gateway. Used by one thread after the other. */
+final class Exchange {
+  final Principal who;
+  final Consumer<OpenSession> onHello;
+  final List<Frame> answer = new ArrayList<>();
+
+  /** Completes when the answer has been handed to the transport. */
+  final CompletableFuture<Void> answered = new CompletableFuture<>();
+
+  @Nullable OpenSession session;
+
+  /** The answer to a frame that needs a session, while there is none. */
+  Frame.Problem noSession = Sessions.UNKNOWN;
+
+  /** The only name that a hello may have; null for any. */
+  @Nullable String onlyDevice;
+
+  Runnable onLongPoll = () -> {};
+
+  /** The name in the session, or in a hello that was turned away; empty without either. */
+  String device = "";
+
+  /** The {@code DecodedSize} of the unpacked message. */
+  int size;
+
+  /** The number of the message's frames that request states. */
+  long stateRequests;
+
+  private final ByteLimit.Reservation whileReading;
+  private int measuredFrames;
+  private long measuredBytes;
+  private long decodedSize;
+
+  /**
+   * Begins an exchange.
+   *
+   * @param reading limits the messages that wait for states
+   */
+  Exchange(Principal who, Consumer<OpenSession> onHello, ByteLimit reading) {
+    this.who = who;
+    this.onHello = onHello;
+    this.whileReading = reading.reservation(who.name());
+    answered.thenRun(whileReading::release);
+  }
+
+  /** Reserves memory for the message and its answer so far; returns false if there is none. */
+  boolean mayWaitForStates() {
+    // Its filters take several times the heap of other JSON. With several requests it must be
+    // refusable, because they wait one after the other, even after their connection has closed.
+    boolean isSmall = size <= ByteLimit.SMALL && stateRequests <= 1;
+    long ofMessage = isSmall ? size : Math.max(ByteLimit.SMALL + 1, 4L * size);
+    return whileReading.growTo(ofMessage + decodedSize);
+  }
+
+  /** Returns the bytes of the answer so far; each frame is measured once. */
+  long answerBytes() {
+    for (; measuredFrames < answer.size(); measuredFrames++) {
+      byte[] frame = FrameCodec.write(List.of(answer.get(measuredFrames)));
+      measuredBytes += frame.length;
+      decodedSize += DecodedSize.ofJson(frame);
+    }
+    return measuredBytes;
+  }
+
+  /** A reset or a problem ends the exchange, unless that is about a frame of a newer version. */
+  boolean isOver() {
+    Frame last = answer.isEmpty() ? null : answer.get(answer.size() - 1);
+    return last instanceof Frame.Reset
+        || (last instanceof Frame.Problem problem
+            && !problem.code().equals(Frame.Problem.UNKNOWN_FRAME));
+  }
+}

@@ -1,0 +1,426 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Compression;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.FrameProblem;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.node.access.GroupChanges;
+import dev.converge.node.config.EdgeConfig;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerTurns;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.recording.Exchanged;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.sync.partition.Conflicts;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.EntityCommands;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.PartitionEvents;
+import dev.converge.node.sync.rooms.Rooms;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.pekko.threads.Failures;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The server side of the sync protocol: a message comes, a message goes, over whatever transport.
+ * Thread-safe; nothing blocks.
+ */
+public final class Gateway implements AutoCloseable {
+  private static final long SOON = 1_000;
+  private static final int LEAST_SESSIONS = 20_000;
+
+  /** The last word to a device when the node stops. */
+  public static final Frame.Problem STOPS =
+      Frame.Problem.passing(
+          Frame.Problem.NODE_STOPS, "this node is shutting down; connect to another node", SOON);
+
+  /** Bounds the work that one message can cause. */
+  static final int MOST_FRAMES = 32;
+
+  /** Each prefix costs a look at the database in a first load. */
+  static final int MOST_PREFIXES = 2_000;
+
+  private final NodeSide node;
+  private final Limits limits;
+  private final Handshakes handshakes;
+  private final SessionFrames frames;
+  private final EncodedStates states;
+  private final Rooms rooms;
+  private final RoomAccess roomAccess;
+  private final Sessions sessions;
+  private final ByteLimit queuedBytes;
+  private final ByteLimit readingBytes;
+  private final SyncMetrics metrics;
+  private final SessionRelay relay;
+  private volatile boolean isClosed;
+
+  public Gateway(
+      String name,
+      NodeSide node,
+      Collection<HostedType<?, ?, ?>> hosted,
+      Limits limits,
+      Conflicts conflicts,
+      SyncMetrics metrics,
+      Pace pace,
+      EdgeConfig config,
+      GatewayMemory memory,
+      PeerQuestions peers,
+      Executor executor) {
+    this.node = node;
+    this.limits = limits;
+    this.metrics = metrics;
+    this.queuedBytes = new ByteLimit(memory.writes());
+    this.readingBytes = new ByteLimit(memory.writes());
+    this.rooms = new Rooms(memory.presence());
+    this.sessions =
+        new Sessions(
+            name,
+            Math.max(LEAST_SESSIONS, 2 * config.maxConnections()),
+            memory,
+            rooms,
+            metrics::sessions);
+    DeviceTypes types = new DeviceTypes(hosted);
+    Histories histories = new Histories(node, pace.earlier().dividedBy(2));
+    this.handshakes =
+        new Handshakes(node, sessions, histories, types, limits, config.lowestClients(), metrics);
+    LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    Throttle writes = new Throttle(millis);
+    Throttle reads = new Throttle(millis);
+    Admission admission =
+        new Admission(
+            node,
+            types,
+            limits,
+            new EntityCommands(node, conflicts),
+            histories,
+            pace.earlier(),
+            new PartStore(limits.item(), Math.max(memory.parts(), limits.item()), node::now));
+    Quotas quotas = new Quotas(config.writesPerMinute(), config.bytesPerDay());
+    this.states = new EncodedStates(node, types, reads, memory);
+    this.roomAccess = new RoomAccess(node, states, rooms, sessions);
+    this.frames =
+        new SessionFrames(
+            new Upstream(node, admission, quotas, writes, queuedBytes, metrics),
+            new Downstream(
+                node, types, states, metrics, pace, () -> reads.isBusy() || writes.isBusy()),
+            histories,
+            rooms,
+            roomAccess,
+            types,
+            node.rules());
+    metrics.backlogsFrom(this::backlogs);
+    metrics.loadFrom(() -> writes.pending() + (long) reads.pending(), sessions::bytes);
+    // Last, because other gateways may forward messages at once.
+    this.relay =
+        new SessionRelay(
+            sessions.node(),
+            peers,
+            (session, who, message) ->
+                answer(exchange(Optional.of(session), who, open -> {}), message),
+            queuedBytes,
+            executor);
+  }
+
+  Exchange exchange(Optional<String> session, Principal who, Consumer<OpenSession> onHello) {
+    Exchange exchange = new Exchange(who, onHello, readingBytes);
+    exchange.session = session.map(id -> sessions.find(id, who)).orElse(null);
+    if (exchange.session != null) {
+      exchange.device = exchange.session.device();
+      exchange.session.activity().spoke(node.now());
+    }
+    return exchange;
+  }
+
+  /**
+   * Opens a link for a WebSocket or an event stream.
+   *
+   * @param session an earlier one to go on with
+   * @param transport its name, for operators
+   */
+  public SyncLink link(Optional<String> session, Principal who, String transport) {
+    SyncLink link = new SyncLink(this, who, transport, null);
+    session.filter(this::isRelayed).ifPresent(link::forwardTo);
+    session.map(id -> sessions.find(id, who)).ifPresent(link::carry);
+    return link;
+  }
+
+  private boolean isRelayed(String session) {
+    String home = Sessions.nodeOf(session);
+    return !home.equals(sessions.node()) && relay.reaches(home);
+  }
+
+  /** Opens a link on which only one device may speak, as the transport vouches for its name. */
+  public SyncLink linkOf(String device, Principal who, String transport) {
+    return new SyncLink(this, who, transport, device);
+  }
+
+  /**
+   * Answers a message.
+   *
+   * @param session what the device gives as {@code X-Session-Id}
+   * @param who whose token it shows
+   * @return the answer; does not fail
+   */
+  public CompletionStage<byte[]> answer(Optional<String> session, Principal who, byte[] message) {
+    String home = session.map(Sessions::nodeOf).orElse(sessions.node());
+    boolean isElsewhere = !home.equals(sessions.node());
+    if (isElsewhere && !isClosed && relay.reaches(home)) {
+      return relay.forward(home, session.orElseThrow(), who, message);
+    }
+    Exchange exchange = exchange(session, who, open -> {});
+    exchange.noSession = isElsewhere ? Sessions.ELSEWHERE : Sessions.UNKNOWN;
+    return answer(exchange, message);
+  }
+
+  CompletionStage<byte[]> answer(Exchange exchange, byte[] message) {
+    List<Frame> taken = List.of();
+    try {
+      byte[] json = Compression.unpack(message, limits.message());
+      metrics.bytes("up", "raw", json.length);
+      exchange.size = DecodedSize.ofJson(json);
+      taken = bounded(FrameCodec.read(json, limits));
+    } catch (FrameProblem e) {
+      exchange.answer.add(e.problem());
+    }
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    run(exchange, taken)
+        .thenApply(FrameCodec::write)
+        .whenComplete(
+            (bytes, error) -> {
+              answer.complete(
+                  error == null ? bytes : FrameCodec.write(List.of(failed(exchange, error))));
+              exchange.answered.complete(null);
+            });
+    return answer;
+  }
+
+  CompletionStage<List<Frame>> answer(Exchange exchange, List<Frame> message) {
+    return run(exchange, message).whenComplete((answer, error) -> exchange.answered.complete(null));
+  }
+
+  private static List<Frame> bounded(List<Frame> message) {
+    if (message.size() > MOST_FRAMES) {
+      throw new FrameProblem(
+          Frame.Problem.TOO_LARGE,
+          "a message may contain at most "
+              + MOST_FRAMES
+              + " frames, but this one has "
+              + message.size(),
+          null);
+    }
+    long prefixes =
+        message.stream()
+            .flatMap(
+                frame ->
+                    frame instanceof Frame.Hello hello
+                        ? hello.want().stream()
+                        : frame instanceof Frame.Got got ? got.behind().stream() : Stream.empty())
+            .filter(filter -> filter.prefix() != null)
+            .count();
+    if (prefixes > MOST_PREFIXES) {
+      throw new FrameProblem(
+          Frame.Problem.TOO_LARGE,
+          "a message may contain at most "
+              + MOST_PREFIXES
+              + " prefixes, but this one has "
+              + prefixes,
+          null);
+    }
+    return message;
+  }
+
+  private CompletionStage<List<Frame>> run(Exchange exchange, List<Frame> message) {
+    if (isClosed) {
+      exchange.answer.add(STOPS);
+    }
+    exchange.stateRequests =
+        message.stream()
+            .filter(one -> one instanceof Frame.Read || one instanceof Frame.Got)
+            .count();
+    long began = node.now();
+    CompletionStage<Void> all = CompletableFuture.allOf();
+    for (Frame frame : message) {
+      all =
+          all.thenCompose(before -> exchange.isOver() ? say() : take(exchange, frame))
+              .exceptionally(
+                  error ->
+                      List.of(
+                          frame instanceof Frame.Read read
+                              ? new Frame.Answer(read.ask(), null, failed(exchange, error))
+                              : failed(exchange, error)))
+              .thenAccept(exchange.answer::addAll);
+    }
+    return all.thenApply(
+        done -> {
+          report(exchange, message, began);
+          return exchange.answer;
+        });
+  }
+
+  private void report(Exchange exchange, List<Frame> message, long began) {
+    for (Frame frame : exchange.answer) {
+      if (frame instanceof Frame.Problem problem) {
+        metrics.problem(problem.code());
+        if (exchange.session != null && !isClosed) {
+          SyncLog.problem(exchange.session, problem);
+          exchange.session.activity().failed(problem);
+        }
+      }
+    }
+    node.recording()
+        .ifPresent(
+            recorder ->
+                recorder.offer(
+                    new Exchanged(exchange.device, began, node.now(), message, exchange.answer)));
+  }
+
+  private static CompletionStage<List<Frame>> say(Frame... frames) {
+    return completedFuture(List.of(frames));
+  }
+
+  private CompletionStage<List<Frame>> take(Exchange exchange, Frame frame) {
+    if (exchange.answerBytes() > limits.message()) {
+      return say(
+          Frame.Problem.of(
+              Frame.Problem.TOO_LARGE,
+              "the response has reached the limit of "
+                  + limits.message()
+                  + " bytes; send fewer frames per message"));
+    }
+    if (frame instanceof Frame.Hello hello) {
+      return handshakes.answer(exchange, hello).thenApply(List::of);
+    }
+    OpenSession open = exchange.session;
+    // A long poll shows that the device is idle, so no transfer is interrupted.
+    boolean isIdle = frame instanceof Frame.Got got && got.delay() > 0;
+    if (open != null && isIdle && open.needsNewToken(node.now())) {
+      sessions.end(open, Sessions.UNKNOWN);
+    }
+    return open == null || open.state().end() != null
+        ? say(exchange.noSession)
+        : frames.answer(exchange, open, frame);
+  }
+
+  private static Frame.Problem failed(Exchange exchange, Throwable error) {
+    Throwable cause = Failures.cause(error);
+    String why = String.valueOf(cause.getMessage());
+    boolean isBad =
+        cause instanceof IllegalArgumentException || cause instanceof StoreLimitException;
+    if (!(isBad
+        || cause instanceof EntityUnavailableException
+        || cause instanceof CallerTurns.NoTurnException
+        || cause instanceof TimeoutException)) {
+      SyncLog.failed(exchange.session, cause);
+    }
+    return isBad
+        ? Frame.Problem.of(Frame.Problem.BAD_FRAME, why)
+        : Frame.Problem.passing(Frame.Problem.OVERLOADED, why, SOON);
+  }
+
+  /** Returns the listener through which the partitions notify this gateway. */
+  public PartitionEvents events() {
+    return new PartitionEvents() {
+      @Override
+      public void opening(int partition) {
+        Gateway.this.opening(partition);
+      }
+
+      @Override
+      public void review(Predicate<String> devices) {
+        Gateway.this.review(devices);
+      }
+
+      @Override
+      public void reviewPartition(int partition) {
+        review(device -> node.layout().partitionOf(device) == partition);
+      }
+    };
+  }
+
+  /** Ends the sessions of those among {@code devices} that were revoked or enrolled anew. */
+  void review(Predicate<String> devices) {
+    sessions.all().stream().filter(open -> devices.test(open.device())).forEach(handshakes::review);
+  }
+
+  /** Takes users out of the rooms that an update of the groups has closed to them. */
+  public void reviewRooms(GroupChanges changes) {
+    roomAccess.review(
+        (user, id) -> changes.users().contains(user) || changes.departed().contains(id));
+  }
+
+  /**
+   * Ends the sessions that use a partition, just before it opens. Like a restarted node, it may
+   * have lost history; a new hello checks that, and the device confirms its unsafe writes again.
+   */
+  void opening(int partition) {
+    states.forget(partition);
+    sessions.all().stream()
+        .filter(open -> open.uses(node.layout(), partition))
+        .forEach(open -> sessions.end(open, Sessions.UNKNOWN));
+  }
+
+  /** Ends the sessions, room memberships and forwarded requests that have timed out. */
+  public void expire(long now) {
+    sessions.expire(now);
+    rooms.expire(now);
+    states.expire();
+    if (node.rules().isEnabled()) {
+      roomAccess.review((user, id) -> true); // for max-lag, and for joins that raced with a loss
+      roomAccess.retryDenied();
+    }
+    relay.expire();
+  }
+
+  private List<SyncMetrics.Backlog> backlogs() {
+    long now = node.now();
+    return sessions.devices(now).stream()
+        .filter(device -> device.isOnline(now))
+        .map(device -> device.backlog(now))
+        .toList();
+  }
+
+  /** Returns the limits of messages. */
+  public Limits limits() {
+    return limits;
+  }
+
+  /** Returns a reservation for messages that a transport has to queue. */
+  public ByteLimit.Reservation reservation() {
+    return queuedBytes.reservation();
+  }
+
+  public Sessions sessions() {
+    return sessions;
+  }
+
+  public Rooms rooms() {
+    return rooms;
+  }
+
+  /** Answers those who wait, and sends away who comes later. */
+  @Override
+  public void close() {
+    isClosed = true;
+    sessions.all().forEach(open -> open.state().end(STOPS));
+    relay.close(FrameCodec.write(List.of(STOPS)));
+  }
+}

@@ -1,0 +1,352 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.sync.partition.HistoryCheck;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.session.GatewaySession;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.SessionHistory;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.threads.Polling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds devices that hold events which the cluster has lost, and tells them what is left. See "Lost
+ * history" in {@code docs/sync-protocol.md}. Thread-safe.
+ */
+final class Histories {
+  /** The response to a device that cannot be reset, and would never take an older state. */
+  private static final Frame.Problem RESTORED =
+      Frame.Problem.of(
+          Frame.Problem.REVOKED,
+          "The servers were restored from a backup that is older than this device's data."
+              + " Your changes are kept on this device, but must be copied manually; then clear"
+              + " this application's data to start again.");
+
+  private static final Frame.Problem STALE_TOKEN =
+      Frame.Problem.of(
+          Verdict.STALE_CONTEXT,
+          "the token in 'after' refers to events that were lost when the cluster was"
+              + " restored from a backup; repeat the read without it");
+
+  /** Covers the difference between the clocks of nodes, for tokens that come without a time. */
+  private static final long CLOCK_MARGIN = 10_000;
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private final NodeSide node;
+  private final Duration wait;
+
+  /** Lets a hello wait up to {@code wait} for rows that the device has seen, or for finality. */
+  Histories(NodeSide node, Duration wait) {
+    this.node = node;
+    this.wait = wait;
+  }
+
+  /** Checks the history that a hello names. */
+  CompletionStage<HistoryCheck> check(Frame.Hello hello) {
+    String history = hello.history();
+    if (history == null || !hello.can().contains(Capabilities.HISTORY)) {
+      return completedFuture(HistoryCheck.EMPTY);
+    }
+    List<Stamp> stamps;
+    try {
+      stamps = Stamp.parse(history, node.layout());
+    } catch (IllegalArgumentException e) {
+      return completedFuture(HistoryCheck.EMPTY); // of a newer node, or damaged: as if it had none
+    }
+    long deadline = System.nanoTime() + wait.toNanos();
+    return node.refresh(Set.of(), Stamp.rowsOf(stamps))
+        .thenCompose(fresh -> HistoryCheck.ofEvents(node, stamps))
+        .thenCompose(
+            first ->
+                first.pending().isEmpty()
+                    ? completedFuture(first)
+                    : decidable(first.pending(), deadline)
+                        .thenCompose(done -> HistoryCheck.ofEvents(node, stamps)));
+  }
+
+  private CompletionStage<Boolean> decidable(List<Stamp> pending, long deadline) {
+    return Polling.until(
+        () -> completedFuture(!decidability(pending).contains(false)), PAUSE, deadline);
+  }
+
+  /** Returns, for each pending stamp of an open partition, whether it can be judged now. */
+  private List<Boolean> decidability(List<Stamp> pending) {
+    List<Boolean> all = new ArrayList<>();
+    for (Stamp stamp : pending) {
+      inOpenPartitions(stamp.rows())
+          .forEach((partition, rows) -> all.add(isDecidable(partition, rows, stamp.time())));
+    }
+    return all;
+  }
+
+  private static boolean isDecidable(PartitionSide partition, VersionVector rows, long time) {
+    if (partition.finalTo() >= time || partition.held().covers(partition.reachable(rows))) {
+      return true;
+    }
+    partition.requestFinality();
+    return false;
+  }
+
+  /** Divides positions by partition. A closed one is left out: it proves nothing. */
+  private Map<PartitionSide, VersionVector> inOpenPartitions(VersionVector rows) {
+    Map<PartitionSide, VersionVector> parts = new LinkedHashMap<>();
+    Logs.byPartition(node.layout(), rows)
+        .forEach((number, own) -> node.find(number).ifPresent(found -> parts.put(found, own)));
+    return parts;
+  }
+
+  /**
+   * Returns the frame that tells a device what is left.
+   *
+   * @throws dev.converge.pekko.PartitionUnavailableException if any partition is closed, since the
+   *     device would take all its writes there for lost
+   */
+  Frame.Reset reset(String device, HistoryCheck check) {
+    List<Stamp> pending =
+        check.pending().stream().map(one -> new Stamp(check.cut(one.rows()), one.time())).toList();
+    Map<Integer, VersionVector> awaited = Logs.byPartition(node.layout(), Stamp.rowsOf(pending));
+    VersionVector kept = VersionVector.empty();
+    boolean isRemoved = false;
+    for (int number = 0; number < node.layout().count(); number++) {
+      PartitionSide partition = node.find(number).orElse(null);
+      if (partition == null) {
+        throw node.unavailable(number);
+      }
+      kept =
+          kept.merge(check.cut(partition.held()))
+              .merge(partition.reachable(awaited.getOrDefault(number, VersionVector.empty())));
+      isRemoved |= check.isGivenUp() && partition.isRolledBack();
+    }
+    SyncLog.reset(
+        device,
+        isRemoved
+            ? "it has events that were removed by restore-from --until"
+            : "it holds events that the cluster has lost");
+    return new Frame.Reset(
+        Stamp.text(new Stamp(check.cut(check.known()), node.now()), pending),
+        SessionToken.of(kept).text(),
+        isRemoved);
+  }
+
+  /** Returns the frame that makes a device load its states again; its writes are not affected. */
+  Frame.Reset reload(OpenSession open) {
+    SyncLog.reset(open.device(), "the digest of its states differs from this node's");
+    return new Frame.Reset(open.history().give(VersionVector.empty(), node.now()), null, false);
+  }
+
+  /** Returns what a frame is answered with if the device's history is lost; else nothing. */
+  CompletionStage<Optional<Frame>> objection(OpenSession open, Frame frame) {
+    VersionVector named = named(frame);
+    return node.isMirror() && !(frame instanceof Frame.Presence || frame instanceof Frame.Piece)
+        ? refresh(open, frame, named).thenCompose(fresh -> objection(open, frame, named))
+        : objection(open, frame, named);
+  }
+
+  /**
+   * Brings up to date what a frame is judged and answered by. The device may have got its positions
+   * at another worker, and a view that lags would take them for lost.
+   */
+  private CompletionStage<Void> refresh(OpenSession open, Frame frame, VersionVector named) {
+    Set<Integer> wanted = new TreeSet<>();
+    if (frame instanceof Frame.Got got) {
+      wanted.addAll(open.with(GatewaySession::want).byPartition(node.layout()).keySet());
+      wanted.addAll(Wanted.of(got.behind()).byPartition(node.layout()).keySet());
+    }
+    return node.refresh(wanted, named.merge(Stamp.rowsOf(open.history().pending())));
+  }
+
+  private CompletionStage<Optional<Frame>> objection(
+      OpenSession open, Frame frame, VersionVector named) {
+    SessionHistory history = open.history();
+    boolean isGivenUp =
+        inOpenPartitions(named).entrySet().stream()
+            .anyMatch(part -> part.getKey().isGivenUp(part.getValue()));
+    if (!open.can(Capabilities.HISTORY)) {
+      return completedFuture(isGivenUp ? Optional.of(RESTORED) : Optional.empty());
+    }
+    if (history.reset() == null && isGivenUp && frame instanceof Frame.Read read) {
+      // The token is the application's: it says nothing about the device, and outlasts a reset.
+      return completedFuture(Optional.of(new Frame.Answer(read.ask(), null, STALE_TOKEN)));
+    }
+    if (history.reset() == null
+        && (isGivenUp || (frame instanceof Frame.Write && isLost(open, named)))) {
+      history.reset(
+          reset(
+              open.device(),
+              new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp)));
+    }
+    List<Stamp> pending = history.pending();
+    if (history.reset() != null || pending.isEmpty() || !decidability(pending).contains(true)) {
+      return completedFuture(Optional.ofNullable(history.reset()));
+    }
+    List<Stamp> stamps = new ArrayList<>();
+    long now = node.now();
+    inOpenPartitions(history.known()).values().forEach(rows -> stamps.add(new Stamp(rows, now)));
+    stamps.addAll(pending);
+    return HistoryCheck.ofEvents(node, stamps)
+        .thenApply(
+            check -> {
+              if (check.isLost()) {
+                history.reset(reset(open.device(), check));
+              } else {
+                history.checked(check);
+              }
+              return Optional.ofNullable(history.reset());
+            });
+  }
+
+  /**
+   * Returns whether a token of a session's device names rows that will never be here. The device
+   * had them before the session began, or this node would hold them.
+   */
+  boolean isLost(OpenSession open, VersionVector rows) {
+    return inOpenPartitions(rows).entrySet().stream()
+        .anyMatch(part -> isLost(open, part.getKey(), part.getValue()));
+  }
+
+  private static boolean isLost(OpenSession open, PartitionSide partition, VersionVector rows) {
+    boolean isFinal = partition.finalTo() >= open.since() + CLOCK_MARGIN;
+    VersionVector held = partition.held();
+    if (held.covers(rows)) {
+      return false;
+    }
+    for (Map.Entry<ReplicaId, Long> entry : partition.reachable(rows).entries().entrySet()) {
+      if (entry.getValue() > held.get(entry.getKey())) {
+        if (isFinal || partition.hasWholeLog(entry.getKey())) {
+          return true;
+        }
+        partition.requestFinality();
+      }
+    }
+    return false;
+  }
+
+  /** Merges the tokens that a frame names. A malformed one is reported where it is used. */
+  private static VersionVector named(Frame frame) {
+    if (frame instanceof Frame.Got got && got.from() != null) {
+      try {
+        return Checkpoint.parse(got.from()).rows();
+      } catch (IllegalArgumentException e) {
+        return VersionVector.empty();
+      }
+    }
+    if (frame instanceof Frame.Read read) {
+      return positions(read.after());
+    }
+    return frame instanceof Frame.Write write
+        ? merged(write.items().stream().map(WriteItem::seen))
+        : VersionVector.empty();
+  }
+
+  private static VersionVector merged(Stream<@Nullable String> tokens) {
+    return tokens
+        .distinct()
+        .map(Histories::positions)
+        .reduce(VersionVector.empty(), VersionVector::merge);
+  }
+
+  private static VersionVector positions(@Nullable String token) {
+    try {
+      return token == null || token.isEmpty()
+          ? VersionVector.empty()
+          : SessionToken.parse(token).positions();
+    } catch (IllegalArgumentException e) {
+      return VersionVector.empty();
+    }
+  }
+
+  /** Returns the checkpoint to go on from: the device's, without what the cluster has lost. */
+  CompletionStage<Checkpoint> verified(OpenSession open, Checkpoint given) {
+    CompletionStage<HistoryCheck> all = completedFuture(HistoryCheck.EMPTY);
+    Checkpoint marked = given;
+    for (Map.Entry<Integer, VersionVector> rows :
+        Logs.byPartition(node.layout(), given.rows()).entrySet()) {
+      PartitionId id = node.layout().id(rows.getKey());
+      PartitionSide partition = node.find(id.number()).orElse(null);
+      if (partition == null) {
+        marked = marked.unverifiedIn(id);
+        continue;
+      }
+      marked = marked.verifiedIn(id);
+      long time = given.timeOf(id);
+      if (time == 0) { // of an older node
+        if (isLost(open, partition, rows.getValue())) {
+          return completedFuture(Checkpoint.AGAIN);
+        }
+      } else if (time < open.since()) {
+        Stamp stamp = new Stamp(rows.getValue(), time);
+        all = all.thenCombine(HistoryCheck.ofRows(partition, stamp), HistoryCheck::and);
+      }
+    }
+    Checkpoint from = marked;
+    return all.thenApply(
+        check -> {
+          if (!check.isLost()) {
+            return from;
+          }
+          // A device that cannot be reset may hold lost states, which only others can replace.
+          VersionVector left = check.cut(from.token().positions());
+          return open.can(Capabilities.HISTORY) && !left.isEmpty()
+              ? new Checkpoint(SessionToken.of(left), null)
+              : Checkpoint.AGAIN;
+        });
+  }
+
+  /** Puts a mark before an answer that gives the device positions, or answers a write. */
+  List<Frame> marked(OpenSession open, Frame request, List<Frame> answer) {
+    if (!open.can(Capabilities.HISTORY)) {
+      return answer;
+    }
+    boolean hasRules = open.who().user().isPresent();
+    VersionVector given = merged(answer.stream().flatMap(frame -> tokens(frame, hasRules)));
+    boolean isWrite = request instanceof Frame.Write;
+    if (given.isEmpty() && !isWrite) {
+      return answer;
+    }
+    long now = node.now();
+    List<Frame> marked = new ArrayList<>();
+    marked.add(new Frame.Mark(open.history().give(given, now), isWrite ? now : 0));
+    marked.addAll(answer);
+    return marked;
+  }
+
+  private static Stream<@Nullable String> tokens(Frame frame, boolean hasRules) {
+    if (frame instanceof Frame.Verdicts verdicts) {
+      return verdicts.items().stream().map(Verdict::place);
+    }
+    Stream<EntityState> states =
+        frame instanceof Frame.Changes changes
+            ? changes.items().stream()
+            : Stream.ofNullable(frame instanceof Frame.Answer answer ? answer.item() : null);
+    // The token of an erasure is the end of the logs, which may not be an event. So is that of a
+    // notice that access rules hide an entity.
+    return states
+        .filter(state -> state.erased() == null && !(hasRules && state.gone()))
+        .map(EntityState::seen);
+  }
+}

@@ -1,0 +1,133 @@
+package dev.converge.node.sync.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.load.CallerQuota;
+import dev.converge.node.security.access.User;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.rooms.Rooms;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+
+/** Keeps users in the rooms of only those live entities that they may read. Thread-safe. */
+final class RoomAccess {
+  private static final Frame.Problem UNCHECKED =
+      Frame.Problem.passing(
+          Frame.Problem.OVERLOADED,
+          "this node cannot check the user's access to a room now; retry, or use another node",
+          1_000);
+
+  private final NodeSide node;
+  private final UserStates checks;
+  private final Rooms rooms;
+  private final Sessions sessions;
+  private final DeniedJoins denied = new DeniedJoins();
+
+  RoomAccess(NodeSide node, EncodedStates states, Rooms rooms, Sessions sessions) {
+    this.node = node;
+    this.checks = new UserStates(node, states);
+    this.rooms = rooms;
+    this.sessions = sessions;
+  }
+
+  /** Leaves a room, or joins or updates it if the user may read its entity. */
+  CompletionStage<Frame> take(OpenSession open, User user, Frame.Presence presence) {
+    String room = Keys.key(presence.type(), presence.id());
+    JsonNode state = presence.state();
+    synchronized (denied) {
+      denied.remove(open, room);
+      if (state == null) {
+        return CompletableFuture.completedFuture(rooms.take(open, presence));
+      }
+    }
+    return mayRead(user, room)
+        .<Frame>thenApply(
+            may -> {
+              if (may) {
+                return rooms.take(open, presence);
+              }
+              rooms.evict(open, room);
+              retryLater(open, room, state);
+              return new Frame.Peers(presence.type(), presence.id(), List.of(), true);
+            });
+  }
+
+  private void retryLater(OpenSession open, String room, JsonNode state) {
+    CallerQuota.Holding memory = rooms.reserve(open, room, state);
+    if (memory != null) {
+      Frame.Presence presence = new Frame.Presence(Keys.typeOf(room), Keys.idOf(room), state);
+      denied.add(new DeniedJoins.Join(open, room, presence, memory));
+    }
+  }
+
+  /** Evicts a member until access returns. The lock keeps a device that leaves from returning. */
+  private void suspend(OpenSession open, String room) {
+    synchronized (denied) {
+      JsonNode state = rooms.evict(open, room);
+      if (state != null) {
+        retryLater(open, room, state);
+      }
+    }
+  }
+
+  /** Admits the users whose requests were denied, and who may read the entity by now. */
+  void retryDenied() {
+    for (DeniedJoins.Join join : denied.pending()) {
+      mayRead(join.session().who().user().orElseThrow(), join.room())
+          .thenAccept(
+              may -> {
+                if (may) {
+                  denied.complete(join, () -> admit(join));
+                }
+              });
+    }
+  }
+
+  private void admit(DeniedJoins.Join join) {
+    rooms.take(join.session(), join.presence());
+    join.session().state().roomChanged(join.room());
+  }
+
+  private CompletionStage<Boolean> mayRead(User user, String room) {
+    String decider = Keys.key(node.rules().decidingType(Keys.typeOf(room)), Keys.idOf(room));
+    return node.groups()
+        .of(user)
+        .thenCompose(
+            all -> checks.present(decider).thenCompose(one -> checks.shownTo(all, decider, one)))
+        .thenApply(shown -> !shown.state().gone() && !shown.isDeleted());
+  }
+
+  /** Checks the memberships again that {@code which} selects by user id and entity id. */
+  void review(BiPredicate<String, String> which) {
+    rooms
+        .memberships()
+        .forEach(
+            (open, joined) -> {
+              User user = open.who().user().orElse(null);
+              for (String room : joined) {
+                if (user != null && which.test(user.id(), Keys.idOf(room))) {
+                  review(open, user, room);
+                }
+              }
+            });
+  }
+
+  private void review(OpenSession open, User user, String room) {
+    mayRead(user, room)
+        .whenComplete(
+            (may, error) -> {
+              if (error == null) {
+                if (!may) {
+                  suspend(open, room);
+                }
+              } else if (!(Failures.cause(error) instanceof ReadDeferredException)) {
+                sessions.end(open, UNCHECKED);
+              }
+            });
+  }
+}

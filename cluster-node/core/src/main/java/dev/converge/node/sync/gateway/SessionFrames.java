@@ -1,0 +1,196 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Digest;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.User;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreLimitException;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.rooms.Rooms;
+import dev.converge.node.sync.session.GatewaySession;
+import dev.converge.node.sync.session.GatewaySession.Work;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.Scoped;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the frames of a session, other than {@code hello}. Thread-safe. */
+final class SessionFrames {
+  private static final Frame.Problem NO_MEMORY =
+      Frame.Problem.passing(
+          Frame.Problem.OVERLOADED,
+          "messages waiting for states have exhausted their share of converge.memory.budget",
+          1_000);
+
+  private final Upstream upstream;
+  private final Downstream downstream;
+  private final Histories histories;
+  private final Rooms rooms;
+  private final RoomAccess roomAccess;
+  private final DeviceTypes types;
+  private final AccessRules rules;
+
+  SessionFrames(
+      Upstream upstream,
+      Downstream downstream,
+      Histories histories,
+      Rooms rooms,
+      RoomAccess roomAccess,
+      DeviceTypes types,
+      AccessRules rules) {
+    this.upstream = upstream;
+    this.downstream = downstream;
+    this.histories = histories;
+    this.rooms = rooms;
+    this.roomAccess = roomAccess;
+    this.types = types;
+    this.rules = rules;
+  }
+
+  CompletionStage<List<Frame>> answer(Exchange exchange, OpenSession open, Frame frame) {
+    return histories
+        .objection(open, frame)
+        .thenCompose(
+            objection ->
+                objection.isPresent()
+                    ? say(objection.get())
+                    : take(exchange, open, frame)
+                        .thenApply(answer -> histories.marked(open, frame, answer)));
+  }
+
+  private static CompletionStage<List<Frame>> say(Frame frame) {
+    return completedFuture(List.of(frame));
+  }
+
+  private CompletionStage<List<Frame>> take(Exchange exchange, OpenSession open, Frame frame) {
+    if (frame instanceof Frame.Piece piece) {
+      return say(upstream.piece(open, piece));
+    }
+    if (frame instanceof Frame.Presence presence) {
+      return presence(open, presence);
+    }
+    Work work = open.with(session -> session.take(frame));
+    if (work instanceof Work.Run run) {
+      open.lastBatch().begin(exchange.answered);
+      return upstream.write(open, run.write(), exchange.size);
+    }
+    if (work instanceof Work.Send send) {
+      return got(exchange, open, send.got());
+    }
+    if (work instanceof Work.Look look) {
+      return exchange.mayWaitForStates()
+          ? downstream.read(open, look.read()).thenApply(List::of)
+          : say(new Frame.Answer(look.read().ask(), null, NO_MEMORY));
+    }
+    return say(((Work.Say) work).frame());
+  }
+
+  private CompletionStage<List<Frame>> presence(OpenSession open, Frame.Presence presence) {
+    if (!open.who().scopes().hasEntity(presence.type(), presence.id())) {
+      return say(new Frame.Peers(presence.type(), presence.id(), List.of(), true));
+    }
+    // As with filters, an unknown type or a malformed id must not stop the sync.
+    if (types.find(presence.type()) == null || !isId(presence.id())) {
+      return say(new Frame.Peers(presence.type(), presence.id(), List.of()));
+    }
+    User user = open.who().user().orElse(null);
+    return user == null
+        ? say(rooms.take(open, presence))
+        : roomAccess.take(open, user, presence).thenApply(List::of);
+  }
+
+  private static boolean isId(String id) {
+    try {
+      Key.check(id);
+      return true;
+    } catch (IllegalArgumentException | StoreLimitException e) {
+      return false;
+    }
+  }
+
+  private CompletionStage<List<Frame>> got(Exchange exchange, OpenSession open, Frame.Got got) {
+    if (!exchange.mayWaitForStates()) {
+      return say(NO_MEMORY);
+    }
+    if (got.delay() > 0) {
+      exchange.onLongPoll.run();
+    }
+    Checkpoint given = got.from() == null ? Checkpoint.START : Checkpoint.parse(got.from());
+    boolean isRescoped =
+        given.scopes() != 0 && given.scopes() != Scoped.fingerprint(open.who().scopes());
+    GroupCursor stored = GroupCursor.parse(got.from());
+    // Under other rules, or with rules that have come or gone, all states are sent again.
+    boolean hasRules = open.who().user().isPresent();
+    boolean isSameRules =
+        stored == null ? !hasRules : hasRules && stored.rules().equals(rules.hash());
+    boolean isStale = isRescoped || (!isSameRules && got.from() != null);
+    GroupCursor held = isSameRules ? stored : hasRules ? GroupCursor.start(rules.hash()) : null;
+    long decisions = open.with(GatewaySession::decisions);
+    upstream.watch(open);
+    return (isStale ? completedFuture(Checkpoint.AGAIN) : histories.verified(open, given))
+        .thenCompose(
+            from ->
+                differs(open, got, from)
+                    .thenCompose(
+                        differs ->
+                            differs ? reload(open) : changes(open, got, from, held, decisions)));
+  }
+
+  private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, Checkpoint from) {
+    Digest digest = got.digest();
+    // A digest would be compared with entities that the user may not read.
+    return digest == null
+            || !got.behind().isEmpty()
+            || !open.can(Capabilities.HISTORY)
+            || open.who().user().isPresent()
+        ? completedFuture(false)
+        : downstream.differs(open, from, digest);
+  }
+
+  private CompletionStage<List<Frame>> reload(OpenSession open) {
+    Frame.Reset reset = histories.reload(open);
+    open.history().reset(reset);
+    return say(reset);
+  }
+
+  private CompletionStage<List<Frame>> changes(
+      OpenSession open,
+      Frame.Got got,
+      Checkpoint from,
+      @Nullable GroupCursor held,
+      long decisions) {
+    return downstream
+        .changes(open, got, from, held)
+        .thenCompose(
+            changes ->
+                // A state that overtakes the verdicts cannot be taken, and would be fetched again.
+                got.delay() > 0 && !changes.items().isEmpty()
+                    ? open.lastBatch().afterAnswer().thenApply(done -> changes)
+                    : completedFuture(changes))
+        .thenApply(changes -> withNews(open, changes, decisions));
+  }
+
+  private List<Frame> withNews(OpenSession open, Frame.Changes changes, long decisionsBefore) {
+    Frame.Problem end = open.state().end();
+    if (end != null && !end.equals(Gateway.STOPS)) {
+      return List.of(end);
+    }
+    List<Frame> answer = new ArrayList<>(open.state().hasLink() ? List.of() : rooms.news(open));
+    boolean followsVerdicts = open.hasSentVerdicts();
+    List<WriteName> safe =
+        open.with(
+            session -> followsVerdicts ? session.takeNews() : session.takeNews(decisionsBefore));
+    if (!safe.isEmpty()) {
+      answer.add(new Frame.Verdicts(0, List.of(), safe));
+    }
+    answer.add(changes);
+    return answer;
+  }
+}

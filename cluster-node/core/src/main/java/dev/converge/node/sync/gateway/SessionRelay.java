@@ -1,0 +1,176 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.node.load.ByteLimit;
+import dev.converge.node.security.access.Principal;
+import dev.converge.pekko.PeerQuestions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Forwards a session's messages to the gateway that has the session, so that a load balancer may
+ * send each request to any node. Thread-safe.
+ *
+ * <p>A request and its response are separate questions on the link, each acknowledged at once: the
+ * link allows few open questions, and long polls would take them all from the membership protocol.
+ */
+final class SessionRelay {
+  private static final String REQUEST = "sync-request";
+  private static final String RESPONSE = "sync-response";
+  private static final byte[] RECEIVED = new byte[0];
+
+  /** The most questions to one node that await their acknowledgement. */
+  private static final int IN_FLIGHT = 64;
+
+  private static final Duration SEND_LIMIT = Duration.ofSeconds(10);
+
+  /** Longer than a long poll, and shorter than the 60 s after which proxies give up. */
+  private static final long RESPONSE_SECONDS = 57;
+
+  /** The local gateway. */
+  interface Home {
+    CompletionStage<byte[]> answer(String session, Principal who, byte[] message);
+  }
+
+  private record Waiting(String node, CompletableFuture<byte[]> response) {}
+
+  private final String self;
+  private final PeerQuestions peers;
+  private final ByteLimit bytes;
+  private final Executor executor;
+  private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+  private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
+
+  /** Starts at random, so that a response from before a restart matches no request. */
+  private final AtomicLong ids = new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 62));
+
+  SessionRelay(String self, PeerQuestions peers, Home home, ByteLimit bytes, Executor executor) {
+    this.self = self;
+    this.peers = peers;
+    this.bytes = bytes;
+    this.executor = executor;
+    peers.answer(
+        REQUEST, request -> CompletableFuture.supplyAsync(() -> serve(request, home), executor));
+    peers.answer(
+        RESPONSE, response -> CompletableFuture.supplyAsync(() -> deliver(response), executor));
+  }
+
+  boolean reaches(String node) {
+    return peers.peers().contains(node);
+  }
+
+  /** Returns the other gateway's answer, or a problem. Does not fail. */
+  CompletionStage<byte[]> forward(String node, String session, Principal who, byte[] message) {
+    long id = ids.incrementAndGet();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    waiting.put(id, new Waiting(node, response));
+    send(node, REQUEST, () -> new RelayedMessage(id, self, session, who, message).encode())
+        .whenComplete(
+            (done, error) -> {
+              if (error != null) {
+                response.completeExceptionally(error);
+              }
+            });
+    return response
+        .orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
+        // The message may have been run, so this is not the problem that invites a repetition.
+        .exceptionally(error -> silent(node))
+        .whenComplete((answer, error) -> waiting.remove(id));
+  }
+
+  private static byte[] silent(String node) {
+    return FrameCodec.write(
+        List.of(
+            Frame.Problem.passing(
+                Frame.Problem.OVERLOADED,
+                "the session's gateway " + node + " is not responding; start a new session",
+                1_000)));
+  }
+
+  private byte[] serve(byte[] encoded, Home home) {
+    RelayedMessage request = RelayedMessage.decode(encoded);
+    ByteLimit.Reservation reservation = bytes.reservation();
+    if (!reservation.growTo(encoded.length)) {
+      throw new IllegalStateException("not enough memory for a forwarded sync request");
+    }
+    long id = request.id();
+    String entry = request.node();
+    var unused =
+        home.answer(request.session(), request.who(), request.message())
+            .whenComplete((answer, error) -> reservation.release())
+            .thenCompose(
+                answer -> send(entry, RESPONSE, () -> RelayedMessage.response(id, answer)));
+    return RECEIVED;
+  }
+
+  private byte[] deliver(byte[] response) {
+    Waiting request = waiting.get(RelayedMessage.idOf(response));
+    if (request != null) {
+      request.response().complete(RelayedMessage.answerOf(response));
+    }
+    return RECEIVED;
+  }
+
+  /** Ends the requests that wait for a node which has become unreachable. */
+  void expire() {
+    Set<String> reachable = waiting.isEmpty() ? Set.of() : peers.peers();
+    waiting.values().stream()
+        .filter(request -> !reachable.contains(request.node()))
+        .forEach(request -> request.response().complete(silent(request.node())));
+  }
+
+  /** Ends all requests that wait, with this message. */
+  void close(byte[] lastWord) {
+    waiting.values().forEach(request -> request.response().complete(lastWord));
+  }
+
+  private CompletionStage<byte[]> send(String node, String topic, Supplier<byte[]> question) {
+    Outbox outbox = outboxes.computeIfAbsent(node, first -> new Outbox());
+    return outbox
+        .acquire()
+        .thenCompose(turn -> peers.ask(node, topic, question.get(), SEND_LIMIT))
+        .whenCompleteAsync((received, error) -> outbox.release(), executor);
+  }
+
+  /** The turns to send to one node. The open requests of devices bound its queue. */
+  private static final class Outbox {
+    private final Deque<CompletableFuture<Boolean>> queue = new ArrayDeque<>();
+    private int inFlight;
+
+    synchronized CompletionStage<Boolean> acquire() {
+      if (inFlight < IN_FLIGHT) {
+        inFlight++;
+        return completedFuture(true);
+      }
+      CompletableFuture<Boolean> turn = new CompletableFuture<>();
+      queue.add(turn);
+      return turn;
+    }
+
+    void release() {
+      CompletableFuture<Boolean> next;
+      synchronized (this) {
+        next = queue.poll();
+        inFlight -= next == null ? 1 : 0;
+      }
+      if (next != null) {
+        next.complete(true);
+      }
+    }
+  }
+}

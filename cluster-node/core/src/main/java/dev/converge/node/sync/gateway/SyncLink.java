@@ -1,0 +1,169 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Limits;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.sync.session.OpenSession;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A device's WebSocket, event stream or MQTT link: it carries one session at a time, and lets the
+ * gateway speak unasked. Thread-safe.
+ */
+public final class SyncLink {
+  /** The empty message that {@link #signalProgress} pushes; compared by identity. */
+  private static final List<Frame> PROGRESS = Collections.unmodifiableList(new ArrayList<>());
+
+  /** The other gateway has bounded its answer. */
+  private static final Limits RELAYED =
+      new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+
+  private final AtomicBoolean isProgressDue = new AtomicBoolean();
+  private final Runnable wakeUp = this::wake;
+  private final Gateway gateway;
+  private final Principal who;
+  private final String transport;
+  private final @Nullable String onlyDevice;
+  private volatile @Nullable OpenSession session;
+  private volatile CompletableFuture<Void> woken = new CompletableFuture<>();
+  private volatile boolean isClosed;
+
+  /** The session of an event stream, if it is at another gateway. */
+  private volatile @Nullable String elsewhere;
+
+  SyncLink(Gateway gateway, Principal who, String transport, @Nullable String onlyDevice) {
+    this.gateway = gateway;
+    this.who = who;
+    this.transport = transport;
+    this.onlyDevice = onlyDevice;
+  }
+
+  /** Answers a message, compressed or not. Does not fail. */
+  public CompletionStage<byte[]> answer(byte[] message) {
+    return gateway.answer(exchange(), message);
+  }
+
+  /** Answers a message, and calls {@code onLongPoll} if the device allows the answer to wait. */
+  public CompletionStage<byte[]> answer(byte[] message, Runnable onLongPoll) {
+    Exchange exchange = exchange();
+    exchange.onLongPoll = onLongPoll;
+    return gateway.answer(exchange, message);
+  }
+
+  /** Pushes an empty message, which tells the device that its answer is still being worked on. */
+  public void signalProgress() {
+    isProgressDue.set(true);
+    wake();
+  }
+
+  /** Returns whether a result of {@link #next} is to be sent. */
+  public static boolean isMessage(List<Frame> frames) {
+    return !frames.isEmpty() || frames == PROGRESS;
+  }
+
+  /** Answers a frame that a transport makes in the device's place. Does not fail. */
+  public CompletionStage<List<Frame>> answer(Frame frame) {
+    String remote = elsewhere;
+    if (remote == null) {
+      return gateway.answer(exchange(), List.of(frame));
+    }
+    return gateway
+        .answer(Optional.of(remote), who, FrameCodec.write(List.of(frame)))
+        .thenApply(answer -> FrameCodec.read(answer, RELAYED));
+  }
+
+  /** Makes {@link #answer(Frame)} use a session at another gateway. */
+  void forwardTo(String id) {
+    elsewhere = id;
+  }
+
+  private Exchange exchange() {
+    OpenSession open = session;
+    Exchange exchange =
+        gateway.exchange(Optional.ofNullable(open).map(OpenSession::id), who, this::carry);
+    exchange.onlyDevice = onlyDevice;
+    return exchange;
+  }
+
+  void carry(OpenSession open) {
+    OpenSession before = session;
+    session = open;
+    open.state().attach(wakeUp, transport);
+    if (before != null && before != open) {
+      release(before);
+    }
+    if (isClosed) {
+      release(open);
+    }
+    wake();
+  }
+
+  /** Tells whether the device reads compressed messages. */
+  public boolean takesGzip() {
+    return can(Capabilities.GZIP);
+  }
+
+  /** Tells whether the device has announced one of the {@link Capabilities}. */
+  public boolean can(String capability) {
+    OpenSession open = session;
+    return open != null && open.can(capability);
+  }
+
+  /**
+   * Waits for the next message to push; empty when the link is to be closed. Called again only when
+   * the device has taken the last one.
+   */
+  public CompletionStage<Optional<List<Frame>>> next() {
+    CompletableFuture<Void> wait = new CompletableFuture<>();
+    woken = wait;
+    if (isClosed) {
+      return completedFuture(Optional.empty());
+    }
+    OpenSession open = session;
+    Frame.Problem end = open == null ? null : open.state().end();
+    if (end != null) {
+      isClosed = true;
+      return completedFuture(Optional.of(List.of(end)));
+    }
+    if (isProgressDue.getAndSet(false)) {
+      return completedFuture(Optional.of(PROGRESS));
+    }
+    List<Frame> news = open == null ? List.of() : gateway.rooms().news(open);
+    // An empty message makes the caller ask again; a chain of stages would grow with the link's
+    // age.
+    return news.isEmpty()
+        ? wait.thenApply(done -> Optional.of(news))
+        : completedFuture(Optional.of(news));
+  }
+
+  private void wake() {
+    woken.complete(null);
+  }
+
+  /** Takes the device out of its rooms. Its session can be resumed. */
+  public void close() {
+    isClosed = true;
+    OpenSession open = session;
+    if (open != null) {
+      release(open);
+    }
+    wake();
+  }
+
+  private void release(OpenSession open) {
+    if (open.state().detach(wakeUp)) {
+      gateway.rooms().leaveAll(open);
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.load.ByteLimit;
+import dev.converge.node.metrics.SyncMetrics;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.session.GatewaySession;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.SessionToken;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The way up: holds a batch to the gateway's capacity and the device's quota, has {@link Admission}
+ * run it, and watches until a majority has it. Thread-safe.
+ */
+final class Upstream {
+
+  private static final long SHORTEST_PAUSE = 1_000;
+  private static final int SMALL_BATCH = 50;
+
+  private final NodeSide node;
+  private final Admission admission;
+  private final Quotas quotas;
+  private final SyncMetrics metrics;
+  private final Throttle throttle;
+  private final ByteLimit bytes;
+
+  Upstream(
+      NodeSide node,
+      Admission admission,
+      Quotas quotas,
+      Throttle throttle,
+      ByteLimit bytes,
+      SyncMetrics metrics) {
+    this.node = node;
+    this.admission = admission;
+    this.quotas = quotas;
+    this.throttle = throttle;
+    this.bytes = bytes;
+    this.metrics = metrics;
+  }
+
+  /**
+   * Answers with the verdicts, behind a {@code slow} if writes were put off.
+   *
+   * @param size the bytes of the batch's message
+   */
+  CompletionStage<List<Frame>> write(OpenSession open, Frame.Write write, int size) {
+    return open.batches()
+        .once(
+            write,
+            node.now(),
+            isRepeat ->
+                run(open, write, size, isRepeat)
+                    .thenApply(verdicts -> decided(open, write, verdicts)))
+        .thenApply(
+            verdicts ->
+                verdicts.items().stream()
+                    .filter(Upstream::isPutOff)
+                    .findFirst()
+                    .map(
+                        first ->
+                            List.<Frame>of(new Frame.Slow(first.after(), SMALL_BATCH), verdicts))
+                    .orElse(List.of(verdicts)));
+  }
+
+  Frame piece(OpenSession open, Frame.Piece piece) {
+    return admission.piece(open, piece);
+  }
+
+  private static boolean isPutOff(Verdict verdict) {
+    return verdict.is() == Verdict.Is.WAIT
+        && (Frame.Problem.OVERLOADED.equals(verdict.rule())
+            || Frame.Problem.TOO_MANY.equals(verdict.rule()));
+  }
+
+  /**
+   * Runs a batch. A repeated message may have been applied the first time, so what is put off then
+   * stays undecided.
+   */
+  private CompletionStage<List<Verdict>> run(
+      OpenSession open, Frame.Write write, int size, boolean isRepeat) {
+    List<WriteItem> items = write.items();
+    ByteLimit.Reservation reservation = bytes.reservation(open.who().name());
+    if (!reservation.growTo(size)) {
+      return completedFuture(deferred(items, isRepeat));
+    }
+    return throttle
+        .run(items.size(), () -> withinQuota(open, write, isRepeat))
+        .whenComplete((verdicts, error) -> reservation.release())
+        .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isRepeat)));
+  }
+
+  private List<Verdict> deferred(List<WriteItem> items, boolean isRepeat) {
+    metrics.deferred("writes", items.size());
+    return putOff(
+        items,
+        isRepeat ? Verdict.UNDECIDED : Frame.Problem.OVERLOADED,
+        "the gateway is busy",
+        throttle.pause(items.size()));
+  }
+
+  private CompletionStage<List<Verdict>> withinQuota(
+      OpenSession open, Frame.Write write, boolean isRepeat) {
+    List<WriteItem> items = admission.withParts(open, write.items());
+    Quotas.Grant grant = quotas.take(Admission.sender(open), items, node.now());
+    List<Verdict> rest =
+        putOff(
+            items.subList(grant.items(), items.size()),
+            isRepeat ? Verdict.UNDECIDED : Frame.Problem.TOO_MANY,
+            "the device has exceeded its quota (converge.edge.quotas)",
+            Math.max(SHORTEST_PAUSE, grant.after()));
+    Frame.Write granted =
+        new Frame.Write(
+            write.batch(), write.until(), items.subList(0, grant.items()), write.access());
+    long began = System.nanoTime();
+    return admission
+        .run(open, granted, isRepeat)
+        .thenApply(
+            verdicts -> {
+              metrics.applied(System.nanoTime() - began);
+              return Stream.concat(verdicts.stream(), rest.stream()).toList();
+            });
+  }
+
+  private static List<Verdict> putOff(List<WriteItem> items, String rule, String why, long after) {
+    return items.stream()
+        .map(item -> new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, after))
+        .toList();
+  }
+
+  private Frame.Verdicts decided(OpenSession open, Frame.Write write, List<Verdict> verdicts) {
+    long now = node.now();
+    for (int i = 0; i < verdicts.size(); i++) {
+      Verdict verdict = verdicts.get(i);
+      metrics.verdict(verdict.is().name().toLowerCase(Locale.ROOT));
+      if (verdict.place() != null) {
+        metrics.stands(now - write.items().get(i).at());
+      } else if (verdict.is() == Verdict.Is.REFUSED || Verdict.UNDECIDED.equals(verdict.rule())) {
+        metrics.failed();
+      }
+    }
+    SyncLog.decided(open, verdicts, now);
+    open.state().decided(verdicts);
+    watch(open);
+    return new Frame.Verdicts(write.batch(), verdicts, open.with(GatewaySession::takeNews));
+  }
+
+  /** Tells the session when a majority has its writes, for as long as some are not safe. */
+  void watch(OpenSession open) {
+    // Apart, so that a partition without a majority does not hold up the others.
+    Logs.byPartition(node.layout(), open.with(GatewaySession::unsafeRows))
+        .forEach(
+            (number, rows) ->
+                node.find(number)
+                    .ifPresent(partition -> watch(open, partition, SessionToken.of(rows))));
+  }
+
+  private void watch(OpenSession open, PartitionSide partition, SessionToken rows) {
+    int number = partition.id().number();
+    if (!open.waits().startWatching(number)) {
+      return;
+    }
+    partition
+        .safe(rows, PartitionSide.SAFE_LIMIT)
+        .whenComplete(
+            (done, error) -> {
+              open.waits().stopWatching(number);
+              if (error == null) {
+                open.state().safe(rows);
+                watch(open);
+              }
+            });
+  }
+}

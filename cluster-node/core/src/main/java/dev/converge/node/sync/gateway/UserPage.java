@@ -1,0 +1,248 @@
+package dev.converge.node.sync.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.access.GroupQuery;
+import dev.converge.node.access.UserGroups;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.security.access.User;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.peer.Keys;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * What access rules add to one {@code changes} frame: the listing by group, the user's groups, and
+ * the comparison of ids. The index only proposes; {@link UserStates} checks each state. Used by one
+ * thread after the other.
+ */
+final class UserPage {
+  private final NodeSide node;
+  private final OpenSession open;
+  private final WantedPartitions wanted;
+  private final GroupCursor held;
+  private final UserGroups.Member member;
+
+  /** The positions that the index of each wanted partition includes. */
+  private final Map<Integer, VersionVector> indexedIn;
+
+  private final VersionVector indexed;
+  private final long version;
+  private final long openings;
+  private final String told;
+
+  /** The user's groups, divided by whether the device has their entities up to its cursor. */
+  private final Set<String> listed = new HashSet<>();
+
+  private final Set<String> unlisted = new HashSet<>();
+
+  /** The partitions whose index was built after the cursor, and lists unchanged entities too. */
+  private final Set<Integer> rebuilt = new HashSet<>();
+
+  private UserPage(
+      NodeSide node,
+      OpenSession open,
+      WantedPartitions wanted,
+      GroupCursor held,
+      UserGroups.Member member,
+      Map<Integer, VersionVector> indexedIn,
+      long version) {
+    this.node = node;
+    this.open = open;
+    this.wanted = wanted;
+    this.held = held;
+    this.member = member;
+    this.indexedIn = indexedIn;
+    this.indexed = indexedIn.values().stream().reduce(VersionVector.empty(), VersionVector::merge);
+    this.version = version;
+    this.openings = node.groups().news().openings();
+    this.told = GroupCursor.hashOfAll(member.user().groups());
+    for (String group : member.user().groups()) {
+      (held.listed().contains(GroupCursor.hash(group)) ? listed : unlisted).add(group);
+    }
+  }
+
+  /** Brings the index up to date and finds the user's groups. Fails as {@link UserGroups} does. */
+  static CompletionStage<UserPage> begin(
+      NodeSide node, OpenSession open, WantedPartitions wanted, GroupCursor held) {
+    UserGroups groups = node.groups();
+    long version = groups.version();
+    Map<Integer, VersionVector> indexed = new ConcurrentHashMap<>();
+    CompletableFuture<?>[] all =
+        wanted.parts().stream()
+            .map(part -> part.partition().id().number())
+            .map(number -> groups.catchUp(number).thenAccept(upTo -> indexed.put(number, upTo)))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new);
+    // Cached states must not be older than the index. The groups come last, so that they are not
+    // older than any listed change.
+    return CompletableFuture.allOf(all)
+        .thenCompose(done -> node.refresh(indexed.keySet(), VersionVector.empty()))
+        .thenCompose(
+            fresh ->
+                groups.member(
+                    open.who().user().orElseThrow(), Stamp.parse(held.token(), node.layout())))
+        .thenApply(member -> new UserPage(node, open, wanted, held, member, indexed, version));
+  }
+
+  User user() {
+    return member.user();
+  }
+
+  /** Returns the checkpoint to go on from. With other groups, an interrupted list begins again. */
+  Checkpoint resume(Checkpoint from) {
+    return told.equals(held.told())
+        ? from
+        : new Checkpoint(from.token(), null, from.time(), from.scopes());
+  }
+
+  /** Keeps a cursor from passing the index. */
+  SessionToken cap(SessionToken upTo) {
+    return SessionToken.of(upTo.positions().meet(indexed));
+  }
+
+  /** Lists the next entities of a partition that the device may lack, or may have to drop. */
+  CompletionStage<Listing> list(
+      WantedPartitions.Part part, Checkpoint from, String after, int limit) {
+    part.partition().requireConfirmed();
+    VersionVector place = from.token().positions();
+    Wanted lacking = new Wanted(Wanted.NOTHING.keys(), part.lacking());
+    List<String> ahead = open.comparisons().ahead().stream().filter(part.want()::has).toList();
+    int number = part.partition().id().number();
+    GroupQuery.Changed query =
+        new GroupQuery.Changed(listed, unlisted, place, part.want(), lacking, after, limit);
+    return node.groups()
+        .read(number, query)
+        .thenApply(
+            found -> {
+              // In a region, every move rebuilds an index.
+              if (found.isOlderThanIndex() && node.isMirror()) {
+                rebuilt.add(number);
+              }
+              return found.listing().and(Listing.first(ahead, after, limit));
+            });
+  }
+
+  /**
+   * Returns whether a listed entity has to be sent even if the cursor covers its events and those
+   * of the entity that decides for it. Its groups can change without either.
+   */
+  boolean isAlwaysSent(String key) {
+    return !unlisted.isEmpty()
+        || !rebuilt.contains(node.layout().partitionOf(Keys.idOf(key)))
+        || open.comparisons().ahead().contains(key);
+  }
+
+  /** Completes when the user's groups change, or an entity in one of them does. */
+  CompletableFuture<Void> nextChange() {
+    return node.groups().news().next(user().groups(), version);
+  }
+
+  /** Adds the groups to a frame and its cursor, and the comparisons to the last one of a list. */
+  CompletionStage<Frame.Changes> finish(Frame.Got got, Frame.Changes page) {
+    for (EntityState item : page.items()) {
+      String key = Keys.key(item.type(), item.id());
+      boolean isAhead =
+          wanted.behind().keys().contains(key)
+              && !item.groups().isEmpty()
+              && !indexed.covers(SessionToken.parse(item.seen()).positions());
+      open.comparisons().sent(key, isAhead);
+    }
+    boolean isNew = !told.equals(held.told());
+    String token = isNew ? Stamp.text(new Stamp(member.at(), node.now()), List.of()) : held.token();
+    Frame.Access access =
+        isNew ? new Frame.Access(user().groups().stream().sorted().toList(), token) : null;
+    Set<String> complete = page.more() ? listed : user().groups();
+    String from =
+        page.from()
+            + new GroupCursor(
+                    held.rules(),
+                    told,
+                    token,
+                    complete.stream().map(GroupCursor::hash).collect(Collectors.toSet()))
+                .text();
+    if (page.more()) {
+      return completedFuture(
+          new Frame.Changes(page.ask(), page.items(), from, page.finalTo(), true, access, null));
+    }
+    boolean isDue =
+        open.can(Capabilities.GROUPS) && open.comparisons().isDue(wanted.want(), openings);
+    return withDepartures(got, page.items())
+        .thenCompose(
+            items -> {
+              if (!isDue) {
+                return completedFuture(
+                    new Frame.Changes(
+                        page.ask(), items, from, page.finalTo(), false, access, null));
+              }
+              return sums()
+                  .thenApply(
+                      sums -> {
+                        open.comparisons().compared(wanted.want(), openings);
+                        return new Frame.Changes(
+                            page.ask(), items, from, page.finalTo(), false, access, sums);
+                      });
+            });
+  }
+
+  /** Appends a notice for each id that the device holds and the user may not read. */
+  private CompletionStage<List<EntityState>> withDepartures(
+      Frame.Got got, List<EntityState> items) {
+    CompletionStage<List<EntityState>> all = completedFuture(items);
+    if (got.holds().isEmpty()) {
+      return all;
+    }
+    Wanted holds = Wanted.of(got.holds());
+    Set<String> sent =
+        items.stream().map(item -> Keys.key(item.type(), item.id())).collect(Collectors.toSet());
+    for (Map.Entry<Integer, Wanted> part : holds.byPartition(node.layout()).entrySet()) {
+      List<String> keys = part.getValue().keys().stream().filter(k -> !sent.contains(k)).toList();
+      String seen =
+          SessionToken.of(indexedIn.getOrDefault(part.getKey(), VersionVector.empty())).text();
+      all =
+          all.thenCombine(
+              node.groups().read(part.getKey(), new GroupQuery.Outside(user().groups(), keys)),
+              (before, outside) -> {
+                List<EntityState> more = new ArrayList<>(before);
+                for (String key : outside) {
+                  open.with(session -> session.sent(key, null));
+                  more.add(EntityState.gone(Keys.typeOf(key), Keys.idOf(key), seen));
+                }
+                return more;
+              });
+    }
+    return all;
+  }
+
+  /** Adds up the user's entities, one partition after the other. */
+  private CompletionStage<List<Frame.Sum>> sums() {
+    List<Filter> filters = open.hello().want();
+    CompletionStage<List<Frame.Sum>> all = completedFuture(List.of());
+    for (WantedPartitions.Part part : wanted.parts()) {
+      GroupQuery.Sums query = new GroupQuery.Sums(user().groups(), part.want(), filters);
+      all =
+          all.thenCompose(
+              before ->
+                  node.groups()
+                      .read(part.partition().id().number(), query)
+                      .thenApply(own -> GroupQuery.Sums.add(before, own)));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,192 @@
+package dev.converge.node.sync.gateway;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.peer.Keys;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The partitions that one {@code got} needs, as they were when it arrived. Its cursor and its final
+ * time cover these partitions only.
+ *
+ * <p>While one of them is closed, the changes of the others are still sent, but the list never
+ * ends. Prefixes that the device names as behind have to wait, since it names them until the end.
+ * Thread-safe.
+ */
+final class WantedPartitions {
+  /**
+   * An open partition.
+   *
+   * @param want the session's filters that can match here
+   * @param lacking the prefixes to list here whatever the cursor says
+   */
+  record Part(PartitionSide partition, Wanted want, SortedSet<String> lacking) {}
+
+  private final NodeSide node;
+  private final Wanted want;
+  private final Wanted behind;
+  private final List<Part> parts = new ArrayList<>();
+  private final SortedSet<Integer> closed = new TreeSet<>();
+
+  /** Looks up the partitions of a session's filters and of the entities named as behind. */
+  WantedPartitions(NodeSide node, Wanted want, Wanted behind) {
+    this.node = node;
+    this.want = want;
+    Map<Integer, Wanted> wanted = want.byPartition(node.layout());
+    Map<Integer, Wanted> named = behind.byPartition(node.layout());
+    SortedSet<Integer> numbers = new TreeSet<>(wanted.keySet());
+    numbers.addAll(named.keySet());
+    for (int number : numbers) {
+      Optional<PartitionSide> partition = node.find(number);
+      if (partition.isPresent()) {
+        parts.add(
+            new Part(
+                partition.get(),
+                wanted.getOrDefault(number, Wanted.NOTHING),
+                named.getOrDefault(number, Wanted.NOTHING).prefixes()));
+      } else {
+        closed.add(number);
+      }
+    }
+    if (closed.isEmpty()) {
+      this.behind = behind;
+    } else {
+      SortedSet<String> keys = new TreeSet<>(behind.keys());
+      keys.removeIf(key -> closed.contains(node.layout().partitionOf(Keys.idOf(key))));
+      this.behind = new Wanted(keys, Wanted.NOTHING.prefixes());
+      parts.replaceAll(part -> new Part(part.partition(), part.want(), Wanted.NOTHING.prefixes()));
+    }
+  }
+
+  /** Returns the filters of the session. */
+  Wanted want() {
+    return want;
+  }
+
+  /** Returns the entities that are named as behind and can be sent now. */
+  Wanted behind() {
+    return behind;
+  }
+
+  List<Part> parts() {
+    return parts;
+  }
+
+  /** Returns whether all the partitions were open. */
+  boolean isComplete() {
+    return closed.isEmpty();
+  }
+
+  /** Returns the failure that names the first closed partition; there must be one. */
+  PartitionUnavailableException unavailable() {
+    return node.unavailable(closed.first());
+  }
+
+  /** Returns whether none of the open partitions has closed since. */
+  boolean isCurrent() {
+    return parts.stream().allMatch(part -> node.isOpen(part.partition()));
+  }
+
+  /** Returns {@link Checkpoint.Page#question}: a list begins again if a partition was left out. */
+  String question() {
+    SortedSet<String> names = new TreeSet<>(behind.prefixes());
+    closed.forEach(number -> names.add(Integer.toString(number)));
+    return Checkpoint.question(names);
+  }
+
+  /** Returns the positions up to which the open partitions know their changes. */
+  VersionVector upTo() {
+    VersionVector all = VersionVector.empty();
+    for (Part part : parts) {
+      all = all.merge(part.partition().recent().upTo());
+    }
+    return all;
+  }
+
+  /** Returns the token that holds after the last page of a list that is continued now. */
+  SessionToken upTo(Checkpoint from) {
+    Checkpoint.Page page = from.page();
+    // The list may have begun at a node that has entities which this one cannot list yet.
+    VersionVector reached = page == null ? upTo() : upTo().meet(page.upTo().positions());
+    for (int number : closed) {
+      reached = reached.merge(node.layout().id(number).own(from.token().positions()));
+    }
+    if (!isComplete()) {
+      reached = keepSharedLogs(reached, from.token().positions());
+    }
+    // An empty token would turn the next request into a first load.
+    return reached.isEmpty() && !isComplete() ? from.token() : SessionToken.of(reached);
+  }
+
+  /**
+   * Leaves the logs from before a split where the cursor has them. All partitions share these, so
+   * advancing them would skip the changes in a closed one.
+   */
+  private VersionVector keepSharedLogs(VersionVector reached, VersionVector before) {
+    Set<ReplicaId> shared = new HashSet<>(before.entries().keySet());
+    shared.removeIf(origin -> Logs.isOwned(node.layout(), origin));
+    for (Part part : parts) {
+      part.partition().recent().upTo().entries().keySet().stream()
+          .filter(origin -> !part.partition().id().owns(origin))
+          .forEach(shared::add);
+    }
+    Map<ReplicaId, Long> entries = new TreeMap<>(reached.entries());
+    shared.forEach(origin -> entries.put(origin, before.get(origin)));
+    entries.values().removeIf(lsn -> lsn == 0);
+    return VersionVector.of(entries);
+  }
+
+  /** Returns the lowest final time; 0 if that of a partition is unknown. */
+  long finalTo() {
+    return isComplete()
+        ? parts.stream().mapToLong(part -> part.partition().finalTo()).min().orElse(0)
+        : 0;
+  }
+
+  /**
+   * Asks for finality where it is behind the newest event of any of these partitions. An idle
+   * partition would otherwise keep the states of the others from becoming final on the device.
+   */
+  void requestFinality() {
+    if (parts.size() < 2 || !isComplete()) {
+      return;
+    }
+    long newest = parts.stream().mapToLong(part -> part.partition().newestEvent()).max().orElse(0);
+    for (Part part : parts) {
+      if (part.partition().finalTo() < newest) {
+        part.partition().requestFinality();
+      }
+    }
+  }
+
+  /**
+   * Completes when something that is wanted changes behind {@code place}. The caller has to
+   * complete it if it stops waiting.
+   */
+  CompletableFuture<Void> nextChange(VersionVector place) {
+    CompletableFuture<Void> any = new CompletableFuture<>();
+    for (Part part : parts) {
+      RecentChanges recent = part.partition().recent();
+      CompletableFuture<Void> changed = recent.next(place, part.want());
+      changed.thenRun(() -> any.complete(null));
+      any.thenRun(() -> recent.forget(changed, part.want()));
+    }
+    return any;
+  }
+}

@@ -1,0 +1,21 @@
+/**
+ * The server side of the sync protocol. It runs the commands of devices as events of this node, and
+ * sends states back. {@link dev.converge.node.sync.gateway.Gateway} is the entry point for every
+ * transport.
+ *
+ * <pre>
+ * SessionRelay        messages of sessions at other gateways
+ * Handshakes          who gets a session, and which of its filters
+ * Sessions, SyncLink  the open sessions, and the socket or stream of each
+ * SessionFrames       the frames of a session
+ * HistoryVerifier     devices that hold what the cluster has lost; DigestCheck finds the rest
+ * Upstream            Throttle, Quotas, then WriteValidator: commands to entities, and verdicts
+ * Downstream          the states that have changed since a SyncCursor
+ * EncodedStates       states and patches, encoded once for all devices
+ * DeviceDirectory     which devices are online, and how far behind
+ * </pre>
+ */
+@NullMarked
+package dev.converge.node.sync.gateway;
+
+import org.jspecify.annotations.NullMarked;

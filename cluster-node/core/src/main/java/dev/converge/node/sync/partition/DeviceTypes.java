@@ -1,0 +1,94 @@
+package dev.converge.node.sync.partition;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.node.entity.GuardedType;
+import dev.converge.node.entity.HostedType;
+import dev.converge.pekko.ReplicatedEntity;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The entity types that devices may have and write. Thread-safe. */
+public final class DeviceTypes {
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceTypes.class);
+
+  private final Map<String, HostedType<?, ?, ?>> types = new HashMap<>();
+  private final Map<String, Integer> versions = new ConcurrentHashMap<>();
+
+  public DeviceTypes(Collection<HostedType<?, ?, ?>> types) {
+    types.forEach(type -> this.types.put(type.type().name(), GuardedType.of(type)));
+  }
+
+  public @Nullable HostedType<?, ?, ?> find(String name) {
+    return types.get(name);
+  }
+
+  /** Returns the versions of those that a device knows or wants, as far as they are here. */
+  public Map<String, Frame.Versions> versions(Frame.Hello hello) {
+    Map<String, Frame.Versions> found = new HashMap<>();
+    Set<String> names = new TreeSet<>(hello.types().keySet());
+    hello.want().forEach(filter -> names.add(filter.type()));
+    for (String name : names) {
+      HostedType<?, ?, ?> type = find(name);
+      if (type != null) {
+        found.put(name, new Frame.Versions(1, version(type)));
+      }
+    }
+    return found;
+  }
+
+  /** Finds a type whose writes the device holds back, because this node could not read them. */
+  public Optional<Frame.Problem> newerOnDevice(Frame.Hello hello) {
+    return versions(hello).entrySet().stream()
+        .filter(type -> hello.types().getOrDefault(type.getKey(), 1) > type.getValue().present())
+        .findFirst()
+        .map(
+            type ->
+                Frame.Problem.of(
+                    Frame.Problem.SCHEMA,
+                    "the device has a newer version of '" + type.getKey() + "' than this node"));
+  }
+
+  /** Returns the shortest deduplication window of any type, in milliseconds. */
+  public long remember() {
+    return types.values().stream()
+        .map(type -> ask(type, ReplicatedEntity::rememberRequestsMillis))
+        .filter(Objects::nonNull)
+        .mapToLong(Long::longValue)
+        .min()
+        .orElse(0);
+  }
+
+  /** Returns the version that a type writes. */
+  public int version(HostedType<?, ?, ?> type) {
+    Integer version =
+        versions.computeIfAbsent(
+            type.type().name(), name -> ask(type, ReplicatedEntity::schemaVersion));
+    return version == null ? 1 : version;
+  }
+
+  /**
+   * Asks an entity of any id about its type. Returns null if the type's code fails, which must not
+   * keep devices from using the other types.
+   */
+  private static <T> @Nullable T ask(
+      HostedType<?, ?, ?> type, Function<ReplicatedEntity<?, ?, ?>, T> question) {
+    try {
+      return question.apply(type.type().factory().apply("any"));
+    } catch (Throwable e) {
+      String factory = "the factory of type '" + type.type().name() + "'";
+      LOG.warn("{}", UserCode.failure(factory, e).getMessage());
+      return null;
+    }
+  }
+}

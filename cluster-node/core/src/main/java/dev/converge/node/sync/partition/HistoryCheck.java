@@ -1,0 +1,153 @@
+package dev.converge.node.sync.partition;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.Stamp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The result of comparing what a device has seen with the history that the cluster has now.
+ *
+ * @param known the positions that are here, and belong to this history
+ * @param pending those that this node lacks, but another may have; each stamp is of one partition
+ * @param lost of each log that has lost something, the last position that is left
+ * @param isGivenUp whether the loss is due to a restore from a backup
+ */
+public record HistoryCheck(
+    VersionVector known, List<Stamp> pending, Map<ReplicaId, Long> lost, boolean isGivenUp) {
+  public static final HistoryCheck EMPTY =
+      new HistoryCheck(VersionVector.empty(), List.of(), Map.of(), false);
+
+  /**
+   * Checks stamps whose positions are all those of events. The positions in a closed partition stay
+   * pending, with the times that they have.
+   */
+  public static CompletionStage<HistoryCheck> ofEvents(NodeSide node, List<Stamp> stamps) {
+    Map<Integer, List<Stamp>> parts = new TreeMap<>();
+    for (Stamp stamp : stamps) {
+      Logs.byPartition(node.layout(), stamp.rows())
+          .forEach(
+              (number, rows) ->
+                  parts
+                      .computeIfAbsent(number, first -> new ArrayList<>())
+                      .add(new Stamp(rows, stamp.time())));
+    }
+    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    for (Map.Entry<Integer, List<Stamp>> part : parts.entrySet()) {
+      PartitionSide partition = node.find(part.getKey()).orElse(null);
+      CompletionStage<HistoryCheck> one =
+          partition == null
+              ? completedFuture(EMPTY.withPending(part.getValue()))
+              : ofEventsIn(partition, part.getValue());
+      all = all.thenCombine(one, HistoryCheck::and);
+    }
+    return all;
+  }
+
+  private static CompletionStage<HistoryCheck> ofEventsIn(
+      PartitionSide partition, List<Stamp> stamps) {
+    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    for (Stamp stamp : stamps) {
+      all = all.thenCombine(of(partition, stamp, true), HistoryCheck::and);
+    }
+    return all.thenApply(
+        check -> check.withPending(check.pending.stream().reduce(Stamp::merge).stream().toList()));
+  }
+
+  private HistoryCheck withPending(List<Stamp> stamps) {
+    return new HistoryCheck(known, stamps, lost, isGivenUp);
+  }
+
+  /** Checks the positions of a checkpoint, which may be those of other rows than events. */
+  public static CompletionStage<HistoryCheck> ofRows(PartitionSide partition, Stamp stamp) {
+    return of(partition, stamp, false);
+  }
+
+  private static CompletionStage<HistoryCheck> of(
+      PartitionSide partition, Stamp stamp, boolean areEvents) {
+    // In this order: what is final is among the rows that are held afterwards.
+    boolean isFinal = partition.finalTo() >= stamp.time();
+    VersionVector held = partition.held();
+    // A retired replica's last rows may be gone for good; devices cope with that without a reset.
+    VersionVector reachable = partition.reachable(stamp.rows());
+    CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
+    for (Map.Entry<ReplicaId, Long> entry : stamp.rows().entries().entrySet()) {
+      ReplicaId origin = entry.getKey();
+      long lsn = reachable.get(origin);
+      long here = Math.min(lsn, held.get(origin));
+      boolean isGone = here < lsn && (isFinal || partition.hasWholeLog(origin));
+      boolean isEvent = areEvents && here == entry.getValue();
+      VersionVector named = at(origin, entry.getValue());
+      if (partition.isGivenUp(named)) {
+        all = all.thenApply(before -> before.and(lost(origin, here, true)));
+        continue;
+      }
+      CompletionStage<LogMatch> matched =
+          here == 0
+              ? completedFuture(new LogMatch(0, false))
+              : partition.match(origin, here, stamp.time());
+      all =
+          all.thenCombine(
+              matched,
+              (before, match) -> {
+                if (isGone || match.isReused() || (isEvent && match.lastEvent() < here)) {
+                  return before.and(lost(origin, match.lastEvent(), false));
+                }
+                // A cut-off may be no event, so neither result names it.
+                return before.and(
+                    here == lsn
+                        ? known(at(origin, match.lastEvent()))
+                        : pending(new Stamp(named, stamp.time())));
+              });
+    }
+    return all;
+  }
+
+  private static VersionVector at(ReplicaId origin, long lsn) {
+    return VersionVector.empty().with(origin, lsn);
+  }
+
+  private static HistoryCheck lost(ReplicaId origin, long left, boolean isGivenUp) {
+    // A backup may end with another row than an event, which a history must not name.
+    VersionVector known = isGivenUp ? VersionVector.empty() : at(origin, left);
+    return new HistoryCheck(known, List.of(), Map.of(origin, left), isGivenUp);
+  }
+
+  private static HistoryCheck known(VersionVector events) {
+    return new HistoryCheck(events, List.of(), Map.of(), false);
+  }
+
+  private static HistoryCheck pending(Stamp stamp) {
+    return new HistoryCheck(VersionVector.empty(), List.of(stamp), Map.of(), false);
+  }
+
+  public HistoryCheck and(HistoryCheck other) {
+    Map<ReplicaId, Long> both = new TreeMap<>(lost);
+    other.lost.forEach((origin, lsn) -> both.merge(origin, lsn, Math::min));
+    return new HistoryCheck(
+        known.merge(other.known),
+        Stream.concat(pending.stream(), other.pending.stream()).toList(),
+        both,
+        isGivenUp || other.isGivenUp);
+  }
+
+  public boolean isLost() {
+    return !lost.isEmpty();
+  }
+
+  /** Returns positions without what is lost. */
+  public VersionVector cut(VersionVector rows) {
+    Map<ReplicaId, Long> left = new TreeMap<>(rows.entries());
+    left.replaceAll((origin, lsn) -> Math.min(lsn, lost.getOrDefault(origin, lsn)));
+    left.values().removeIf(lsn -> lsn == 0);
+    return VersionVector.of(left);
+  }
+}

@@ -1,0 +1,23 @@
+package dev.converge.node.sync.partition;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReadLevel;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** A partition that is open in this process, so that commands can run in it. */
+public interface HostedPartition extends PartitionSide {
+  <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id);
+
+  /** Returns whether the journal has events at these positions, and they all bear that author. */
+  CompletionStage<Boolean> isWrittenBy(VersionVector rows, String author);
+
+  @Override
+  default <S> CompletionStage<EntityAnswer<S>> read(
+      EntityType<?, ?, S> type, String id, ReadLevel level, Duration limit) {
+    return entity(type, id).get(level, limit);
+  }
+}

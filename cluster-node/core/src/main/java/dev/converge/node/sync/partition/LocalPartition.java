@@ -1,0 +1,280 @@
+package dev.converge.node.sync.partition;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.node.changes.IndexFollower;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.sync.registry.DeviceRecords;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Partition;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** What the gateway keeps for a partition of this node while that is open. Thread-safe. */
+public final class LocalPartition implements HostedPartition {
+  /** The most that is read from the journal for a worker that has followed the former host. */
+  private static final int MISSED_ROWS = 5_000;
+
+  private static final long MISSED_BYTES = 8 << 20;
+
+  private final long opening = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+  private final PartitionId id;
+  private final Entities entities;
+  private final Replicas replicas;
+  private final ReplicaLog log;
+  private final RecentChanges recent;
+  private final IndexFollower index;
+  private final DeviceRecords records;
+  private final Executor worker;
+  private final AtomicLong newestEvent = new AtomicLong();
+
+  /**
+   * The rows held at the last tick: listeners have long been told of them, unless they were
+   * imported.
+   */
+  private volatile VersionVector heldBefore;
+
+  /**
+   * Attaches to a partition.
+   *
+   * @param worker for queries of the journal
+   */
+  LocalPartition(Partition partition, RecentChanges recent, IndexFollower index, Executor worker) {
+    this.id = partition.id();
+    this.entities = partition.entities();
+    this.replicas = partition.replicas();
+    this.log = partition.database();
+    this.recent = recent;
+    this.index = index;
+    this.records = new DeviceRecords(partition, worker);
+    this.worker = worker;
+    this.heldBefore = recent.upTo();
+  }
+
+  /** Returns a positive number that differs each time that the partition opens. */
+  public long opening() {
+    return opening;
+  }
+
+  /** Returns a time, in milliseconds since 1970, that no event here is later than. */
+  public long now() {
+    return entities.clock().now().millis();
+  }
+
+  /** Works like {@link RecentChanges#after} for a few rows from before this opening. */
+  public CompletionStage<RecentChanges.Delta> changesInJournal(
+      VersionVector place, VersionVector upTo) {
+    return CompletableFuture.supplyAsync(
+        () -> new RecentChanges.Delta(upTo, newestBetween(place, upTo)), worker);
+  }
+
+  private @Nullable Map<String, VersionVector> newestBetween(VersionVector from, VersionVector to) {
+    if (Logs.rowsBetween(from, to) > MISSED_ROWS) {
+      return null;
+    }
+    Map<String, VersionVector> newest = new LinkedHashMap<>();
+    for (Map.Entry<ReplicaId, Long> end : to.entries().entrySet()) {
+      long last = from.get(end.getKey());
+      int missed = (int) (end.getValue() - last);
+      if (missed <= 0) {
+        continue;
+      }
+      List<LogRow> rows;
+      try {
+        rows = log.log(end.getKey(), last, missed, MISSED_BYTES);
+      } catch (JournalException e) {
+        return null; // a damaged row must not close the partition to devices
+      }
+      if (rows.size() < missed || rows.get(missed - 1).lsn() != end.getValue()) {
+        return null;
+      }
+      for (LogRow row : rows) {
+        if (row.entry() instanceof LogEntry.Event event) {
+          VersionVector place = VersionVector.empty().with(row.origin(), row.lsn());
+          newest.merge(event.key(), place, VersionVector::merge);
+        }
+      }
+    }
+    return newest;
+  }
+
+  DeviceRecords records() {
+    return records;
+  }
+
+  IndexFollower index() {
+    return index;
+  }
+
+  /** Follows the partition's commits from now on. Call it once. */
+  void track() {
+    log.addRowListener(recent);
+    if (!id.isWhole()) {
+      log.addRowListener(this::noteTimes);
+    }
+    recent.skipTo(log.held());
+    noteUnseenRows();
+  }
+
+  /** Accounts for rows of which no listener was told; returns whether there were any. */
+  boolean catchUp() {
+    boolean isBehind = !recent.upTo().covers(heldBefore);
+    if (isBehind) {
+      noteUnseenRows();
+      recent.skipTo(heldBefore);
+    }
+    heldBefore = log.held();
+    return isBehind;
+  }
+
+  private void noteUnseenRows() {
+    records.reload();
+    newestEvent.accumulateAndGet(entities.clock().now().millis(), Math::max);
+  }
+
+  private void noteTimes(List<LogRow> rows) {
+    for (LogRow row : rows) {
+      if (row.entry() instanceof LogEntry.Event event) {
+        newestEvent.accumulateAndGet(timeOf(event), Math::max);
+      }
+    }
+  }
+
+  private static long timeOf(LogEntry.Event event) {
+    try {
+      return EventRecordCodec.timeOf(event.encoded()).millis();
+    } catch (WireException e) {
+      return 0; // no device gets a state with this event
+    }
+  }
+
+  @Override
+  public PartitionId id() {
+    return id;
+  }
+
+  @Override
+  public void requireConfirmed() {
+    LocalRef.requireConfirmed(log);
+  }
+
+  @Override
+  public RecentChanges recent() {
+    return recent;
+  }
+
+  @Override
+  public long newestEvent() {
+    return newestEvent.get();
+  }
+
+  @Override
+  public long finalTo() {
+    // Of the last millisecond there may be more.
+    return Math.max(0, entities.finalTime().millis() - 1);
+  }
+
+  @Override
+  public void requestFinality() {
+    replicas.requestFinality();
+  }
+
+  @Override
+  public boolean isGivenUp(VersionVector rows) {
+    return replicas.isGivenUp(rows);
+  }
+
+  @Override
+  public boolean isRolledBack() {
+    return replicas.isRolledBack();
+  }
+
+  @Override
+  public VersionVector held() {
+    return log.held();
+  }
+
+  @Override
+  public VersionVector reachable(VersionVector rows) {
+    return replicas.reachable(rows);
+  }
+
+  @Override
+  public boolean hasWholeLog(ReplicaId origin) {
+    ReplicaSet set = replicas.set();
+    // A node that refuses writes may still be fetching its own rows, and a process that has
+    // taken over the journal continues its log.
+    return set != null
+        && log.isConfirmed()
+        && replicas.refusesWrites() == null
+        && (origin.equals(log.self()) || set.members().size() == 1);
+  }
+
+  @Override
+  public CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time) {
+    return CompletableFuture.supplyAsync(() -> LogMatch.in(log, origin, lsn, time), worker);
+  }
+
+  @Override
+  public CompletionStage<Void> safe(SessionToken rows, Duration limit) {
+    return replicas.heldBy(0, rows.positions(), limit);
+  }
+
+  @Override
+  public CompletionStage<List<String>> ids(
+      EntityType<?, ?, ?> type, String prefix, String after, int limit) {
+    return CompletableFuture.supplyAsync(
+        () -> entities.idsWithErased(type, prefix, after, limit), worker);
+  }
+
+  @Override
+  public CompletionStage<Optional<Listing>> changed(
+      VersionVector place, Wanted want, String after, int limit) {
+    return index.since(place, want, after, limit);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isWrittenBy(VersionVector rows, String author) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            !rows.isEmpty()
+                && rows.lastDots().stream()
+                    .map(last -> log.row(last.replica(), last.sequence()))
+                    .allMatch(
+                        row ->
+                            row.isPresent()
+                                && row.get().entry() instanceof LogEntry.Event event
+                                && author.equals(event.record().fields().author())),
+        worker);
+  }
+
+  @Override
+  public <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String entity) {
+    return entities.get(type, entity);
+  }
+}

@@ -1,0 +1,46 @@
+package dev.converge.node.sync.partition;
+
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+
+/**
+ * The rule for when a gateway may refuse a write. Another gateway may already have accepted it and
+ * lost the answer; the write then stands regardless. An attempt can have no effect once its
+ * deadline has passed and all events up to that time are here, so a refusal after that is final.
+ */
+final class Refusals {
+  /** The delay before a device asks again; the wait is short while all nodes are linked. */
+  private static final long SOON = 500;
+
+  private Refusals() {}
+
+  /** Returns whether all that others can have made of the write is here. */
+  static boolean mayRefuse(WriteItem item, long finalTo) {
+    return item.tried() <= finalTo;
+  }
+
+  /** Works like {@link #of}, and requests the finality that a waiting write needs. */
+  static Verdict at(NodeSide node, WriteItem item, String rule, String why, long finalTo) {
+    // A time in the future cannot be promised yet; the device asks again.
+    if (!mayRefuse(item, finalTo) && item.tried() <= node.now()) {
+      node.findFor(item.id()).ifPresent(PartitionSide::requestFinality);
+    }
+    return of(item, rule, why, finalTo);
+  }
+
+  /**
+   * Returns the verdict on a write that this node would refuse.
+   *
+   * @param finalTo up to what time all events were here <em>before</em> the write was looked at
+   */
+  static Verdict of(WriteItem item, String rule, String why, long finalTo) {
+    return mayRefuse(item, finalTo)
+        ? Verdict.refused(item.name(), rule, why)
+        : Verdict.waits(
+            item.name(),
+            "this node would reject the write ("
+                + why
+                + "), but another gateway may have accepted it; waiting for all other nodes",
+            SOON);
+  }
+}

@@ -1,0 +1,136 @@
+package dev.converge.node.sync.region;
+
+import static dev.converge.node.changes.remote.SyncWire.TEXT;
+import static dev.converge.node.changes.remote.SyncWire.TEXT_SET;
+import static dev.converge.node.changes.remote.SyncWire.VARINT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.converge.crdt.binary.BinaryReader;
+import dev.converge.crdt.binary.BinaryWriter;
+import dev.converge.edge.protocol.FrameCodec;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.Verdict.Violation;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.edge.protocol.WriteItem.Corrected;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.security.access.User;
+import dev.converge.node.sync.partition.Commands.Refusal;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.EntityCommands;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.threads.Failures;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a device's write, on its way from the worker that has the session to the host of
+ * its entity. Role, scopes, quotas and size have been checked; rules and schemas apply at the host.
+ * Its components, and those of the records in it, define a message format.
+ *
+ * @param user with all groups; null for a caller who is not subject to access rules
+ * @param refusal set if the write is only to be looked up; see {@code Commands.refuse}
+ */
+record ForwardedWrite(
+    WriteItem item, RunOptions options, @Nullable User user, @Nullable Refusal refusal) {
+  /** Leaves out the item's context and checksum, which are part of the options by now. */
+  private static final Wire<WriteItem> ITEM =
+      Wire.of(
+          WriteItem.class,
+          Wire.of(WriteName.class, VARINT.at("number")).at("name"),
+          TEXT.at("type"),
+          TEXT.at("id"),
+          Wire.BYTES.<JsonNode>as(FrameCodec::json, FrameCodec::bytes).at("command"),
+          Wire.constant("").at("seen"),
+          Wire.constant(List.of()).at("own"),
+          FIXED64.at("at"),
+          Wire.STRING.<Corrected>as(Corrected::valueOf, Corrected::name).at("how"),
+          FIXED64.at("tried"),
+          Wire.constant("").at("sum"));
+
+  static final Wire<ForwardedWrite> WIRE =
+      Wire.of(
+              ForwardedWrite.class,
+              ITEM.at("item"),
+              Wire.of(User.class, TEXT.at("id"), TEXT_SET.at("groups")).nullableAt("user"),
+              Wire.of(Refusal.class, TEXT.at("rule"), TEXT.at("why")).nullableAt("refusal"))
+          .as(write -> write, ForwardedWrite::withoutRefusedCommand);
+
+  private static final Wire<List<Violation>> VIOLATIONS =
+      Wire.of(Violation.class, TEXT.at("path"), TEXT.at("message")).list();
+
+  /** Runs the attempt at the host. Never fails. */
+  CompletableFuture<Optional<Verdict>> run(DeviceTypes types, EntityCommands commands) {
+    return CompletableFuture.allOf()
+        .thenCompose(now -> attempt(types, commands))
+        .exceptionally(this::undecided);
+  }
+
+  private CompletionStage<Optional<Verdict>> attempt(DeviceTypes types, EntityCommands commands) {
+    HostedType<?, ?, ?> type = types.find(item.type());
+    if (refusal != null) {
+      return commands.refuse(type, item, options, refusal);
+    }
+    if (type == null || item.schema() > types.version(type)) {
+      throw new EntityUnavailableException(
+          "the partition's host lacks this version of '" + item.type() + "'; upgrade all workers",
+          null);
+    }
+    return commands.parse(type, item, user).run(options);
+  }
+
+  /** Returns the verdict for an attempt whose outcome is unknown. */
+  Optional<Verdict> undecided(Throwable error) {
+    String why = String.valueOf(Failures.cause(error).getMessage());
+    return Optional.of(EntityCommands.undecided(item, why));
+  }
+
+  private ForwardedWrite withoutRefusedCommand() {
+    return refusal == null
+        ? this
+        : new ForwardedWrite(item.withCommand(NullNode.instance), options, user, refusal);
+  }
+
+  /** Returns the format of the results of these attempts, which omits their count and names. */
+  static Wire<List<Optional<Verdict>>> verdicts(List<ForwardedWrite> writes) {
+    return new Wire<>(
+        (out, results) -> results.forEach(result -> writeVerdict(out, result)),
+        in -> writes.stream().map(write -> write.readVerdict(in)).toList());
+  }
+
+  private static void writeVerdict(BinaryWriter out, Optional<Verdict> result) {
+    out.writeBoolean(result.isPresent());
+    result.ifPresent(
+        verdict -> {
+          out.writeString(verdict.is().name());
+          TEXT.writeNullable(out, verdict.place());
+          TEXT.writeNullable(out, verdict.rule());
+          TEXT.writeNullable(out, verdict.why());
+          TEXT.writeNullable(out, verdict.conflict());
+          VIOLATIONS.write(out.writeVarint(verdict.after()), verdict.errors());
+        });
+  }
+
+  private Optional<Verdict> readVerdict(BinaryReader in) {
+    if (!in.readBoolean()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Verdict(
+            item.name(),
+            Verdict.Is.valueOf(in.readString()),
+            TEXT.readNullable(in),
+            TEXT.readNullable(in),
+            TEXT.readNullable(in),
+            TEXT.readNullable(in),
+            in.readVarint(),
+            VIOLATIONS.read(in)));
+  }
+}

@@ -1,0 +1,224 @@
+package dev.converge.node.sync.region;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.remote.SharedRound;
+import dev.converge.node.changes.remote.SyncServices;
+import dev.converge.node.sync.partition.PartitionEvents;
+import dev.converge.node.sync.region.PartitionServices.Header;
+import dev.converge.node.sync.registry.DeviceEntity;
+import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.remote.Subscription;
+import dev.converge.pekko.threads.Scheduler;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows one partition for all sessions of a worker, and keeps its {@link RemotePartition}. The
+ * long poll only says that something has changed; the status is fetched by one call at a time, so
+ * it is applied in order. Thread-safe; nothing blocks.
+ */
+final class PartitionMirror implements AutoCloseable {
+  /** Devices choose the logs that they name, so only the latest are asked about. */
+  private static final int MOST_ORIGINS = 200;
+
+  private static final String DEVICES = Keys.key(DeviceEntity.TYPE.name(), "");
+
+  private final PartitionId id;
+  private final Region region;
+  private final AnswerWires answers;
+  private final NodeClock clock;
+  private final Function<VersionVector, RecentChanges> newRecent;
+  private final Executor executor;
+  private final PartitionEvents events;
+  private final SharedRound<RemotePartition> round;
+  private final Subscription subscription;
+  private final AtomicBoolean wantsFinality = new AtomicBoolean();
+
+  /** Guarded by itself. */
+  private final Set<ReplicaId> origins = new LinkedHashSet<>();
+
+  private volatile @Nullable RemotePartition current;
+
+  /** Whether the last call has failed. Requests do not wait then; the next poll retries. */
+  private volatile boolean isDown;
+
+  /**
+   * Creates a mirror that does nothing until it is started.
+   *
+   * @param clock is kept ahead of the host's
+   * @param newRecent creates the changes that follow a position
+   */
+  PartitionMirror(
+      PartitionId id,
+      Region region,
+      AnswerWires answers,
+      NodeClock clock,
+      Function<VersionVector, RecentChanges> newRecent,
+      Executor executor,
+      PartitionEvents events) {
+    this.id = id;
+    this.region = region;
+    this.answers = answers;
+    this.clock = clock;
+    this.newRecent = newRecent;
+    this.executor = executor;
+    this.events = events;
+    this.round = new SharedRound<>(this::fetch, executor);
+    this.subscription = new Subscription(this::poll, SyncServices.POLLING, Scheduler.on(executor));
+  }
+
+  /** Begins to follow; completes when the first call has ended. */
+  CompletionStage<Boolean> start() {
+    return refresh().whenComplete((done, error) -> subscription.start());
+  }
+
+  private CompletionStage<?> poll() {
+    RemotePartition partition = current;
+    if (partition == null) {
+      return round.next();
+    }
+    CompletionStage<?> changed = partition.nextChange();
+    // Only the status decides whether the partition is down; a failed poll delays the next one.
+    return changed
+        .handle((done, error) -> true)
+        .thenCompose(ended -> round.next())
+        .thenCompose(fetched -> changed.thenApply(done -> true));
+  }
+
+  /** Returns the partition, unless it is unreachable. */
+  Optional<RemotePartition> current() {
+    return Optional.ofNullable(current);
+  }
+
+  boolean isCurrent(RemotePartition partition) {
+    return current == partition;
+  }
+
+  /** Completes once the partition shows all that its host had at the call, or is closed. */
+  CompletionStage<Boolean> refresh() {
+    return isDown
+        ? CompletableFuture.completedFuture(false)
+        : round.next().handle((partition, error) -> error == null);
+  }
+
+  /** Makes the following statuses describe these logs, even if the partition lacks them. */
+  void askAbout(VersionVector rows) {
+    synchronized (origins) {
+      for (ReplicaId origin : rows.entries().keySet()) {
+        origins.remove(origin);
+        origins.add(origin);
+        if (origins.size() > MOST_ORIGINS) {
+          origins.remove(origins.iterator().next());
+        }
+      }
+    }
+  }
+
+  void requestFinality() {
+    if (!wantsFinality.getAndSet(true)) {
+      var unused = refresh();
+    }
+  }
+
+  void observe(Header header) {
+    clock.observe(new HybridTimestamp(header.held().time(), 0));
+  }
+
+  private CompletionStage<RemotePartition> fetch() {
+    List<ReplicaId> named;
+    synchronized (origins) {
+      named = List.copyOf(origins);
+    }
+    RemotePartition before = current;
+    boolean finality = wantsFinality.getAndSet(false);
+    VersionVector none = VersionVector.empty();
+    PartitionStatus.Request request =
+        before == null
+            ? new PartitionStatus.Request(0, new Stamp(none, 0), none, named, finality)
+            : before.request(named, finality);
+    long askedAt = System.nanoTime();
+    return PartitionServices.STATUS
+        .call(region, id.number(), request)
+        .thenApply(reply -> apply(reply.header(), reply.body(), askedAt))
+        .whenComplete(
+            (partition, error) -> {
+              if (error != null) {
+                lost();
+              }
+            });
+  }
+
+  private RemotePartition apply(Header header, PartitionStatus status, long askedAt) {
+    observe(header);
+    RemotePartition before = current;
+    if (before != null && before.update(header, status, askedAt)) {
+      review(status.changes().newest());
+      return before;
+    }
+    RecentChanges recent = newRecent.apply(status.changes().upTo());
+    RemotePartition next =
+        new RemotePartition(id, this, region, answers, recent, header, status, askedAt);
+    boolean isReopened = before != null || isDown;
+    if (isReopened) {
+      current = null;
+      events.opening(id.number());
+    }
+    current = next;
+    isDown = false;
+    if (isReopened) {
+      reviewAll();
+    }
+    return next;
+  }
+
+  private void lost() {
+    boolean wasOpen = current != null;
+    isDown = true;
+    current = null;
+    if (wasOpen) {
+      reviewAll();
+    }
+  }
+
+  /** Has the sessions checked whose entries have changed; null stands for unknown changes. */
+  private void review(@Nullable Map<String, VersionVector> changed) {
+    if (changed == null) {
+      reviewAll();
+      return;
+    }
+    Set<String> devices =
+        changed.keySet().stream()
+            .filter(key -> key.startsWith(DEVICES))
+            .map(Keys::idOf)
+            .collect(Collectors.toSet());
+    if (!devices.isEmpty()) {
+      executor.execute(() -> events.review(devices::contains));
+    }
+  }
+
+  private void reviewAll() {
+    executor.execute(() -> events.reviewPartition(id.number()));
+  }
+
+  @Override
+  public void close() {
+    subscription.close();
+  }
+}

@@ -1,0 +1,286 @@
+package dev.converge.node.sync.region;
+
+import static dev.converge.node.changes.remote.SyncWire.LISTING;
+import static dev.converge.node.changes.remote.SyncWire.STAMP;
+import static dev.converge.node.changes.remote.SyncWire.TEXT;
+import static dev.converge.node.changes.remote.SyncWire.TEXTS;
+import static dev.converge.node.changes.remote.SyncWire.VARINT;
+import static dev.converge.node.changes.remote.SyncWire.WANTED;
+import static dev.converge.pekko.remote.Wire.COUNT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.remote.SyncServices;
+import dev.converge.node.entity.HostedType;
+import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.EntityCommands;
+import dev.converge.node.sync.partition.HistoryCheck;
+import dev.converge.node.sync.partition.LocalNode;
+import dev.converge.node.sync.partition.LocalPartition;
+import dev.converge.node.sync.partition.LogMatch;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Empty;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
+import dev.converge.pekko.remote.WireFailures;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/** The host's side of a {@link RemotePartition}. Thread-safe; nothing blocks. */
+public final class PartitionServices {
+  /**
+   * The beginning of every response.
+   *
+   * @param opening differs each time that the partition opens
+   * @param held covers every position in the response, and has a time that none is later than
+   */
+  record Header(long opening, Stamp held) {}
+
+  record Reply<R>(Header header, R body) {}
+
+  record NextChange(long opening, VersionVector place) {}
+
+  record Match(ReplicaId origin, long lsn, long time) {}
+
+  record Ids(String type, String prefix, String after, int limit) {}
+
+  record Changed(VersionVector place, Wanted want, String after, int limit) {}
+
+  record Safe(SessionToken rows, Duration limit) {}
+
+  record Read(String type, String id, ReadLevel level, Duration limit) {}
+
+  sealed interface ReadResult {}
+
+  /** An entity, in the format that {@link AnswerWires} has for its type. */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Found(byte[] answer) implements ReadResult {}
+
+  /** An erasure is a result, because its notice needs the positions in the header. */
+  record Erased(RuntimeException notice) implements ReadResult {}
+
+  private static final Wire<Duration> MILLIS = VARINT.as(Duration::ofMillis, Duration::toMillis);
+  private static final Wire<RuntimeException> NOTICE =
+      new Wire<>(WireFailures::write, WireFailures::read);
+  private static final Wire<Header> HEADER =
+      Wire.of(Header.class, FIXED64.at("opening"), STAMP.at("held"));
+  private static final Wire<ReadResult> READ_RESULT =
+      Wire.<ReadResult>oneOf(
+          List.of(
+              Wire.of(Erased.class, NOTICE.at("notice")).tagged(0, Erased.class),
+              Wire.of(Found.class, Wire.REST.at("answer")).tagged(1, Found.class)));
+
+  static final Service<PartitionStatus.Request, Reply<PartitionStatus>> STATUS =
+      SyncServices.query(
+          "sync-status/1", PartitionStatus.Request.WIRE, reply(PartitionStatus.WIRE));
+
+  static final Service<NextChange, Reply<Empty>> NEXT_CHANGE =
+      SyncServices.poll(
+          "sync-next-change/1",
+          Wire.of(NextChange.class, FIXED64.at("opening")),
+          reply(Wire.EMPTY));
+
+  /** The components of {@link LogMatch} define the format of the response. */
+  static final Service<Match, Reply<LogMatch>> MATCH =
+      SyncServices.query(
+          "sync-match/1",
+          Wire.of(Match.class, VARINT.at("lsn"), FIXED64.at("time")),
+          reply(Wire.of(LogMatch.class, VARINT.at("lastEvent"))));
+
+  static final Service<Ids, Reply<List<String>>> IDS =
+      SyncServices.query(
+          "sync-ids/1",
+          Wire.of(
+              Ids.class, TEXT.at("type"), TEXT.at("prefix"), TEXT.at("after"), COUNT.at("limit")),
+          reply(TEXTS));
+
+  static final Service<Changed, Reply<Optional<Listing>>> CHANGED =
+      SyncServices.query(
+          "sync-changed/1",
+          Wire.of(Changed.class, WANTED.at("want"), TEXT.at("after"), COUNT.at("limit")),
+          reply(LISTING.optional()));
+
+  static final Service<Read, Reply<ReadResult>> READ =
+      SyncServices.query(
+              "sync-read/1",
+              Wire.of(Read.class, TEXT.at("type"), TEXT.at("id"), MILLIS.at("limit")),
+              reply(READ_RESULT))
+          .withTimeout(Region.DEFAULT_TIMEOUT.plusSeconds(2));
+
+  static final Service<Safe, Reply<Empty>> SAFE =
+      SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
+          .withTimeout(PartitionSide.SAFE_LIMIT.plusSeconds(5));
+
+  /** A late copy of a refused write could take effect, so the device alone repeats writes. */
+  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE =
+      new Service<>(
+          "sync-write/1",
+          Delivery.ONCE,
+          Region.DEFAULT_TIMEOUT.plusSeconds(2),
+          ForwardedWrite.WIRE.list(),
+          writes -> reply(ForwardedWrite.verdicts(writes)),
+          SyncServices.ERRORS);
+
+  /** A worker that has missed more changed entities than this finds them in the scope index. */
+  private static final int MOST_CHANGES = 20_000;
+
+  private final Region region;
+  private final LocalNode node;
+  private final DeviceTypes types;
+  private final AnswerWires answers = new AnswerWires();
+
+  public PartitionServices(Region region, LocalNode node, DeviceTypes types) {
+    this.region = region;
+    this.node = node;
+    this.types = types;
+  }
+
+  private static <R> Wire<Reply<R>> reply(Wire<R> body) {
+    return new Wire<>(
+        (out, it) -> body.write(HEADER.write(out, it.header()), it.body()),
+        in -> new Reply<>(HEADER.read(in), body.read(in)));
+  }
+
+  /** Registers the services. */
+  public void start(EntityCommands commands) {
+    serve(STATUS, this::status);
+    serve(NEXT_CHANGE, this::nextChange);
+    serve(MATCH, (local, it) -> local.match(it.origin(), it.lsn(), it.time()));
+    serve(IDS, (local, it) -> local.ids(typeOf(it.type()), it.prefix(), it.after(), it.limit()));
+    serve(CHANGED, (local, it) -> local.changed(it.place(), it.want(), it.after(), it.limit()));
+    serve(READ, (local, it) -> read(local, typeOf(it.type()), it));
+    serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(done -> Empty.VALUE));
+    serve(WRITE, (local, writes) -> write(commands, writes));
+  }
+
+  private <Q, R> void serve(
+      Service<Q, Reply<R>> service, BiFunction<LocalPartition, Q, CompletionStage<R>> handler) {
+    service.serve(
+        region,
+        (call, request) ->
+            node.in(
+                call.partition(),
+                local ->
+                    Failures.attempt(() -> handler.apply(local, request))
+                        .thenApply(body -> withHeader(local, body))));
+  }
+
+  private static <R> Reply<R> withHeader(LocalPartition local, R body) {
+    return new Reply<>(new Header(local.opening(), new Stamp(local.held(), local.now())), body);
+  }
+
+  private CompletionStage<PartitionStatus> status(
+      LocalPartition local, PartitionStatus.Request request) {
+    node.track();
+    local.requireConfirmed();
+    if (request.wantsFinality()) {
+      local.requestFinality();
+    }
+    // In this order: the changes include what is final, and the header what a whole log has.
+    long finalTo = local.finalTo();
+    Map<ReplicaId, PartitionStatus.LogEnd> ends = new HashMap<>();
+    Stream.concat(local.held().entries().keySet().stream(), request.origins().stream())
+        .forEach(origin -> ends.put(origin, PartitionStatus.LogEnd.of(local, origin)));
+    return isContinuous(local, request)
+        .thenCompose(
+            isContinuous ->
+                changes(local, request, isContinuous)
+                    .thenApply(
+                        changes ->
+                            new PartitionStatus(
+                                isContinuous,
+                                finalTo,
+                                local.newestEvent(),
+                                local.isRolledBack(),
+                                ends,
+                                changes)));
+  }
+
+  /** A move loses nothing, but the database may have been put back while no host had it. */
+  private static CompletionStage<Boolean> isContinuous(
+      LocalPartition local, PartitionStatus.Request request) {
+    if (request.opening() == 0 || request.opening() == local.opening()) {
+      return CompletableFuture.completedFuture(request.opening() != 0);
+    }
+    return HistoryCheck.ofRows(local, request.seen())
+        .thenApply(check -> !check.isLost() && check.pending().isEmpty());
+  }
+
+  private static CompletionStage<RecentChanges.Delta> changes(
+      LocalPartition local, PartitionStatus.Request request, boolean isContinuous) {
+    if (!isContinuous) {
+      return CompletableFuture.completedFuture(
+          new RecentChanges.Delta(local.recent().upTo(), null));
+    }
+    RecentChanges.Delta recent = local.recent().after(request.place(), MOST_CHANGES);
+    return recent.newest() != null || request.opening() == local.opening()
+        ? CompletableFuture.completedFuture(recent)
+        : local.changesInJournal(request.place(), recent.upTo());
+  }
+
+  private CompletionStage<Empty> nextChange(LocalPartition local, NextChange known) {
+    boolean isSameOpening = known.opening() == local.opening();
+    CompletableFuture<Void> changed =
+        isSameOpening ? local.recent().nextRow(known.place()) : CompletableFuture.allOf();
+    return changed
+        .completeOnTimeout(null, SyncServices.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApplyAsync(done -> Empty.VALUE, node.executor());
+  }
+
+  private <S> CompletionStage<ReadResult> read(
+      LocalPartition local, EntityType<?, ?, S> type, Read read) {
+    return local
+        .read(type, read.id(), read.level(), read.limit())
+        .<ReadResult>thenApply(answer -> new Found(answers.of(type).encode(answer)))
+        .exceptionally(
+            error -> {
+              if (Failures.cause(error) instanceof EntityErasedException erased) {
+                return new Erased(erased);
+              }
+              throw new CompletionException(Failures.cause(error));
+            });
+  }
+
+  /** Never fails, as that could be taken to mean that nothing was written. */
+  private CompletionStage<List<Optional<Verdict>>> write(
+      EntityCommands commands, List<ForwardedWrite> writes) {
+    List<CompletableFuture<Optional<Verdict>>> verdicts = new ArrayList<>();
+    writes.forEach(write -> verdicts.add(write.run(types, commands)));
+    return CompletableFuture.allOf(verdicts.toArray(CompletableFuture[]::new))
+        .thenApply(done -> verdicts.stream().map(CompletableFuture::join).toList());
+  }
+
+  private EntityType<?, ?, ?> typeOf(String name) {
+    HostedType<?, ?, ?> type = types.find(name);
+    if (type == null) {
+      throw new EntityUnavailableException(
+          "entity type '" + name + "' is unknown to the partition's host; upgrade all workers",
+          null);
+    }
+    return type.type();
+  }
+}

@@ -1,0 +1,93 @@
+package dev.converge.node.sync.region;
+
+import static dev.converge.node.changes.remote.SyncWire.STAMP;
+import static dev.converge.node.changes.remote.SyncWire.TEXT;
+import static dev.converge.node.changes.remote.SyncWire.VARINT;
+import static dev.converge.pekko.remote.Wire.FIXED64;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.pekko.remote.Wire;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a host tells a worker that follows its partition. Its components, and those of the records
+ * in it, define a message format.
+ *
+ * @param isContinuous whether the partition has all that the worker has seen of it, unchanged
+ * @param ends of each log that the partition has or that the worker has named
+ * @param changes those behind the worker's position
+ */
+record PartitionStatus(
+    boolean isContinuous,
+    long finalTo,
+    long newestEvent,
+    boolean isRolledBack,
+    Map<ReplicaId, LogEnd> ends,
+    RecentChanges.Delta changes) {
+  static final Wire<PartitionStatus> WIRE =
+      Wire.of(
+          PartitionStatus.class,
+          FIXED64.at("finalTo"),
+          FIXED64.at("newestEvent"),
+          Wire.REPLICA
+              .mapTo(Wire.of(LogEnd.class, VARINT.at("cutOff"), VARINT.at("givenUpAfter")))
+              .at("ends"),
+          Wire.of(RecentChanges.Delta.class, TEXT.mapTo(Wire.VECTOR).nullableAt("newest"))
+              .at("changes"));
+
+  /**
+   * What the replica set says about one log.
+   *
+   * @param cutOff see {@link PartitionSide#reachable}
+   * @param givenUpAfter see {@link PartitionSide#isGivenUp}
+   * @param isWhole see {@link PartitionSide#hasWholeLog}
+   */
+  record LogEnd(long cutOff, long givenUpAfter, boolean isWhole) {
+    /** Proves nothing about a log. */
+    static final LogEnd UNKNOWN = new LogEnd(Long.MAX_VALUE, Long.MAX_VALUE, false);
+
+    static LogEnd of(PartitionSide partition, ReplicaId origin) {
+      VersionVector endless = VersionVector.empty().with(origin, Long.MAX_VALUE);
+      long cutOff = partition.reachable(endless).get(origin);
+      // A restore gives up either a whole log, or what follows its cut-off.
+      long givenUpAfter =
+          partition.isGivenUp(VersionVector.empty().with(origin, 1))
+              ? 0
+              : partition.isGivenUp(endless) ? cutOff : Long.MAX_VALUE;
+      return new LogEnd(cutOff, givenUpAfter, partition.hasWholeLog(origin));
+    }
+  }
+
+  /**
+   * A worker's request for the status.
+   *
+   * @param opening the one that the worker follows; 0 for none
+   * @param seen the rows that the worker has seen of it, with the host's time
+   * @param place up to where the worker knows the changes
+   * @param origins logs that devices have named
+   */
+  record Request(
+      long opening,
+      Stamp seen,
+      VersionVector place,
+      List<ReplicaId> origins,
+      boolean wantsFinality) {
+    static final Wire<Request> WIRE =
+        Wire.of(Request.class, FIXED64.at("opening"), STAMP.at("seen"));
+  }
+
+  LogEnd endOf(ReplicaId origin) {
+    return ends.getOrDefault(origin, LogEnd.UNKNOWN);
+  }
+
+  /** Returns a copy that does not hold on to the changed keys. */
+  PartitionStatus withoutChanges() {
+    RecentChanges.Delta none = new RecentChanges.Delta(changes.upTo(), null);
+    return new PartitionStatus(isContinuous, finalTo, newestEvent, isRolledBack, ends, none);
+  }
+}

@@ -1,0 +1,55 @@
+package dev.converge.node.sync.region;
+
+import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Requests to other regions. They travel through the host of the first partition, because a worker
+ * without partitions has no link. Thread-safe.
+ */
+public final class RegionQuestions implements PeerQuestions {
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Ask(String peer, String topic, byte[] question) {}
+
+  private static final Service<Ask, byte[]> ASK =
+      Service.of("gateway-ask-region/1", Delivery.POLL, Wire.of(Ask.class), Wire.REST);
+
+  private final Region region;
+  private final Set<String> others;
+  private final PeerQuestions links;
+
+  /**
+   * Creates the requests.
+   *
+   * @param others the names of the other regions, reachable or not
+   * @param links those of the partitions on this worker
+   */
+  public RegionQuestions(Region region, Set<String> others, PeerQuestions links) {
+    this.region = region;
+    this.others = others;
+    this.links = links;
+    ASK.serve(
+        region, (call, it) -> links.ask(it.peer(), it.topic(), it.question(), call.timeout()));
+  }
+
+  @Override
+  public Set<String> peers() {
+    return others;
+  }
+
+  @Override
+  public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
+    return ASK.withTimeout(limit).call(region, 0, new Ask(peer, topic, question));
+  }
+
+  @Override
+  public void answer(String topic, Answerer answerer) {
+    links.answer(topic, answerer);
+  }
+}

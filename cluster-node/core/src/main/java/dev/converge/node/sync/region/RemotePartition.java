@@ -1,0 +1,246 @@
+package dev.converge.node.sync.region;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.RecentChanges;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.remote.SyncServices;
+import dev.converge.node.sync.partition.LogMatch;
+import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.region.PartitionServices.Changed;
+import dev.converge.node.sync.region.PartitionServices.Erased;
+import dev.converge.node.sync.region.PartitionServices.Found;
+import dev.converge.node.sync.region.PartitionServices.Header;
+import dev.converge.node.sync.region.PartitionServices.Ids;
+import dev.converge.node.sync.region.PartitionServices.Match;
+import dev.converge.node.sync.region.PartitionServices.NextChange;
+import dev.converge.node.sync.region.PartitionServices.Read;
+import dev.converge.node.sync.region.PartitionServices.Reply;
+import dev.converge.node.sync.region.PartitionServices.Safe;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.remote.Service;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A partition at whichever worker hosts it. Queries are calls; everything else is answered from the
+ * last {@link PartitionStatus}. An instance outlasts moves, and ends if the partition becomes
+ * unreachable or has lost history. Thread-safe; nothing blocks.
+ */
+final class RemotePartition implements PartitionSide {
+  /** Several polls; an older status means that this worker was paused or is cut off. */
+  private static final long CONFIRMED_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private final PartitionId id;
+  private final PartitionMirror mirror;
+  private final Region region;
+  private final AnswerWires answers;
+  private final RecentChanges recent;
+  private volatile PartitionStatus status;
+  private volatile long confirmedAt;
+
+  // Guarded by this.
+  private long opening;
+
+  /** All that responses have named, so that no device has more from this worker. */
+  private Stamp seen;
+
+  /**
+   * Creates the view from a first status.
+   *
+   * @param askedAt {@link System#nanoTime} before the status was requested
+   */
+  RemotePartition(
+      PartitionId id,
+      PartitionMirror mirror,
+      Region region,
+      AnswerWires answers,
+      RecentChanges recent,
+      Header header,
+      PartitionStatus status,
+      long askedAt) {
+    this.id = id;
+    this.mirror = mirror;
+    this.region = region;
+    this.answers = answers;
+    this.recent = recent;
+    this.opening = header.opening();
+    this.seen = header.held();
+    this.status = status.withoutChanges();
+    this.confirmedAt = askedAt;
+  }
+
+  synchronized PartitionStatus.Request request(List<ReplicaId> origins, boolean wantsFinality) {
+    return new PartitionStatus.Request(opening, seen, recent.upTo(), origins, wantsFinality);
+  }
+
+  /** Applies the next status; returns false if it is of another history. */
+  boolean update(Header header, PartitionStatus next, long askedAt) {
+    synchronized (this) {
+      // The former host may have responded to another call since the request was made.
+      if (!next.isContinuous()
+          || (header.opening() != opening && !header.held().rows().covers(seen.rows()))) {
+        return false;
+      }
+      opening = header.opening();
+      seen = seen.merge(header.held());
+    }
+    recent.apply(next.changes());
+    status = next.withoutChanges();
+    confirmedAt = askedAt;
+    return true;
+  }
+
+  /** Completes when the host has rows that {@link #recent} lacks, or after a few seconds. */
+  CompletionStage<?> nextChange() {
+    PartitionStatus.Request known = request(List.of(), false);
+    return PartitionServices.NEXT_CHANGE.call(
+        region, id.number(), new NextChange(known.opening(), known.place()));
+  }
+
+  /** Returns a response behind its header. One of a new host waits until its history is checked. */
+  private <Q, R> CompletionStage<R> call(Service<Q, Reply<R>> service, Q request) {
+    return service.call(region, id.number(), request).thenCompose(this::checked);
+  }
+
+  private <R> CompletionStage<R> checked(Reply<R> reply) {
+    Header header = reply.header();
+    mirror.observe(header);
+    if (accept(header)) {
+      return CompletableFuture.completedFuture(reply.body());
+    }
+    return mirror
+        .refresh()
+        .thenApply(
+            done -> {
+              if (!mirror.isCurrent(this) || !held().covers(header.held().rows())) {
+                throw SyncServices.unavailable(id.number());
+              }
+              return reply.body();
+            });
+  }
+
+  private synchronized boolean accept(Header header) {
+    if (header.opening() == opening) {
+      seen = seen.merge(header.held());
+    }
+    return header.opening() == opening;
+  }
+
+  /** Runs writes in their order, and returns the result of each. */
+  CompletionStage<List<Optional<Verdict>>> write(List<ForwardedWrite> writes) {
+    return call(PartitionServices.WRITE, writes);
+  }
+
+  @Override
+  public PartitionId id() {
+    return id;
+  }
+
+  @Override
+  public void requireConfirmed() {
+    if (System.nanoTime() - confirmedAt > CONFIRMED_NANOS) {
+      throw SyncServices.unavailable(id.number());
+    }
+  }
+
+  @Override
+  public RecentChanges recent() {
+    return recent;
+  }
+
+  @Override
+  public long newestEvent() {
+    return status.newestEvent();
+  }
+
+  @Override
+  public long finalTo() {
+    return status.finalTo();
+  }
+
+  @Override
+  public void requestFinality() {
+    mirror.requestFinality();
+  }
+
+  @Override
+  public boolean isGivenUp(VersionVector rows) {
+    PartitionStatus now = status;
+    return rows.entries().entrySet().stream()
+        .anyMatch(entry -> entry.getValue() > now.endOf(entry.getKey()).givenUpAfter());
+  }
+
+  @Override
+  public boolean isRolledBack() {
+    return status.isRolledBack();
+  }
+
+  @Override
+  public synchronized VersionVector held() {
+    return seen.rows();
+  }
+
+  @Override
+  public VersionVector reachable(VersionVector rows) {
+    PartitionStatus now = status;
+    Map<ReplicaId, Long> capped = new TreeMap<>(rows.entries());
+    capped.replaceAll((origin, lsn) -> Math.min(lsn, now.endOf(origin).cutOff()));
+    capped.values().removeIf(lsn -> lsn == 0);
+    return VersionVector.of(capped);
+  }
+
+  @Override
+  public boolean hasWholeLog(ReplicaId origin) {
+    return status.endOf(origin).isWhole();
+  }
+
+  @Override
+  public CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time) {
+    return call(PartitionServices.MATCH, new Match(origin, lsn, time));
+  }
+
+  @Override
+  public CompletionStage<Void> safe(SessionToken rows, Duration limit) {
+    return call(PartitionServices.SAFE, new Safe(rows, limit)).thenAccept(done -> {});
+  }
+
+  @Override
+  public CompletionStage<List<String>> ids(
+      EntityType<?, ?, ?> type, String prefix, String after, int limit) {
+    return call(PartitionServices.IDS, new Ids(type.name(), prefix, after, limit));
+  }
+
+  @Override
+  public CompletionStage<Optional<Listing>> changed(
+      VersionVector place, Wanted want, String after, int limit) {
+    return call(PartitionServices.CHANGED, new Changed(place, want, after, limit));
+  }
+
+  @Override
+  public <S> CompletionStage<EntityAnswer<S>> read(
+      EntityType<?, ?, S> type, String entity, ReadLevel level, Duration limit) {
+    return call(PartitionServices.READ, new Read(type.name(), entity, level, limit))
+        .thenApply(
+            result -> {
+              if (result instanceof Erased erased) {
+                throw erased.notice();
+              }
+              return answers.of(type).decode(((Found) result).answer());
+            });
+  }
+}

@@ -1,0 +1,42 @@
+package dev.converge.node.sync.region;
+
+import dev.converge.pekko.PeerQuestions;
+import dev.converge.pekko.region.Region;
+import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.Service;
+import dev.converge.pekko.remote.Wire;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Requests between the gateways of one region, addressed by worker name. Thread-safe. */
+public final class WorkerQuestions implements PeerQuestions {
+  private final Region region;
+
+  public WorkerQuestions(Region region) {
+    this.region = region;
+  }
+
+  @Override
+  public Set<String> peers() {
+    return region.workers().stream()
+        .filter(worker -> worker.isReachable() && !worker.name().equals(region.worker()))
+        .map(Region.WorkerState::name)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
+    return service(topic).withTimeout(limit).callWorker(region, peer, question);
+  }
+
+  @Override
+  public void answer(String topic, Answerer answerer) {
+    service(topic).serve(region, (call, question) -> answerer.answer(question));
+  }
+
+  private static Service<byte[], byte[]> service(String topic) {
+    return Service.of("gateway-" + topic + "/1", Delivery.ONCE, Wire.REST, Wire.REST);
+  }
+}

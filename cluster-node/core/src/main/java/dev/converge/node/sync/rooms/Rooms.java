@@ -1,0 +1,279 @@
+package dev.converge.node.sync.rooms;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Frame.Peer;
+import dev.converge.node.load.CallerQuota;
+import dev.converge.node.security.access.User;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.peer.Keys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of rooms, with their cursors: those at this gateway, and those that {@link RoomRelay}
+ * reports of others. A room has the key of an entity, so scopes apply. Nothing is stored.
+ * Thread-safe.
+ */
+public final class Rooms {
+  /** A session that joins more leaves the room in which it has been silent longest. */
+  public static final int ROOMS_EACH = 16;
+
+  /** The members shown of each gateway. Later ones see the room without being seen. */
+  public static final int SHOWN = 100;
+
+  /** The milliseconds for which a gateway's report counts. */
+  public static final long REPORT_LIFE = 15_000;
+
+  /** The estimated heap of a member, and of each value in its state. */
+  private static final int MEMBER_BYTES = 400;
+
+  private static final int VALUE_BYTES = 80;
+
+  private record Member(Peer peer, CallerQuota.Holding memory) {}
+
+  private record Report(List<Peer> peers, long at) {}
+
+  private final CallerQuota quota;
+  private final Map<String, Map<OpenSession, Member>> local = new HashMap<>();
+  private final Map<OpenSession, Set<String>> joined = new HashMap<>();
+
+  /** By room and node. */
+  private final Map<String, Map<String, Report>> remote = new HashMap<>();
+
+  private volatile Consumer<String> relay = room -> {};
+
+  /**
+   * Creates the rooms of a gateway.
+   *
+   * @param bytes the heap for members; beyond it a device sees a room without being seen
+   */
+  public Rooms(long bytes) {
+    this.quota = new CallerQuota(bytes);
+  }
+
+  /** Tells {@code listener} of each room whose local members change. */
+  void onLocalChange(Consumer<String> listener) {
+    relay = listener;
+  }
+
+  /** Joins, updates or leaves; returns the others in the room. */
+  public Frame.Peers take(OpenSession session, Frame.Presence presence) {
+    String room = Keys.key(presence.type(), presence.id());
+    JsonNode state = presence.state();
+    if (state == null) {
+      leave(session, room);
+      return frame(room, List.of());
+    }
+    String user = session.who().user().map(User::id).orElse(null);
+    Peer self = new Peer(session.device(), session.hello().run(), state, user);
+    session.state().joined(room);
+    CallerQuota.Holding memory = reserve(session, room, state);
+    if (memory == null) {
+      leave(session, room);
+      return others(session, room);
+    }
+    String dropped;
+    synchronized (this) {
+      Map<OpenSession, Member> members =
+          local.computeIfAbsent(room, first -> new LinkedHashMap<>());
+      // An earlier session of the same run may not have timed out yet.
+      members
+          .entrySet()
+          .removeIf(
+              other ->
+                  other.getKey() != session
+                      && isSameRun(other.getValue().peer(), self)
+                      && release(other.getValue()));
+      release(members.put(session, new Member(self, memory)));
+      Set<String> rooms = joined.computeIfAbsent(session, first -> new LinkedHashSet<>());
+      rooms.remove(room);
+      rooms.add(room);
+      dropped = rooms.size() > ROOMS_EACH ? rooms.iterator().next() : null;
+    }
+    if (dropped != null) {
+      leave(session, dropped);
+    }
+    if (session.state().end() != null) {
+      leaveAll(session); // it has ended meanwhile, and nobody else would take it out
+    }
+    tell(room, session);
+    relay.accept(room);
+    return others(session, room);
+  }
+
+  /** Takes a member's memory from the caller's quota; returns null if that is used up. */
+  public CallerQuota.@Nullable Holding reserve(OpenSession session, String room, JsonNode state) {
+    CallerQuota.Holding memory = quota.holding(session.who().name());
+    return memory.tryAdd(MEMBER_BYTES + 2L * room.length() + heap(state)) ? memory : null;
+  }
+
+  private static long heap(JsonNode value) {
+    long bytes = VALUE_BYTES + (value.isTextual() ? 2L * value.textValue().length() : 0);
+    for (JsonNode inner : value) {
+      bytes += heap(inner) + (value.isObject() ? VALUE_BYTES : 0);
+    }
+    return bytes;
+  }
+
+  /** Returns a member's memory; false if there is no member. */
+  private static boolean release(@Nullable Member member) {
+    if (member != null) {
+      member.memory().close();
+    }
+    return member != null;
+  }
+
+  private static boolean isSameRun(Peer a, Peer b) {
+    return a.device().equals(b.device())
+        && a.run().equals(b.run())
+        && Objects.equals(a.user(), b.user());
+  }
+
+  private void leave(OpenSession session, String room) {
+    synchronized (this) {
+      joined.computeIfPresent(
+          session, (key, rooms) -> rooms.remove(room) && rooms.isEmpty() ? null : rooms);
+      local.computeIfPresent(
+          room,
+          (key, members) -> release(members.remove(session)) && members.isEmpty() ? null : members);
+    }
+    tell(room, session);
+    relay.accept(room);
+  }
+
+  /**
+   * Takes a session out of a room if it is a member, and tells its device that it is denied.
+   *
+   * @return the member's last state, or null
+   */
+  public @Nullable JsonNode evict(OpenSession session, String room) {
+    Member member;
+    synchronized (this) {
+      member = local.getOrDefault(room, Map.of()).get(session);
+    }
+    if (roomsOf(session).contains(room)) {
+      leave(session, room);
+      session.state().evicted(room);
+    }
+    return member == null ? null : member.peer().state();
+  }
+
+  /** Returns the rooms of each session that is in any. */
+  public synchronized Map<OpenSession, List<String>> memberships() {
+    Map<OpenSession, List<String>> all = new HashMap<>();
+    joined.forEach((session, rooms) -> all.put(session, List.copyOf(rooms)));
+    return all;
+  }
+
+  public void leaveAll(OpenSession session) {
+    roomsOf(session).forEach(room -> leave(session, room));
+  }
+
+  public boolean has(OpenSession session) {
+    return !roomsOf(session).isEmpty();
+  }
+
+  private synchronized List<String> roomsOf(OpenSession session) {
+    return List.copyOf(joined.getOrDefault(session, Set.of()));
+  }
+
+  private void tell(String room, @Nullable OpenSession except) {
+    List<OpenSession> members;
+    synchronized (this) {
+      members = List.copyOf(local.getOrDefault(room, Map.of()).keySet());
+    }
+    members.stream()
+        .filter(member -> member != except)
+        .forEach(member -> member.state().roomChanged(room));
+  }
+
+  /** Takes the rooms that have changed for a session. A slow reader gets the newest list only. */
+  public List<Frame> news(OpenSession session) {
+    List<Frame> news = new ArrayList<>();
+    session
+        .state()
+        .takeChangedRooms()
+        .forEach(
+            (room, isEvicted) ->
+                news.add(
+                    isEvicted
+                        ? new Frame.Peers(Keys.typeOf(room), Keys.idOf(room), List.of(), true)
+                        : others(session, room)));
+    return news;
+  }
+
+  private Frame.Peers others(OpenSession session, String room) {
+    Map<String, Peer> all = new TreeMap<>();
+    synchronized (this) {
+      remote
+          .getOrDefault(room, Map.of())
+          .values()
+          .forEach(report -> report.peers().forEach(peer -> all.put(name(peer), peer)));
+      localMembers(room).peers().forEach(peer -> all.put(name(peer), peer));
+    }
+    all.remove(session.device() + '.' + session.hello().run());
+    return frame(room, List.copyOf(all.values()));
+  }
+
+  public synchronized Frame.Peers localMembers(String room) {
+    return frame(
+        room,
+        local.getOrDefault(room, Map.of()).values().stream()
+            .limit(SHOWN)
+            .map(Member::peer)
+            .toList());
+  }
+
+  public synchronized List<String> localRooms() {
+    return List.copyOf(local.keySet());
+  }
+
+  /** Replaces the members that another gateway has in a room. */
+  public void reported(String node, Frame.Peers members, long now) {
+    String room = Keys.key(members.type(), members.id());
+    Report before;
+    synchronized (this) {
+      before =
+          remote
+              .computeIfAbsent(room, first -> new TreeMap<>())
+              .put(node, new Report(members.peers(), now));
+    }
+    if (before == null || !before.peers().equals(members.peers())) {
+      tell(room, null);
+    }
+  }
+
+  /** Drops the members of gateways that have stopped reporting. */
+  public void expire(long now) {
+    List<String> changed = new ArrayList<>();
+    synchronized (this) {
+      remote.forEach(
+          (room, reports) -> {
+            reports.values().removeIf(report -> report.peers().isEmpty());
+            if (reports.values().removeIf(report -> now - report.at() > REPORT_LIFE)) {
+              changed.add(room);
+            }
+          });
+      remote.values().removeIf(Map::isEmpty);
+    }
+    changed.forEach(room -> tell(room, null));
+  }
+
+  private static String name(Peer peer) {
+    return peer.device() + '.' + peer.run();
+  }
+
+  private static Frame.Peers frame(String room, List<Peer> peers) {
+    return new Frame.Peers(Keys.typeOf(room), Keys.idOf(room), peers);
+  }
+}

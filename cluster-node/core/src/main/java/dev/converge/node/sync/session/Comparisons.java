@@ -1,0 +1,45 @@
+package dev.converge.node.sync.session;
+
+import dev.converge.node.changes.Wanted;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What a session under access rules still has to compare with the index. Thread-safe. */
+public final class Comparisons {
+  private static final int MOST_AHEAD = 128;
+
+  /**
+   * The named entities whose state was sent before the index had it. If such an entity leaves its
+   * groups at once, the index never learns that it was in them.
+   */
+  private final Set<String> ahead = new HashSet<>();
+
+  private @Nullable Wanted compared;
+  private long comparedOpenings;
+
+  /** Returns whether the device needs sums: after each hello, and after an index was replaced. */
+  @SuppressWarnings("ReferenceEquality") // each hello makes a new one
+  public synchronized boolean isDue(Wanted want, long openings) {
+    return compared != want || comparedOpenings != openings;
+  }
+
+  public synchronized void compared(Wanted want, long openings) {
+    compared = want;
+    comparedOpenings = openings;
+  }
+
+  public synchronized void sent(String key, boolean isAhead) {
+    if (!isAhead) {
+      ahead.remove(key);
+    } else if (ahead.size() < MOST_AHEAD) {
+      ahead.add(key);
+    }
+  }
+
+  /** Returns the entities to check again with the next page. */
+  public synchronized List<String> ahead() {
+    return List.copyOf(ahead);
+  }
+}

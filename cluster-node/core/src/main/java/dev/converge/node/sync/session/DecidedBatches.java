@@ -1,0 +1,74 @@
+package dev.converge.node.sync.session;
+
+import dev.converge.edge.protocol.Frame;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The verdicts on a session's batches, for a message that comes twice. Writes that stand are found
+ * again by their names; other verdicts are kept while their batch could still be taken.
+ * Thread-safe.
+ */
+public final class DecidedBatches {
+  /** Far more than a device sends within the time of a batch. */
+  private static final int MOST = 100;
+
+  private static final int VERDICT_BYTES = 100;
+
+  private record Batch(long until, int writes, CompletableFuture<Frame.Verdicts> result) {}
+
+  private final Map<Long, Batch> batches = new HashMap<>();
+  private long highest = -1;
+
+  /**
+   * Returns the verdicts that a batch was given, or runs it.
+   *
+   * @param now the cluster's time
+   * @param run is told whether the batch may have run before
+   */
+  public CompletionStage<Frame.Verdicts> once(
+      Frame.Write write, long now, Function<Boolean, CompletionStage<Frame.Verdicts>> run) {
+    CompletableFuture<Frame.Verdicts> result = new CompletableFuture<>();
+    boolean isRepeat;
+    synchronized (this) {
+      boolean isFull = batches.size() >= MOST;
+      batches
+          .values()
+          .removeIf(batch -> (isFull || batch.until() < now) && batch.result().isDone());
+      Batch before =
+          batches.putIfAbsent(
+              write.batch(), new Batch(write.until(), write.items().size(), result));
+      if (before != null) {
+        return before.result();
+      }
+      isRepeat = write.batch() <= highest;
+      highest = Math.max(highest, write.batch());
+    }
+    run.apply(isRepeat)
+        .whenComplete(
+            (verdicts, error) -> {
+              if (error != null) {
+                forget(write.batch());
+                result.completeExceptionally(error);
+                return;
+              }
+              if (verdicts.items().stream().allMatch(verdict -> verdict.place() != null)) {
+                forget(write.batch());
+              }
+              result.complete(verdicts);
+            });
+    return result;
+  }
+
+  /** Returns the estimated heap of the verdicts that are kept. */
+  synchronized long bytes() {
+    return batches.values().stream().mapToLong(Batch::writes).sum() * VERDICT_BYTES;
+  }
+
+  private synchronized void forget(long batch) {
+    batches.remove(batch);
+  }
+}

@@ -1,0 +1,254 @@
+package dev.converge.node.sync.session;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteName;
+import dev.converge.node.changes.Wanted;
+import dev.converge.node.config.LowestClients;
+import dev.converge.pekko.SessionToken;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One device's session: frames go in; what is to be answered at once, or to be done first, comes
+ * out. Without threads, clocks and entities; not thread-safe.
+ */
+public final class GatewaySession {
+  private static final int MOST_BASES = 128;
+
+  /** Estimates of heap: a session, and each id, condition, base or write that it holds. */
+  private static final int SESSION_BYTES = 3_000;
+
+  private static final int ENTRY_BYTES = 250;
+
+  private Frame.Hello hello;
+  private long helloBytes;
+  private Wanted want;
+
+  /** The tokens of the states sent last, by key, the latest at the end. */
+  private final Map<String, String> bases = new LinkedHashMap<>();
+
+  /** Writes that stand here, with their places, and are not known to be at a majority of nodes. */
+  private final SortedMap<WriteName, SessionToken> unsafe = new TreeMap<>();
+
+  /** Writes that have got there, which the device has not been told. */
+  private final List<WriteName> news = new ArrayList<>();
+
+  /** News that may have overtaken its verdicts, in which case the device has ignored it. */
+  private final List<WriteName> toRepeat = new ArrayList<>();
+
+  private long decisions;
+
+  /** The work that a frame causes. */
+  public sealed interface Work {
+    /** Say this. */
+    record Say(Frame frame) implements Work {}
+
+    /** Run these commands. */
+    record Run(Frame.Write write) implements Work {}
+
+    /** Send what has changed. */
+    record Send(Frame.Got got) implements Work {}
+
+    /** Read an entity. */
+    record Look(Frame.Read read) implements Work {}
+  }
+
+  /** Creates a session that begins with {@code hello}. */
+  GatewaySession(Frame.Hello hello) {
+    this.hello = hello;
+    this.helloBytes = bytes(hello);
+    this.want = Wanted.of(hello.want());
+  }
+
+  /** Returns why a device cannot be served; null if it can. */
+  public static Frame.@Nullable Problem refusal(Frame.Hello hello) {
+    if (hello.lowest() <= Frame.PROTOCOL && hello.highest() >= Frame.PROTOCOL) {
+      return null;
+    }
+    return new Frame.Problem(
+        Frame.Problem.UPGRADE_REQUIRED,
+        hello.highest() < Frame.PROTOCOL
+            ? "This application is too old for its servers. Install the latest version;"
+                + " your changes are kept."
+            : "The servers are older than this application. Your changes are kept until"
+                + " the servers are upgraded.",
+        null,
+        0,
+        Frame.PROTOCOL);
+  }
+
+  /** Returns the prompt to upgrade a device's application; null if that is new enough. */
+  public static Frame.@Nullable Problem outdated(Frame.Hello hello, LowestClients lowest) {
+    return lowest
+        .upgradeFor(hello.client())
+        .map(
+            wanted ->
+                new Frame.Problem(
+                    Frame.Problem.UPGRADE_REQUIRED,
+                    "Install " + wanted + " or newer; your changes are kept.",
+                    "client",
+                    0,
+                    Frame.PROTOCOL))
+        .orElse(null);
+  }
+
+  /** Returns the estimated heap of a new session. O(ids). */
+  public static long bytes(Frame.Hello hello) {
+    long bytes = (long) SESSION_BYTES + hello.client().length();
+    for (String type : hello.types().keySet()) {
+      bytes += ENTRY_BYTES / 2 + type.length();
+    }
+    for (Filter filter : hello.want()) {
+      String prefix = filter.prefix();
+      bytes += ENTRY_BYTES + (prefix == null ? 0 : 2L * prefix.length());
+      bytes += filter.where().isEmpty() ? 0 : 10L * filter.where().toString().length();
+      for (String id : filter.ids()) {
+        bytes += ENTRY_BYTES + 2L * id.length();
+      }
+    }
+    return bytes;
+  }
+
+  /** Returns the estimated heap of this session. O(1). */
+  long bytes() {
+    return helloBytes + (long) ENTRY_BYTES * (bases.size() + unsafe.size() + news.size());
+  }
+
+  /** Replaces the set of entities that the device wants. */
+  void hello(Frame.Hello again) {
+    hello = again;
+    helloBytes = bytes(again);
+    want = Wanted.of(again.want());
+  }
+
+  Frame.Hello hello() {
+    return hello;
+  }
+
+  public Wanted want() {
+    return want;
+  }
+
+  /**
+   * Notes the state of an entity that is sent, as the base of its next patch.
+   *
+   * @param seen its token; null if it cannot be a base
+   * @return the token noted before
+   */
+  public @Nullable String sent(String key, @Nullable String seen) {
+    String before = bases.remove(key);
+    if (seen != null) {
+      bases.put(key, seen);
+      if (bases.size() > MOST_BASES) {
+        bases.remove(bases.keySet().iterator().next());
+      }
+    }
+    return before;
+  }
+
+  /** Returns whether the device has the code of a type, and wants its states as bytes. */
+  boolean hasCode(String type) {
+    return hello.code().contains(type);
+  }
+
+  /** Returns the work for a frame other than {@link Frame.Hello}. */
+  public Work take(Frame frame) {
+    if (frame instanceof Frame.Write || frame instanceof Frame.Got) {
+      news.addAll(toRepeat);
+      toRepeat.clear();
+    }
+    if (frame instanceof Frame.Write write) {
+      return new Work.Run(write);
+    }
+    if (frame instanceof Frame.Got got) {
+      return new Work.Send(got);
+    }
+    if (frame instanceof Frame.Read read) {
+      return new Work.Look(read);
+    }
+    if (frame instanceof Frame.Unknown unknown) {
+      return new Work.Say(
+          Frame.Problem.of(
+              Frame.Problem.UNKNOWN_FRAME,
+              "this gateway does not support the frame '" + unknown.name() + "'"));
+    }
+    return new Work.Say(
+        Frame.Problem.of(
+            Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
+  }
+
+  /** Takes note of what stands here. */
+  void decided(List<Verdict> verdicts) {
+    decisions++;
+    for (Verdict verdict : verdicts) {
+      String place = verdict.place();
+      if (place != null) {
+        unsafe.put(verdict.name(), SessionToken.parse(place));
+      }
+    }
+  }
+
+  /** Returns the writes not yet known to be safe. */
+  SortedMap<WriteName, SessionToken> unsafe() {
+    return new TreeMap<>(unsafe);
+  }
+
+  /** Returns the places of those writes. */
+  public VersionVector unsafeRows() {
+    return unsafe.values().stream().reduce(SessionToken.EMPTY, SessionToken::merge).positions();
+  }
+
+  /** Records that a majority has these rows. */
+  void safe(SessionToken rows) {
+    unsafe
+        .entrySet()
+        .removeIf(
+            write -> {
+              boolean is = rows.covers(write.getValue());
+              if (is) {
+                news.add(write.getKey());
+              }
+              return is;
+            });
+  }
+
+  boolean hasNews() {
+    return !news.isEmpty();
+  }
+
+  /** Returns how many batches have been decided. */
+  public long decisions() {
+    return decisions;
+  }
+
+  /**
+   * Takes the news for the answer to a {@code got}. If a batch was decided while that waited, the
+   * answer can arrive before the verdicts, so its news is repeated after the device's next request.
+   *
+   * @param decisionsBefore {@link #decisions} when the {@code got} arrived
+   */
+  public List<WriteName> takeNews(long decisionsBefore) {
+    List<WriteName> all = takeNews();
+    if (decisions != decisionsBefore) {
+      toRepeat.addAll(all);
+    }
+    return all;
+  }
+
+  /** Takes what the device is to be told of writes that are safe now. */
+  public List<WriteName> takeNews() {
+    List<WriteName> all = new ArrayList<>(news);
+    all.sort(Comparator.naturalOrder());
+    news.clear();
+    return all;
+  }
+}

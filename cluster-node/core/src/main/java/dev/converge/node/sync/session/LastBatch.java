@@ -1,0 +1,28 @@
+package dev.converge.node.sync.session;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The answer to a session's latest batch of writes, which states should not overtake. Lock-free.
+ */
+public final class LastBatch {
+  private static final long WAIT_MILLIS = 250;
+
+  private volatile CompletableFuture<Void> answered = CompletableFuture.allOf();
+
+  /** Notes a new batch, with the future that completes when it has been answered. */
+  public void begin(CompletableFuture<Void> answer) {
+    answered = answer;
+  }
+
+  boolean isAnswered() {
+    return answered.isDone();
+  }
+
+  /** Completes when the batch has been answered, or after a moment. */
+  public CompletionStage<Void> afterAnswer() {
+    return answered.copy().completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.converge.node.sync.session;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.changes.Stamp;
+import dev.converge.node.sync.partition.HistoryCheck;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The events that a session's device has been given, here and before. Thread-safe. */
+public final class SessionHistory {
+  private VersionVector known = VersionVector.empty();
+  private List<Stamp> pending = List.of();
+  private Frame.@Nullable Reset reset;
+
+  /** Begins again with what a hello has named. */
+  public synchronized void greeted(HistoryCheck check) {
+    if (reset != null) {
+      known = VersionVector.empty();
+      reset = null;
+    }
+    checked(check);
+  }
+
+  public synchronized void checked(HistoryCheck check) {
+    known = known.merge(check.known());
+    pending = check.pending();
+  }
+
+  public synchronized VersionVector known() {
+    return known;
+  }
+
+  /** Returns what the device has seen elsewhere, and this node cannot judge yet. */
+  public synchronized List<Stamp> pending() {
+    return pending;
+  }
+
+  /** Adds events that go to the device, and returns the text of its history. */
+  public synchronized String give(VersionVector events, long now) {
+    known = known.merge(events);
+    // What is pending keeps its time, which is the only evidence against it.
+    return Stamp.text(new Stamp(known, now), pending);
+  }
+
+  /** Sets the answer to every frame until the next hello, as any one answer may be lost. */
+  public synchronized void reset(Frame.Reset frame) {
+    reset = reset == null ? frame : reset;
+  }
+
+  public synchronized Frame.@Nullable Reset reset() {
+    return reset;
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * The state of one device's session. OpenSession joins its parts, each of which has its own lock.
+ */
+@NullMarked
+package dev.converge.node.sync.session;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,163 @@
+package dev.converge.node.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Filter;
+import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.Wanted;
+import dev.converge.pekko.journal.JournalGroup;
+import dev.converge.pekko.partition.PartitionLayout;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The index of groups, without entities and rules. */
+class GroupFileTest {
+  private static final ReplicaId SELF = ReplicaId.of("node-1");
+  private static final Wanted JOBS = Wanted.of(List.of(Filter.all("job", "")));
+
+  private final JournalGroup group = new JournalGroup(PartitionLayout.SINGLE);
+  private long held;
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  private static VersionVector at(long lsn) {
+    return lsn == 0 ? VersionVector.empty() : VersionVector.empty().with(SELF, lsn);
+  }
+
+  private GroupFile open(Path folder, String rules) throws SQLException {
+    return new GroupFile(folder, SELF, rules, () -> at(held), group);
+  }
+
+  private GroupChanges write(GroupFile file, GroupFile.Change change) throws SQLException {
+    return file.write(at(++held), GroupFile.BUILT, change);
+  }
+
+  private void place(GroupFile file, String key, String... groups) throws SQLException {
+    write(file, writes -> writes.place(key, Set.of(groups)));
+  }
+
+  private static List<String> changed(GroupFile file, String in, long since) throws SQLException {
+    return file.read(reads -> reads.changed(Set.of(in), at(since), JOBS, "", 100)).keys();
+  }
+
+  @Test
+  void everyCursorGetsExactlyTheLaterChangesOfItsGroups(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      List<String> keys = new ArrayList<>();
+      for (int i = 10; i < 30; i++) {
+        keys.add("job|" + i);
+        place(file, "job|" + i, "a");
+        place(file, "job|other-" + i, "b");
+      }
+      for (int since = 0; since <= 40; since++) {
+        assertThat(changed(file, "a", since)).isEqualTo(keys.subList((since + 1) / 2, 20));
+      }
+    }
+  }
+
+  @Test
+  void aDepartureIsAChangeOfItsGroupUntilItIsPruned(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      place(file, "job|1", "a");
+      place(file, "job|1", "b");
+      place(file, "job|1", "b");
+      assertThat(changed(file, "a", 1)).containsExactly("job|1");
+      assertThat(changed(file, "a", 2)).isEmpty();
+      assertThat(changed(file, "c", 0)).isEmpty();
+      Listing members = file.read(reads -> reads.all(Set.of("a"), JOBS, "", 100));
+      assertThat(members.keys()).isEmpty();
+
+      file.prune(Long.MAX_VALUE);
+      assertThat(changed(file, "a", 1)).isEmpty();
+      assertThat(changed(file, "b", 1)).containsExactly("job|1");
+    }
+  }
+
+  @Test
+  void aRepairReachesCursorsWithTheNextRow(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      place(file, "job|1", "a");
+      file.write(at(held), GroupFile.BUILT, writes -> writes.place("job|1", Set.of()));
+      assertThat(changed(file, "a", 1)).isEmpty();
+      file.skipTo(at(++held));
+      assertThat(changed(file, "a", 1)).containsExactly("job|1");
+    }
+  }
+
+  @Test
+  void overlappingFiltersVisitAnEntityOnceForEachGroup(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      place(file, "job|north/1", "a", "b", "c");
+      Wanted want =
+          Wanted.of(
+              List.of(
+                  Filter.all("job", ""), Filter.all("job", "north/"), Filter.of("job", "north/1")));
+      List<String> visited = new ArrayList<>();
+      file.read(
+          reads -> {
+            reads.visit(Set.of("a", "b"), want, "", 100, (key, in) -> visited.add(in));
+            return true;
+          });
+      assertThat(visited).containsExactlyInAnyOrder("a", "b");
+    }
+  }
+
+  @Test
+  void aGroupIsGrantedWhileAnySourceGrantsIt(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      Map<String, Set<String>> grants = Map.of("ann", Set.of("a", "unpaired " + (char) 0xD800));
+      write(file, writes -> writes.grant("member|1", grants));
+      write(file, writes -> writes.grant("member|2", grants));
+      assertThat(write(file, writes -> writes.grant("member|2", grants)).users()).isEmpty();
+      write(file, writes -> writes.grant("member|1", Map.of()));
+      GroupReads.Grants left = file.read(reads -> reads.grants("ann"));
+      assertThat(left).isEqualTo(new GroupReads.Grants(Set.of("a"), at(4)));
+      write(file, writes -> writes.grant("member|2", Map.of()));
+      GroupReads.Grants none = file.read(reads -> reads.grants("ann"));
+      assertThat(none).isEqualTo(new GroupReads.Grants(Set.of(), at(5)));
+    }
+  }
+
+  @Test
+  void theFileServesOnlyItsRulesAndItsJournal(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      place(file, "job|1", "a");
+    }
+    try (GroupFile file = open(folder, "rules")) {
+      place(file, "job|2", "a");
+      assertThat(changed(file, "a", 1)).containsExactly("job|2");
+      assertThat(changed(file, "a", 0)).containsExactly("job|1", "job|2");
+    }
+    assertThatThrownBy(() -> open(folder, "other")).hasMessageContaining("other access rules");
+    held = 1;
+    assertThatThrownBy(() -> open(folder, "rules")).hasMessageContaining("journal has lost");
+  }
+
+  @Test
+  void anIndexThatDoesNotKnowDeletedDocumentsIsRejected(@TempDir Path folder) throws Exception {
+    open(folder, "rules").close();
+    try (Connection file =
+            DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("groups.db"));
+        Statement sql = file.createStatement()) {
+      sql.execute("DROP TABLE deleted");
+      sql.execute("UPDATE progress SET format = 1");
+    }
+    assertThatThrownBy(() -> open(folder, "rules")).hasMessageContaining("format version 1");
+  }
+}

@@ -1,0 +1,97 @@
+package dev.converge.node.sync.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.sync.registry.DeviceRecord;
+import dev.converge.node.sync.rooms.Rooms;
+import dev.converge.node.sync.session.Activity;
+import dev.converge.node.sync.session.OpenSession;
+import dev.converge.pekko.memory.MemoryBudget;
+import dev.converge.pekko.peer.Keys;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RoomsTest {
+  private final Rooms rooms = new Rooms(1 << 20);
+  private final Sessions sessions =
+      new Sessions("node-1", 1_000, new GatewayMemory(MemoryBudget.ofHeap()), rooms, count -> {});
+
+  private OpenSession session(String device) {
+    return sessions.begin(
+        Principal.anybody(Role.WRITE),
+        DeviceRecord.UNKNOWN,
+        new Frame.Hello(1, 1, device, "r", "", Map.of(), List.of(), new TreeSet<>(), 0, 0, 0, 0),
+        0);
+  }
+
+  private Frame.Peers join(OpenSession session, String room, String state) {
+    return rooms.take(session, new Frame.Presence("note", room, Json.text(state)));
+  }
+
+  private static Frame.Peers benWith(String... states) {
+    return new Frame.Peers(
+        "note",
+        "n",
+        Stream.of(states).map(state -> new Frame.Peer("ben", "r", Json.text(state))).toList());
+  }
+
+  @Test
+  void aMemberIsShownOnceWithItsNewestStateUntilItFallsSilent() {
+    OpenSession anna = session("anna");
+    OpenSession lost = session("ben");
+    join(anna, "n", "a");
+    join(lost, "n", "old");
+    join(session("ben"), "n", "new");
+    sessions.end(lost, Sessions.UNKNOWN);
+    assertThat(rooms.news(anna)).containsExactly(benWith("new"));
+    assertThat(rooms.news(anna)).isEmpty();
+
+    anna.activity().spoke(Activity.ONLINE_FOR);
+    sessions.expire(Activity.ONLINE_FOR);
+    assertThat(rooms.news(anna)).containsExactly(benWith());
+  }
+
+  @Test
+  void aDeviceWhoseStateDoesNotFitTheMemorySeesTheRoomWithoutBeingSeen() {
+    OpenSession anna = session("anna");
+    join(session("ben"), "n", "b");
+    List<OpenSession> crowd = IntStream.range(0, 600).mapToObj(i -> session("d" + i)).toList();
+    crowd.forEach(one -> join(one, "other", "x".repeat(1_000)));
+
+    assertThat(join(anna, "n", "a".repeat(1_000))).isEqualTo(benWith("b"));
+    assertThat(rooms.localMembers(Keys.key("note", "n")).peers()).hasSize(1);
+
+    crowd.forEach(rooms::leaveAll);
+    join(anna, "n", "a".repeat(1_000));
+    assertThat(rooms.localMembers(Keys.key("note", "n")).peers()).hasSize(2);
+  }
+
+  @Test
+  void membersAtANodeThatStopsReportingLeave() {
+    OpenSession anna = session("anna");
+    rooms.reported("node-2", benWith("b"), 0);
+    assertThat(join(anna, "n", "a")).isEqualTo(benWith("b"));
+    rooms.reported("node-2", benWith("b"), 5);
+    rooms.expire(Rooms.REPORT_LIFE + 1);
+    assertThat(rooms.news(anna)).isEmpty();
+    rooms.expire(Rooms.REPORT_LIFE + 6);
+    assertThat(rooms.news(anna)).containsExactly(benWith());
+  }
+
+  @Test
+  void roomsOfASessionAndShownMembersAreBounded() {
+    OpenSession anna = session("anna");
+    IntStream.rangeClosed(0, Rooms.ROOMS_EACH).forEach(i -> join(anna, "r" + i, "a"));
+    assertThat(rooms.localRooms()).hasSize(Rooms.ROOMS_EACH).doesNotContain("note|r0");
+    IntStream.rangeClosed(0, Rooms.SHOWN).forEach(i -> join(session("d" + i), "n", "x"));
+    assertThat(join(anna, "n", "a").peers()).hasSize(Rooms.SHOWN);
+  }
+}

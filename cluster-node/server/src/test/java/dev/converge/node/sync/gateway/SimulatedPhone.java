@@ -1,0 +1,145 @@
+package dev.converge.node.sync.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.edge.client.core.DeviceState;
+import dev.converge.edge.client.core.DeviceSync;
+import dev.converge.edge.client.core.Effect;
+import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.Input;
+import dev.converge.edge.client.core.Queued;
+import dev.converge.edge.client.core.Settings;
+import dev.converge.edge.client.core.Status;
+import dev.converge.edge.client.core.value.Moment;
+import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.node.json.Json;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The machine of a device, with a disk in memory. */
+final class SimulatedPhone {
+  /** The network between a phone and the gateways. */
+  interface Network {
+    void open(SimulatedPhone phone, long link, long gateway);
+
+    void send(SimulatedPhone phone, long link, List<Frame> message);
+
+    /** Returns time and randomness for a phone started at {@code started}. */
+    Moment now(long started);
+  }
+
+  final String name;
+  private final Network network;
+  private final MemoryStore store;
+  private final long started;
+  private DeviceState state;
+
+  /** Tags that have to be there in the end, with their entities. */
+  final Map<String, EntityName> made = new TreeMap<>();
+
+  /** Tags that must not be there in the end. */
+  final Set<String> refused = new TreeSet<>();
+
+  /** Goes on with the disk of {@code before}, or begins with an empty one. */
+  SimulatedPhone(String name, Network network, long now, int run, @Nullable SimulatedPhone before) {
+    this.name = name;
+    this.network = network;
+    this.started = now;
+    this.store = before == null ? new MemoryStore(name) : before.store;
+    if (before != null) {
+      made.putAll(before.made);
+      refused.addAll(before.refused);
+    }
+    Self self =
+        new Self(
+            name,
+            "r" + run,
+            "test",
+            Map.of("tags", 1),
+            new TreeSet<>(),
+            Set.of(Capabilities.HISTORY, Capabilities.PROBLEMS));
+    this.state = DeviceState.of(Settings.DEFAULT, self, store.load(), run, network.now(started));
+  }
+
+  DeviceState state() {
+    return state;
+  }
+
+  /** Returns the time until the phone's next wake-up. */
+  long sleeps() {
+    return Math.max(0, state.wakeAt() - network.now(started).steady());
+  }
+
+  void write(EntityName entity, String command, String tag) {
+    ObjectNode json =
+        command.equals("nothing")
+            ? Json.object().put("command", command)
+            : Json.object().put("command", command).put("tag", tag);
+    if (command.equals("malformed")) {
+      json.put("unknown", true);
+    }
+    if (!command.equals("nothing")) {
+      made.put(tag, entity);
+    }
+    take(new Input.Command(entity, 1, json.toString().length()), json);
+  }
+
+  void take(Input input) {
+    take(input, null);
+  }
+
+  private void take(Input input, @Nullable JsonNode command) {
+    Deque<Input> inputs = new ArrayDeque<>(List.of(input));
+    while (!inputs.isEmpty()) {
+      DeviceSync.Next step = DeviceSync.step(state, network.now(started), inputs.pop());
+      state = step.state();
+      for (Effect effect : step.effects()) {
+        if (effect instanceof Effect.Save save) {
+          store.save(save, command);
+          save.writes().stream()
+              .filter(write -> write.status() == Status.REFUSED)
+              .map(write -> store.command(write.seq()).path("tag").asText())
+              .forEach(
+                  tag -> {
+                    made.remove(tag);
+                    refused.add(tag);
+                  });
+          inputs.add(new Input.Stored());
+        } else if (effect instanceof Effect.Open open) {
+          network.open(this, open.link(), open.gateway());
+        } else if (effect instanceof Effect.Send send) {
+          network.send(this, send.link(), List.of(send.frame()));
+        } else if (effect instanceof Effect.SendWrites writes) {
+          network.send(this, writes.link(), List.of(writes.frame(store::command)));
+        }
+      }
+    }
+  }
+
+  /** Returns the displayed state: the confirmed one, plus the phone's writes that it lacks. */
+  List<String> view(EntityName entity) {
+    List<String> tags = new ArrayList<>();
+    EntityState confirmed = store.state(entity);
+    if (confirmed != null && confirmed.state() != null) {
+      confirmed.state().forEach(tag -> tags.add(tag.asText()));
+    }
+    for (Queued write : state.queue().of(entity)) {
+      String tag = store.command(write.seq()).path("tag").asText();
+      if (write.isOnTop() && !tag.isEmpty()) {
+        tags.add(tag);
+      }
+    }
+    return tags;
+  }
+}
