@@ -3,7 +3,7 @@ package dev.converge.node;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.http.entity.EntityApi;
-import dev.converge.node.sync.Edge;
+import dev.converge.node.sync.DeviceServices;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -12,7 +12,7 @@ import dev.converge.pekko.requests.NodeQuestions;
 import java.util.Optional;
 
 /** The services for devices and users: the index of groups, and the gateway. */
-record EdgeWiring(UserGroups groups, Optional<Edge> edge) {
+record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
   static EdgeWiring start(
       NodeSetup setup,
       StorageWiring storage,
@@ -34,8 +34,8 @@ record EdgeWiring(UserGroups groups, Optional<Edge> edge) {
     if (!config.edge().enabled()) {
       return new EdgeWiring(groups, Optional.empty());
     }
-    Edge.Setup parts =
-        new Edge.Setup(
+    DeviceServices.Setup parts =
+        new DeviceServices.Setup(
             config,
             partitions,
             new NodeQuestions(partitions),
@@ -47,10 +47,10 @@ record EdgeWiring(UserGroups groups, Optional<Edge> edge) {
             life.ended(),
             groups,
             services.files().stream().mapToLong(it -> it.settings().maxSize()).findFirst());
-    Edge edge =
+    DeviceServices edge =
         region
-            .map(it -> Edge.inRegion(parts, it, setup.wallMillis()))
-            .orElseGet(() -> Edge.local(parts));
+            .map(it -> DeviceServices.inRegion(parts, it, setup.wallMillis()))
+            .orElseGet(() -> DeviceServices.local(parts));
     life.add("edge", edge::close);
     return new EdgeWiring(groups, Optional.of(edge));
   }

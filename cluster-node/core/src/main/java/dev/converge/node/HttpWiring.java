@@ -14,7 +14,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.store.NodeStore;
-import dev.converge.node.sync.Edge;
+import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.sync.MqttProvider;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The HTTP API of a node, and the gateway for devices, which authenticates with it. */
-record HttpWiring(HttpApi api, Optional<Edge> edge) {
+record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
 
   /** Starts to listen; {@code leave} begins an orderly stop. */
   static HttpWiring start(

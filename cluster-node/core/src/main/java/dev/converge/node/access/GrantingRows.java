@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrantingRows {
   private final Set<String> types;
-  private final GroupNews news;
+  private final GroupNotifier news;
   private final long waitMillis;
 
   private VersionVector reported = VersionVector.empty();
@@ -32,7 +32,7 @@ final class GrantingRows {
    * @param types the types whose entities grant groups
    * @param waitMillis how long {@link #upTo} waits for a report
    */
-  GrantingRows(Set<String> types, GroupNews news, long waitMillis) {
+  GrantingRows(Set<String> types, GroupNotifier news, long waitMillis) {
     this.types = types;
     this.news = news;
     this.waitMillis = waitMillis;

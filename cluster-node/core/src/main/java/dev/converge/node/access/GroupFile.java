@@ -94,7 +94,7 @@ final class GroupFile implements AutoCloseable {
     try {
       tables.write(
           connection -> {
-            try (Statements sql = new Statements(connection)) {
+            try (StatementCache sql = new StatementCache(connection)) {
               resume(sql);
               return save(sql, progress);
             }
@@ -113,7 +113,7 @@ final class GroupFile implements AutoCloseable {
     return SessionToken.parse(token).positions();
   }
 
-  private void resume(Statements sql) throws SQLException {
+  private void resume(StatementCache sql) throws SQLException {
     long step = sql.number("SELECT max(number) FROM step");
     sql.query(
         "SELECT * FROM progress",
@@ -139,7 +139,7 @@ final class GroupFile implements AutoCloseable {
   }
 
   /** Stores the progress. States may be newer than {@link #upTo}, but not newer than "seen". */
-  private Progress save(Statements sql, Progress next) throws SQLException {
+  private Progress save(StatementCache sql, Progress next) throws SQLException {
     sql.update(
         "REPLACE INTO progress VALUES (?, ?, ?, ?, ?, ?, ?)",
         FORMAT,
@@ -171,7 +171,7 @@ final class GroupFile implements AutoCloseable {
     progress =
         tables.write(
             connection -> {
-              try (Statements sql = new Statements(connection)) {
+              try (StatementCache sql = new StatementCache(connection)) {
                 change.apply(new GroupWrites(sql, before.step() + 1, changes));
                 VersionVector upTo = before.upTo().merge(reached);
                 boolean isMarked = before.isMarked() || !changes.groups().isEmpty();
@@ -219,7 +219,7 @@ final class GroupFile implements AutoCloseable {
     int departures =
         tables.write(
             connection -> {
-              try (Statements sql = new Statements(connection)) {
+              try (StatementCache sql = new StatementCache(connection)) {
                 for (long gap = 16; gap / 16 * DENSE_STEPS < last; gap *= 16) {
                   sql.update(
                       "DELETE FROM step WHERE number < ? AND number % ? <> 1",
@@ -243,7 +243,7 @@ final class GroupFile implements AutoCloseable {
   <T> T read(Query<T> query) throws SQLException {
     return tables.read(
         connection -> {
-          try (Statements sql = new Statements(connection)) {
+          try (StatementCache sql = new StatementCache(connection)) {
             return query.run(new GroupReads(sql));
           }
         });

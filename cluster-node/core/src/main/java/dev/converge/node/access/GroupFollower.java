@@ -33,14 +33,14 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
   private final Path folder;
   private final AccessRules rules;
   private final NavigableMap<String, EntityType<?, ?, ?>> types;
-  private final GroupNews news;
+  private final GroupNotifier news;
   private final GrantingRows granting;
 
   GroupFollower(
       Setup setup,
       AccessRules rules,
       NavigableMap<String, EntityType<?, ?, ?>> types,
-      GroupNews news) {
+      GroupNotifier news) {
     super(setup, DESCRIPTION, types.keySet(), news.executor());
     this.journal = setup.partition().database();
     this.folder = setup.file().folder();

@@ -1,6 +1,6 @@
 package dev.converge.node.access;
 
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.derived.DerivedFile;
 import dev.converge.node.derived.IndexHandover;
@@ -62,7 +62,7 @@ final class GroupFollowers implements AutoCloseable {
   }
 
   /** Indexes a partition until it closes, and reports its changes to {@code news}. */
-  void attach(Partition partition, GroupNews news) {
+  void attach(Partition partition, GroupNotifier news) {
     DerivedFile file = GroupFile.in(NodeStorage.localDir(config, partition.id()));
     int number = partition.id().number();
     Optional<IndexHandover> handover =
@@ -105,7 +105,7 @@ final class GroupFollowers implements AutoCloseable {
   }
 
   /** Returns whether rows are in a partition, or will never come because their time is final. */
-  boolean has(int number, Stamp stamp) {
+  boolean has(int number, TimedPositions stamp) {
     Partition partition = of(number).partition();
     if (partition.database().held().covers(partition.replicas().reachable(stamp.rows()))
         || partition.entities().finalTime().millis() > stamp.time()) {

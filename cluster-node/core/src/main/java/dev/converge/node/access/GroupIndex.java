@@ -1,13 +1,13 @@
 package dev.converge.node.access;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.TimedPositions;
 import java.util.concurrent.CompletionStage;
 
 /** The indexes of groups in all partitions. Thread-safe; nothing blocks. */
 interface GroupIndex extends AutoCloseable {
   /** Returns the changes of all partitions. */
-  GroupNews news();
+  GroupNotifier news();
 
   /** Makes sure that {@link #news} is notified of every later change. */
   default void follow() {}
@@ -16,7 +16,7 @@ interface GroupIndex extends AutoCloseable {
   CompletionStage<VersionVector> catchUp(int partition);
 
   /** Works like {@link GroupFollowers#has}. */
-  CompletionStage<Boolean> has(int partition, Stamp stamp);
+  CompletionStage<Boolean> has(int partition, TimedPositions stamp);
 
   /** Returns a user's grants from all partitions, with every change before the call. */
   CompletionStage<GroupReads.Grants> grants(String user);

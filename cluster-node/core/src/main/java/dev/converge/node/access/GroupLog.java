@@ -35,19 +35,19 @@ final class GroupLog {
   record Page(Token token, @Nullable GroupChanges changes) {}
 
   private final long id = ThreadLocalRandom.current().nextLong(1, 1L << 62);
-  private final GroupNews news;
+  private final GroupNotifier news;
   private final Deque<GroupChanges> latest = new ArrayDeque<>();
   private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
   private long number;
   private int names;
 
   GroupLog(Executor executor) {
-    this.news = new GroupNews(executor);
+    this.news = new GroupNotifier(executor);
     news.onChange(this::add);
   }
 
   /** Returns what the partition's index has to report to. */
-  GroupNews news() {
+  GroupNotifier news() {
     return news;
   }
 

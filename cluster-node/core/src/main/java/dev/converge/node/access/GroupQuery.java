@@ -13,8 +13,8 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.GroupSums;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.remote.Wire;
 import java.sql.SQLException;
@@ -61,8 +61,8 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
   }
 
   /** See {@link GroupReads#all}. */
-  record All(Set<String> groups, Wanted want, String after, int limit)
-      implements GroupQuery<Listing> {
+  record All(Set<String> groups, KeySelection want, String after, int limit)
+      implements GroupQuery<KeyPage> {
     private static final Wire<All> REQUEST =
         Wire.of(
             All.class,
@@ -72,12 +72,12 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
             COUNT.at("limit"));
 
     @Override
-    public Listing run(GroupReads reads) throws SQLException {
+    public KeyPage run(GroupReads reads) throws SQLException {
       return reads.all(groups, want, after, limit);
     }
 
     @Override
-    public Wire<Listing> result() {
+    public Wire<KeyPage> result() {
       return LISTING;
     }
   }
@@ -87,7 +87,7 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
    *
    * @param isOlderThanIndex whether the cursor is, so that unchanged entities are listed too
    */
-  record Proposals(Listing listing, boolean isOlderThanIndex) {}
+  record Proposals(KeyPage listing, boolean isOlderThanIndex) {}
 
   /**
    * The entities that a device may lack, or may have to drop.
@@ -100,8 +100,8 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
       Set<String> listed,
       Set<String> unlisted,
       VersionVector place,
-      Wanted want,
-      Wanted lacking,
+      KeySelection want,
+      KeySelection lacking,
       String after,
       int limit)
       implements GroupQuery<Proposals> {
@@ -120,7 +120,7 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
     public Proposals run(GroupReads reads) throws SQLException {
       Set<String> all = new HashSet<>(listed);
       all.addAll(unlisted);
-      Listing changed = reads.changed(listed, place, want, after, limit);
+      KeyPage changed = reads.changed(listed, place, want, after, limit);
       return new Proposals(
           changed
               .and(reads.all(unlisted, want, after, limit))
@@ -151,7 +151,7 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
   }
 
   /** A partition's share of the {@link GroupSums} of a session's filters. */
-  record Sums(Set<String> groups, Wanted want, List<Filter> filters)
+  record Sums(Set<String> groups, KeySelection want, List<Filter> filters)
       implements GroupQuery<List<Frame.Sum>> {
     private static final long MASK = 0xffff_ffffL;
 

@@ -1,8 +1,8 @@
 package dev.converge.node.access;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
  * groups or entities, whatever else the file holds. Not thread-safe.
  */
 final class GroupReads {
-  private final Statements sql;
+  private final StatementCache sql;
 
   /**
    * The groups that documents grant to a user.
@@ -36,7 +36,7 @@ final class GroupReads {
     }
   }
 
-  GroupReads(Statements sql) {
+  GroupReads(StatementCache sql) {
     this.sql = sql;
   }
 
@@ -63,8 +63,8 @@ final class GroupReads {
   }
 
   /** Returns a page of the entities whose state could not be read in full. */
-  Listing unreadable(String after, int limit) throws SQLException {
-    return Listing.first(
+  KeyPage unreadable(String after, int limit) throws SQLException {
+    return KeyPage.first(
         sql.texts(
             "SELECT entity FROM unreadable WHERE entity > ? ORDER BY entity LIMIT ?", after, limit),
         after,
@@ -72,10 +72,10 @@ final class GroupReads {
   }
 
   /** Lists the wanted entities that are in any of these groups. */
-  Listing all(Set<String> groups, Wanted want, String after, int limit) throws SQLException {
+  KeyPage all(Set<String> groups, KeySelection want, String after, int limit) throws SQLException {
     List<String> found = new ArrayList<>();
     visit(groups, want, after, limit, (key, group) -> found.add(key));
-    return Listing.first(found, after, limit);
+    return KeyPage.first(found, after, limit);
   }
 
   /**
@@ -84,7 +84,11 @@ final class GroupReads {
    * @param limit the most keys of each group and prefix
    */
   void visit(
-      Set<String> groups, Wanted want, String after, int limit, BiConsumer<String, String> visitor)
+      Set<String> groups,
+      KeySelection want,
+      String after,
+      int limit,
+      BiConsumer<String, String> visitor)
       throws SQLException {
     if (groups.isEmpty()) {
       return;
@@ -107,7 +111,7 @@ final class GroupReads {
             .forEach(key -> visitor.accept(key, group));
       }
     }
-    Wanted byPrefix = new Wanted(Wanted.NOTHING.keys(), want.prefixes());
+    KeySelection byPrefix = new KeySelection(KeySelection.NOTHING.keys(), want.prefixes());
     for (String key : want.keys()) {
       if (!byPrefix.has(key)) {
         readers(key).stream().filter(groups::contains).forEach(group -> visitor.accept(key, group));
@@ -116,12 +120,13 @@ final class GroupReads {
   }
 
   /** Lists the wanted entities that changed in these groups, or left one, after a cursor. */
-  Listing changed(Set<String> groups, VersionVector place, Wanted want, String after, int limit)
+  KeyPage changed(
+      Set<String> groups, VersionVector place, KeySelection want, String after, int limit)
       throws SQLException {
     long last = sql.number("SELECT max(number) FROM step");
     long covered = lastCovered(place, last);
     if (covered == last) {
-      return Listing.EMPTY;
+      return KeyPage.EMPTY;
     }
     List<String> found = new ArrayList<>();
     for (String group : groups) {
@@ -141,7 +146,7 @@ final class GroupReads {
           last,
           after);
     }
-    return Listing.first(found, after, limit);
+    return KeyPage.first(found, after, limit);
   }
 
   /** Returns whether a cursor is older than the step in which all entities were first indexed. */

@@ -6,7 +6,7 @@ import static dev.converge.node.changes.remote.SyncWire.VARINT;
 import static dev.converge.pekko.remote.Wire.FIXED64;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.pekko.Partition;
@@ -48,7 +48,7 @@ final class GroupServices {
               "groups-version/1", Wire.EMPTY, Wire.of(Version.class, FIXED64.at("grants")))
           .withTimeout(CATCH_UP_TIMEOUT);
 
-  static final Service<Stamp, Boolean> HAS =
+  static final Service<TimedPositions, Boolean> HAS =
       SyncServices.query("groups-has/1", STAMP, Wire.BOOLEAN);
 
   /** The response has the result type of its query. */
@@ -154,7 +154,7 @@ final class GroupServices {
     return follower.catchUpWithGrants().thenApply(upTo -> new Version(log.grantsVersion(), held));
   }
 
-  private CompletionStage<Boolean> has(int partition, Stamp stamp) {
+  private CompletionStage<Boolean> has(int partition, TimedPositions stamp) {
     return CompletableFuture.completedFuture(followers.has(partition, stamp));
   }
 

@@ -2,7 +2,7 @@ package dev.converge.node.access;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.UserCode;
-import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.KeyPage;
 import dev.converge.node.derived.PendingChanges;
 import dev.converge.node.derived.Updater;
 import dev.converge.node.security.access.AccessRules;
@@ -110,7 +110,7 @@ final class GroupUpdater implements Updater {
     }
     String tried = retriedTo;
     if (tried != null) {
-      Listing page = file.read(reads -> reads.unreadable(tried, PAGE));
+      KeyPage page = file.read(reads -> reads.unreadable(tried, PAGE));
       update(page.keys(), Map.of(), file.upTo());
       retriedTo = page.end();
     }

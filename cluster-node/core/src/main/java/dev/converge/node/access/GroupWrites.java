@@ -12,12 +12,12 @@ import java.util.Set;
 
 /** The changes of one transaction of a {@link GroupFile}. Not thread-safe. */
 final class GroupWrites {
-  private final Statements sql;
+  private final StatementCache sql;
   private final long step;
   private final GroupChanges changes;
   private final CharsetEncoder encoder = UTF_8.newEncoder();
 
-  GroupWrites(Statements sql, long step, GroupChanges changes) {
+  GroupWrites(StatementCache sql, long step, GroupChanges changes) {
     this.sql = sql;
     this.step = step;
     this.changes = changes;

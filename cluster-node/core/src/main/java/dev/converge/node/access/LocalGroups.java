@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.access.GroupReads.Grants;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.pekko.Partitions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ final class LocalGroups implements GroupIndex {
 
   private final GroupFollowers followers;
   private final int partitionCount;
-  private final GroupNews news;
+  private final GroupNotifier news;
   private final Cache<String, Cached> cache =
       Caffeine.newBuilder()
           .executor(Runnable::run)
@@ -31,12 +31,12 @@ final class LocalGroups implements GroupIndex {
   LocalGroups(Partitions partitions, GroupFollowers followers, Executor executor) {
     this.followers = followers;
     this.partitionCount = partitions.layout().count();
-    this.news = new GroupNews(executor);
+    this.news = new GroupNotifier(executor);
     partitions.onOpen(partition -> followers.attach(partition, news));
   }
 
   @Override
-  public GroupNews news() {
+  public GroupNotifier news() {
     return news;
   }
 
@@ -46,7 +46,7 @@ final class LocalGroups implements GroupIndex {
   }
 
   @Override
-  public CompletionStage<Boolean> has(int partition, Stamp stamp) {
+  public CompletionStage<Boolean> has(int partition, TimedPositions stamp) {
     return CompletableFuture.completedFuture(followers.has(partition, stamp));
   }
 

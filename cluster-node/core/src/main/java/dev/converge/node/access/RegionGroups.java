@@ -4,8 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.access.GroupReads.Grants;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.remote.SharedRound;
+import dev.converge.node.changes.TimedPositions;
+import dev.converge.node.changes.remote.CoalescedCall;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.remote.Empty;
@@ -31,7 +31,7 @@ final class RegionGroups implements GroupIndex {
   private record Cached(List<Long> versions, List<Grants> parts, Grants all) {}
 
   private final Region region;
-  private final GroupNews news;
+  private final GroupNotifier news;
   private final List<Followed> partitions;
   private final Cache<String, Cached> cache =
       Caffeine.newBuilder()
@@ -43,7 +43,7 @@ final class RegionGroups implements GroupIndex {
 
   RegionGroups(Region region, int partitionCount, Executor executor) {
     this.region = region;
-    this.news = new GroupNews(executor);
+    this.news = new GroupNotifier(executor);
     this.partitions =
         IntStream.range(0, partitionCount).mapToObj(it -> new Followed(it, executor)).toList();
   }
@@ -51,7 +51,7 @@ final class RegionGroups implements GroupIndex {
   /** What this worker knows of one partition's index. */
   private final class Followed {
     private final int number;
-    private final SharedRound<Long> version;
+    private final CoalescedCall<Long> version;
     private final Subscription subscription;
     private final AtomicLong index = new AtomicLong();
     private volatile GroupLog.Token token = GroupLog.Token.NONE;
@@ -59,7 +59,7 @@ final class RegionGroups implements GroupIndex {
 
     Followed(int number, Executor executor) {
       this.number = number;
-      this.version = new SharedRound<>(this::fetchVersion, executor);
+      this.version = new CoalescedCall<>(this::fetchVersion, executor);
       this.subscription =
           new Subscription(this::poll, SyncServices.POLLING, Scheduler.on(executor));
     }
@@ -100,7 +100,7 @@ final class RegionGroups implements GroupIndex {
   }
 
   @Override
-  public GroupNews news() {
+  public GroupNotifier news() {
     return news;
   }
 
@@ -121,7 +121,7 @@ final class RegionGroups implements GroupIndex {
   }
 
   @Override
-  public CompletionStage<Boolean> has(int partition, Stamp stamp) {
+  public CompletionStage<Boolean> has(int partition, TimedPositions stamp) {
     return partitions.get(partition).held.covers(stamp.rows())
         ? CompletableFuture.completedFuture(true)
         : GroupServices.HAS.call(region, partition, stamp);

@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.node.access.GroupReads.Grants;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Logs;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
+import dev.converge.node.changes.LogPositions;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
@@ -107,11 +107,11 @@ public final class UserGroups implements AutoCloseable {
     return rules;
   }
 
-  public GroupNews news() {
+  public GroupNotifier news() {
     return index.news();
   }
 
-  /** Works like {@link GroupNews#version}, and makes sure that later changes are reported. */
+  /** Works like {@link GroupNotifier#version}, and makes sure that later changes are reported. */
   public long version() {
     index.follow();
     return index.news().version();
@@ -127,7 +127,7 @@ public final class UserGroups implements AutoCloseable {
    *
    * @param seen the stamps of the device's access token
    */
-  public CompletionStage<Member> member(User user, List<Stamp> seen) {
+  public CompletionStage<Member> member(User user, List<TimedPositions> seen) {
     return Polling.until(() -> has(seen), PAUSE, System.nanoTime() + WAIT_NANOS)
         .thenCompose(has -> has ? grants(user.id()) : CompletableFuture.failedFuture(behind()))
         .thenApply(grants -> new Member(user.with(grants.groups()), grants.at()));
@@ -142,13 +142,13 @@ public final class UserGroups implements AutoCloseable {
     }
   }
 
-  private CompletionStage<Boolean> has(List<Stamp> seen) {
+  private CompletionStage<Boolean> has(List<TimedPositions> seen) {
     requireContact(rules);
     CompletionStage<Boolean> hasAll = completedFuture(true);
-    for (Stamp stamp : seen) {
+    for (TimedPositions stamp : seen) {
       for (Map.Entry<Integer, VersionVector> rows :
-          Logs.byPartition(layout, stamp.rows()).entrySet()) {
-        Stamp own = new Stamp(rows.getValue(), stamp.time());
+          LogPositions.byPartition(layout, stamp.rows()).entrySet()) {
+        TimedPositions own = new TimedPositions(rows.getValue(), stamp.time());
         hasAll = hasAll.thenCombine(index.has(rows.getKey(), own), Boolean::logicalAnd);
       }
     }
@@ -178,16 +178,16 @@ public final class UserGroups implements AutoCloseable {
     if (limit <= 0) {
       return completedFuture(List.of());
     }
-    Wanted want = Wanted.of(List.of(Filter.all(type, prefix)));
+    KeySelection want = KeySelection.of(List.of(Filter.all(type, prefix)));
     String start = Keys.key(type, after);
-    CompletionStage<Listing> all = completedFuture(Listing.EMPTY);
+    CompletionStage<KeyPage> all = completedFuture(KeyPage.EMPTY);
     for (int number : layout.partitionsOf(prefix)) {
       all =
           all.thenCombine(
               catchUp(number)
                   .thenCompose(
                       upTo -> read(number, new GroupQuery.All(groups, want, start, limit))),
-              Listing::and);
+              KeyPage::and);
     }
     return all.thenApply(found -> found.keys().stream().limit(limit).map(Keys::idOf).toList());
   }

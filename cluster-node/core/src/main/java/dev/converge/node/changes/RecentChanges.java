@@ -215,8 +215,8 @@ public final class RecentChanges implements RowListener {
    * place}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever are
    * fewer.
    */
-  public synchronized Optional<Listing> since(
-      VersionVector place, Wanted want, String after, int limit) {
+  public synchronized Optional<KeyPage> since(
+      VersionVector place, KeySelection want, String after, int limit) {
     if (!place.covers(since)) {
       return Optional.empty();
     }
@@ -228,13 +228,13 @@ public final class RecentChanges implements RowListener {
                   .filter(want::has)
                   .forEach(changed::add));
     }
-    return Optional.of(Listing.first(changed, after, limit));
+    return Optional.of(KeyPage.first(changed, after, limit));
   }
 
   /** Gives up, returning false, after as many steps as there are rows behind {@code place}. */
   private boolean walkWanted(
-      VersionVector place, Wanted want, String after, int limit, List<String> changed) {
-    long steps = Logs.rowsBetween(place, upTo) - want.keys().size();
+      VersionVector place, KeySelection want, String after, int limit, List<String> changed) {
+    long steps = LogPositions.rowsBetween(place, upTo) - want.keys().size();
     if (steps < 0) {
       return false;
     }
@@ -271,7 +271,7 @@ public final class RecentChanges implements RowListener {
    * Completes when something that is wanted changes behind {@code place}; at once if it has. The
    * caller has to {@link #forget} it afterwards.
    */
-  public synchronized CompletableFuture<Void> next(VersionVector place, Wanted want) {
+  public synchronized CompletableFuture<Void> next(VersionVector place, KeySelection want) {
     if (since(place, want, "", 1).map(those -> !those.keys().isEmpty()).orElse(true)) {
       return CompletableFuture.allOf();
     }
@@ -282,7 +282,7 @@ public final class RecentChanges implements RowListener {
   }
 
   /** Removes a waiter. O(keys). */
-  public synchronized void forget(CompletableFuture<Void> waiter, Wanted want) {
+  public synchronized void forget(CompletableFuture<Void> waiter, KeySelection want) {
     want.keys().forEach(key -> remove(waitingForKey, key, waiter));
     want.prefixes().forEach(prefix -> remove(waitingForPrefix, prefix, waiter));
   }

@@ -110,7 +110,7 @@ final class ScopeIndex implements ManagedFile.Open {
         follow(log.getKey(), log.getValue());
       }
     }
-    return Logs.rowsBetween(progress.upTo(), held);
+    return LogPositions.rowsBetween(progress.upTo(), held);
   }
 
   private void follow(ReplicaId origin, long held) throws SQLException {
@@ -137,7 +137,7 @@ final class ScopeIndex implements ManagedFile.Open {
   }
 
   /** Answers as {@link RecentChanges#since}, of the rows followed so far. */
-  Optional<Listing> since(VersionVector place, Wanted want, String after, int limit)
+  Optional<KeyPage> since(VersionVector place, KeySelection want, String after, int limit)
       throws SQLException {
     if (!place.covers(progress.since())) {
       return Optional.empty();
@@ -160,7 +160,7 @@ final class ScopeIndex implements ManagedFile.Open {
               }
             }
           }
-          return Optional.of(Listing.first(changed, after, limit));
+          return Optional.of(KeyPage.first(changed, after, limit));
         });
   }
 

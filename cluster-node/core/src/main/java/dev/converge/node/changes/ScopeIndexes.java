@@ -12,14 +12,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The one thread on which the {@link IndexFollower}s of all partitions run. Thread-safe. */
+/** The one thread on which the {@link ScopeFollower}s of all partitions run. Thread-safe. */
 public final class ScopeIndexes implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final SyncMetrics metrics;
   private final boolean keepsFiles;
   private final ThreadScheduler worker;
-  private final Set<IndexFollower> followers = ConcurrentHashMap.newKeySet();
+  private final Set<ScopeFollower> followers = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isRepeating = new AtomicBoolean();
 
   /**
@@ -34,8 +34,8 @@ public final class ScopeIndexes implements AutoCloseable {
   }
 
   /** Returns the follower of a journal. It is started if devices have used this node before. */
-  public IndexFollower create(Path folder, JournalDatabase log) {
-    IndexFollower follower = new IndexFollower(folder, log, worker, this::reportLag);
+  public ScopeFollower create(Path folder, JournalDatabase log) {
+    ScopeFollower follower = new ScopeFollower(folder, log, worker, this::reportLag);
     if (ScopeIndex.file(folder).exists()) {
       start(follower);
     }
@@ -52,7 +52,7 @@ public final class ScopeIndexes implements AutoCloseable {
   }
 
   /** Opens an index and follows its journal from now on, unless it does so already. */
-  public void start(IndexFollower follower) {
+  public void start(ScopeFollower follower) {
     if (followers.add(follower)) {
       follower.open();
       if (!isRepeating.getAndSet(true)) {
@@ -63,7 +63,7 @@ public final class ScopeIndexes implements AutoCloseable {
   }
 
   /** Closes an index, and waits for that, as its journal is about to close. */
-  public void stop(IndexFollower follower) {
+  public void stop(ScopeFollower follower) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     if (followers.remove(follower)
         && submit(
@@ -88,7 +88,7 @@ public final class ScopeIndexes implements AutoCloseable {
   }
 
   private void reportLag() {
-    metrics.indexLag(followers.stream().mapToLong(IndexFollower::lag).max().orElse(0));
+    metrics.indexLag(followers.stream().mapToLong(ScopeFollower::lag).max().orElse(0));
   }
 
   @Override

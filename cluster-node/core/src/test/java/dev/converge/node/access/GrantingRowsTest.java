@@ -19,7 +19,7 @@ class GrantingRowsTest {
   private final GrantingRows rows = waiting(3_600_000);
 
   private static GrantingRows waiting(long millis) {
-    return new GrantingRows(Set.of("member"), new GroupNews(Runnable::run), millis);
+    return new GrantingRows(Set.of("member"), new GroupNotifier(Runnable::run), millis);
   }
 
   private static VersionVector at(long lsn) {

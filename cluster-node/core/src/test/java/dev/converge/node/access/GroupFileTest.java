@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The index of groups, without entities and rules. */
 class GroupFileTest {
   private static final ReplicaId SELF = ReplicaId.of("node-1");
-  private static final Wanted JOBS = Wanted.of(List.of(Filter.all("job", "")));
+  private static final KeySelection JOBS = KeySelection.of(List.of(Filter.all("job", "")));
 
   private final JournalGroup group = new JournalGroup(PartitionLayout.SINGLE);
   private long held;
@@ -80,7 +80,7 @@ class GroupFileTest {
       assertThat(changed(file, "a", 1)).containsExactly("job|1");
       assertThat(changed(file, "a", 2)).isEmpty();
       assertThat(changed(file, "c", 0)).isEmpty();
-      Listing members = file.read(reads -> reads.all(Set.of("a"), JOBS, "", 100));
+      KeyPage members = file.read(reads -> reads.all(Set.of("a"), JOBS, "", 100));
       assertThat(members.keys()).isEmpty();
 
       file.prune(Long.MAX_VALUE);
@@ -104,8 +104,8 @@ class GroupFileTest {
   void overlappingFiltersVisitAnEntityOnceForEachGroup(@TempDir Path folder) throws Exception {
     try (GroupFile file = open(folder, "rules")) {
       place(file, "job|north/1", "a", "b", "c");
-      Wanted want =
-          Wanted.of(
+      KeySelection want =
+          KeySelection.of(
               List.of(
                   Filter.all("job", ""), Filter.all("job", "north/"), Filter.of("job", "north/1")));
       List<String> visited = new ArrayList<>();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.sync.gateway.Checkpoint;
+import dev.converge.node.sync.gateway.SyncCursor;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 class RecentChangesTest {
   private static final ReplicaId A = new ReplicaId("a", 1);
   private static final ReplicaId B = new ReplicaId("b", 1);
-  private static final Wanted ALL = want("t|x", "t|y", "t|z");
+  private static final KeySelection ALL = want("t|x", "t|y", "t|z");
 
   private final RecentChanges recent =
       new RecentChanges(2, VersionVector.empty().with(A, 10), Runnable::run);
 
-  private static Wanted want(String... keys) {
-    return new Wanted(new TreeSet<>(Set.of(keys)), new TreeSet<>());
+  private static KeySelection want(String... keys) {
+    return new KeySelection(new TreeSet<>(Set.of(keys)), new TreeSet<>());
   }
 
-  private static Wanted many(String... prefixes) {
-    return new Wanted(new TreeSet<>(), new TreeSet<>(Set.of(prefixes)));
+  private static KeySelection many(String... prefixes) {
+    return new KeySelection(new TreeSet<>(), new TreeSet<>(Set.of(prefixes)));
   }
 
   private void row(ReplicaId origin, long lsn, String key) {
@@ -44,7 +44,7 @@ class RecentChangesTest {
     return Optional.of(new TreeSet<>(Set.of(keys)));
   }
 
-  private Optional<TreeSet<String>> since(VersionVector place, Wanted want) {
+  private Optional<TreeSet<String>> since(VersionVector place, KeySelection want) {
     return recent.since(place, want, "", 10).map(page -> new TreeSet<>(page.keys()));
   }
 
@@ -73,7 +73,7 @@ class RecentChangesTest {
     assertThat(x).isDone();
     assertThat(z).isNotDone();
     assertThat(copy.upTo()).isEqualTo(at(11, 1));
-    assertThat(copy.since(at(11, 0), ALL, "", 10)).contains(new Listing(List.of("t|y"), null));
+    assertThat(copy.since(at(11, 0), ALL, "", 10)).contains(new KeyPage(List.of("t|y"), null));
   }
 
   @Test
@@ -144,20 +144,20 @@ class RecentChangesTest {
 
   @Test
   void a_checkpoint_is_read_by_every_node() {
-    Checkpoint whole = new Checkpoint(SessionToken.of(at(3, 4)), null);
-    Checkpoint part =
-        new Checkpoint(
+    SyncCursor whole = new SyncCursor(SessionToken.of(at(3, 4)), null);
+    SyncCursor part =
+        new SyncCursor(
             SessionToken.of(at(3, 4)),
-            new Checkpoint.Page(SessionToken.of(at(7, 7)), "note|ä.b|c", ""));
-    Checkpoint many =
-        new Checkpoint(
+            new SyncCursor.Page(SessionToken.of(at(7, 7)), "note|ä.b|c", ""));
+    SyncCursor many =
+        new SyncCursor(
             SessionToken.of(at(3, 4)),
-            new Checkpoint.Page(
+            new SyncCursor.Page(
                 SessionToken.of(at(7, 7)),
                 "note|a",
-                Checkpoint.question(new TreeSet<>(Set.of("note|")))));
-    for (Checkpoint one : List.of(Checkpoint.START, whole, part, many)) {
-      assertThat(Checkpoint.parse(one.text())).isEqualTo(one);
+                SyncCursor.question(new TreeSet<>(Set.of("note|")))));
+    for (SyncCursor one : List.of(SyncCursor.START, whole, part, many)) {
+      assertThat(SyncCursor.parse(one.text())).isEqualTo(one);
     }
   }
 }

@@ -25,7 +25,7 @@ class ScopeIndexTest {
   private static final ReplicaId A = new ReplicaId("a", 1);
   private static final ReplicaId B = new ReplicaId("b", 1);
   private static final List<String> LETTERS = List.of("a", "b", "%", "ｱ", "😀");
-  private static final Wanted ALL = Wanted.of(List.of(Filter.all("t", "")));
+  private static final KeySelection ALL = KeySelection.of(List.of(Filter.all("t", "")));
 
   @TempDir Path folder = Path.of("");
   private final List<LogRow> journal = new ArrayList<>();
@@ -101,8 +101,8 @@ class ScopeIndexTest {
             VersionVector.empty()
                 .with(A, Math.max(0, held.get(A) - random.nextInt(back)))
                 .with(B, Math.max(0, held.get(B) + 1 - random.nextInt(back)));
-        Wanted want =
-            Wanted.of(
+        KeySelection want =
+            KeySelection.of(
                 List.of(
                     Filter.all("t", id(random, random.nextInt(3))),
                     Filter.all("t", id(random, 1)),
@@ -115,7 +115,7 @@ class ScopeIndexTest {
                 .filter(want::has)
                 .toList();
         assertThat(index.since(place, want, after, 8))
-            .contains(Listing.first(changed, after, 8))
+            .contains(KeyPage.first(changed, after, 8))
             .isEqualTo(recent.since(place, want, after, 8));
       }
     }
@@ -151,7 +151,7 @@ class ScopeIndexTest {
     held = VersionVector.empty().with(A, 1);
     VersionVector back = held;
     try (ScopeIndex index = open(A)) {
-      assertThat(index.since(back, ALL, "", 9)).contains(Listing.EMPTY);
+      assertThat(index.since(back, ALL, "", 9)).contains(KeyPage.EMPTY);
       write(B, "z");
       index.follow(held);
     }

@@ -2,9 +2,9 @@ package dev.converge.node.changes.remote;
 
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.pekko.remote.Wire;
 import java.util.List;
 import java.util.Set;
@@ -26,13 +26,14 @@ public final class SyncWire {
   public static final Wire<List<String>> TEXTS = TEXT.list();
   public static final Wire<Set<String>> TEXT_SET = TEXTS.as(Set::copyOf, List::copyOf);
   public static final Wire<SortedSet<String>> SORTED_TEXTS = TEXTS.as(TreeSet::new, List::copyOf);
-  public static final Wire<Stamp> STAMP = Wire.of(Stamp.class, Wire.FIXED64.at("time"));
+  public static final Wire<TimedPositions> STAMP =
+      Wire.of(TimedPositions.class, Wire.FIXED64.at("time"));
 
-  public static final Wire<Wanted> WANTED =
-      Wire.of(Wanted.class, SORTED_TEXTS.at("keys"), SORTED_TEXTS.at("prefixes"));
+  public static final Wire<KeySelection> WANTED =
+      Wire.of(KeySelection.class, SORTED_TEXTS.at("keys"), SORTED_TEXTS.at("prefixes"));
 
-  public static final Wire<Listing> LISTING =
-      Wire.of(Listing.class, TEXTS.at("keys"), TEXT.nullableAt("end"));
+  public static final Wire<KeyPage> LISTING =
+      Wire.of(KeyPage.class, TEXTS.at("keys"), TEXT.nullableAt("end"));
 
   private SyncWire() {}
 

@@ -18,7 +18,7 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.Token;
-import dev.converge.node.sync.Edge;
+import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.sync.gateway.DeviceDirectory;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.pekko.CommandRefusedException;
@@ -43,7 +43,7 @@ final class DeviceRoutes {
   private final List<String> enrollers;
   private final AccessGuard access;
 
-  DeviceRoutes(Edge edge, HostedTypes types, List<String> enrollers, AccessGuard access) {
+  DeviceRoutes(DeviceServices edge, HostedTypes types, List<String> enrollers, AccessGuard access) {
     this.access = access;
     this.registry = edge.registry();
     this.directory = edge.directory();

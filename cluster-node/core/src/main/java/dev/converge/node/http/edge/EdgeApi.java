@@ -5,14 +5,14 @@ import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Credentials;
-import dev.converge.node.sync.Edge;
+import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.sync.gateway.Gateway;
 import dev.converge.node.telemetry.TelemetryService;
 import java.util.Optional;
 
 /** The routes of devices. */
 public final class EdgeApi implements RouteGroup {
-  private final Optional<Edge> edge;
+  private final Optional<DeviceServices> edge;
   private final Optional<TelemetryService> readings;
   private final SyncMetrics metrics;
 
@@ -22,7 +22,8 @@ public final class EdgeApi implements RouteGroup {
    * @param edge serves devices; without it there are no routes for them
    * @param readings the telemetry of devices; without it there is no route for it
    */
-  public EdgeApi(Optional<Edge> edge, Optional<TelemetryService> readings, SyncMetrics metrics) {
+  public EdgeApi(
+      Optional<DeviceServices> edge, Optional<TelemetryService> readings, SyncMetrics metrics) {
     this.edge = edge;
     this.readings = readings;
     this.metrics = metrics;
@@ -34,7 +35,7 @@ public final class EdgeApi implements RouteGroup {
     edge.ifPresent(it -> addDeviceRoutes(it, router, context));
   }
 
-  private void addDeviceRoutes(Edge devices, Router router, RouteContext context) {
+  private void addDeviceRoutes(DeviceServices devices, Router router, RouteContext context) {
     new SyncRoutes(
             devices.gateway(),
             context.connections(),
@@ -51,11 +52,11 @@ public final class EdgeApi implements RouteGroup {
 
   @Override
   public Optional<Credentials> deviceCredentials() {
-    return edge.map(Edge::registry);
+    return edge.map(DeviceServices::registry);
   }
 
   @Override
   public void stop() {
-    edge.map(Edge::gateway).ifPresent(Gateway::close);
+    edge.map(DeviceServices::gateway).ifPresent(Gateway::close);
   }
 }

@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Problem;
 import dev.converge.node.json.Fields;
-import dev.converge.node.sync.partition.Conflicts;
+import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 import java.util.ArrayList;
@@ -50,8 +50,8 @@ final class ConflictChoice {
   }
 
   /** Returns the conflict naming and choice parsing for devices. */
-  static Conflicts forDevices(EntityJson json) {
-    return new Conflicts() {
+  static ConflictFormat forDevices(EntityJson json) {
+    return new ConflictFormat() {
       @Override
       public String name(String type, String id, Dot event) {
         return new ConflictId(type, id, event).text();

@@ -6,7 +6,7 @@ import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.RuleCheck;
 import dev.converge.node.index.IndexService;
-import dev.converge.node.sync.partition.Conflicts;
+import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class EntityApi implements RouteGroup {
   }
 
   /** Returns conflicts and decisions in the form of this API, for devices. */
-  public static Conflicts conflicts(Entities entities) {
+  public static ConflictFormat conflicts(Entities entities) {
     return ConflictChoice.forDevices(new EntityJson(entities.names()));
   }
 

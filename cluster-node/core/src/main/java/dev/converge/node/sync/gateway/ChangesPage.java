@@ -6,11 +6,11 @@ import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.engine.fold.UserCodeException;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.node.sync.session.Scoped;
+import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
@@ -63,8 +63,8 @@ final class ChangesPage {
   private final Function<String, CompletableFuture<Encoded>> reader;
   private final @Nullable UserPage user;
   private final OpenSession open;
-  private final Checkpoint from;
-  private final Wanted behind;
+  private final SyncCursor from;
+  private final KeySelection behind;
   private final @Nullable String end;
   private final int room;
   private final List<String> keys;
@@ -80,9 +80,9 @@ final class ChangesPage {
       Function<String, CompletableFuture<Encoded>> reader,
       @Nullable UserPage user,
       OpenSession open,
-      Checkpoint from,
-      Wanted behind,
-      Listing listing,
+      SyncCursor from,
+      KeySelection behind,
+      KeyPage listing,
       int room,
       Duration patience,
       BooleanSupplier isBusy) {
@@ -147,7 +147,7 @@ final class ChangesPage {
     String id = Keys.idOf(key);
     return open.who().scopes().hasEntity(type, id)
         ? reader.apply(key)
-        : completedFuture(Encoded.failed(key, Scoped.refusal(type, id)));
+        : completedFuture(Encoded.failed(key, ScopedFilters.refusal(type, id)));
   }
 
   /**
@@ -211,7 +211,7 @@ final class ChangesPage {
     int named = behind.keys().size();
     return next == keys.size()
         || (next > 0 && next != named && cost.get() >= MAX_COST)
-        || (next < named ? size >= Pace.USUAL.size() : next > named && size >= room);
+        || (next < named ? size >= ResponseLimits.USUAL.size() : next > named && size >= room);
   }
 
   private void add(String key, Encoded encoded) {
@@ -253,23 +253,23 @@ final class ChangesPage {
    * Returns the frame.
    *
    * @param upTo the token that holds after the last page
-   * @param question see {@link Checkpoint.Page#question}
+   * @param question see {@link SyncCursor.Page#question}
    */
   Frame.Changes frame(long ask, SessionToken upTo, String question, long finalTo, long now) {
     // While nothing happens the text stays the same, so that devices need not store it.
     long time = upTo.equals(from.token()) && from.time() >= open.since() ? from.time() : now;
     String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
-    Checkpoint reached;
+    SyncCursor reached;
     if (last == null) {
       // Not what other gateways have sent beyond that: of an entity that the device wants since a
       // moment ago they had nothing to send, and it has not come here.
-      reached = new Checkpoint(upTo, null, time, open.narrowedBy());
+      reached = new SyncCursor(upTo, null, time, open.narrowedBy());
     } else if (next < behind.keys().size() || (isCutShort && next == behind.keys().size())) {
       reached = from;
     } else {
       reached =
-          new Checkpoint(
-              from.token(), new Checkpoint.Page(upTo, last, question), time, open.narrowedBy());
+          new SyncCursor(
+              from.token(), new SyncCursor.Page(upTo, last, question), time, open.narrowedBy());
     }
     return new Frame.Changes(ask, items, reached.text(), finalTo, last != null);
   }

@@ -7,7 +7,7 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.Limits;
 import dev.converge.node.json.Json;
 import dev.converge.node.sync.registry.DeviceRegistry;
-import dev.converge.node.sync.session.Activity;
+import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.pekko.PeerQuestions;
 import java.time.Duration;
 import java.time.Instant;
@@ -151,7 +151,7 @@ public final class DeviceDirectory {
     long now = clock.getAsLong();
     String prefix = query.path("prefix").asText();
     String after = query.path("after").asText();
-    Collection<Activity> all = sessions.devices(now);
+    Collection<SessionStatistics> all = sessions.devices(now);
     ObjectNode report =
         Json.object()
             .put("node", self)
@@ -160,7 +160,7 @@ public final class DeviceDirectory {
         .filter(one -> one.device().startsWith(prefix) && one.device().compareTo(after) > 0)
         .filter(one -> !query.path("online").asBoolean() || one.isOnline(now))
         .filter(one -> !query.has("user") || one.user().equals(query.path("user").asText()))
-        .sorted(Comparator.comparing(Activity::device))
+        .sorted(Comparator.comparing(SessionStatistics::device))
         .limit(Math.min(query.path("limit").asInt(), MAX_PAGE + 1))
         .map(one -> one.json(self, now))
         .forEach(report.putArray("devices")::add);

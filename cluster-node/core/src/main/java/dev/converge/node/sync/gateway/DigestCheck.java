@@ -4,12 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.EntityState;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.DeviceTypes;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.peer.Keys;
@@ -42,25 +42,25 @@ final class DigestCheck {
   private static final int PAGE = 5_000;
   private static final long LIMIT_SECONDS = 3;
 
-  private final NodeSide node;
+  private final GatewayNode node;
   private final DeviceTypes types;
   private final EncodedStates states;
   private long budget = BURST;
   private long refilledAt;
 
-  DigestCheck(NodeSide node, DeviceTypes types, EncodedStates states) {
+  DigestCheck(GatewayNode node, DeviceTypes types, EncodedStates states) {
     this.node = node;
     this.types = types;
     this.states = states;
   }
 
   /** Returns true only if the device's states at a checkpoint certainly differ from those here. */
-  CompletionStage<Boolean> differs(OpenSession open, Checkpoint from, Digest theirs) {
+  CompletionStage<Boolean> differs(OpenSession open, SyncCursor from, Digest theirs) {
     if (from.page() != null || !open.history().pending().isEmpty()) {
       return completedFuture(false);
     }
-    WantedPartitions wanted =
-        new WantedPartitions(node, open.with(GatewaySession::want), Wanted.NOTHING);
+    SelectedPartitions wanted =
+        new SelectedPartitions(node, open.with(GatewaySession::want), KeySelection.NOTHING);
     if (!wanted.isComplete() || !wanted.upTo().covers(from.token().positions())) {
       return completedFuture(false);
     }
@@ -90,12 +90,12 @@ final class DigestCheck {
   /** One comparison; its stages fail if it is inconclusive. */
   private final class Comparison {
     private final OpenSession open;
-    private final WantedPartitions wanted;
-    private final Checkpoint from;
+    private final SelectedPartitions wanted;
+    private final SyncCursor from;
     private final Digest part;
     private final Set<String> keys = new TreeSet<>();
 
-    Comparison(OpenSession open, WantedPartitions wanted, Checkpoint from, Digest part) {
+    Comparison(OpenSession open, SelectedPartitions wanted, SyncCursor from, Digest part) {
       this.open = open;
       this.wanted = wanted;
       this.from = from;
@@ -105,7 +105,7 @@ final class DigestCheck {
     CompletionStage<List<String>> list() {
       wanted.want().keys().forEach(this::offer);
       CompletionStage<Void> all = CompletableFuture.allOf();
-      for (WantedPartitions.Part each : wanted.parts()) {
+      for (SelectedPartitions.Part each : wanted.parts()) {
         for (String prefix : each.want().prefixes()) {
           HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
           if (type != null) {
@@ -117,7 +117,7 @@ final class DigestCheck {
     }
 
     private CompletionStage<Void> list(
-        PartitionSide partition, HostedType<?, ?, ?> type, String prefix, String after) {
+        GatewayPartition partition, HostedType<?, ?, ?> type, String prefix, String after) {
       spend(READ_COST);
       return partition
           .ids(type.type(), prefix, after, PAGE)

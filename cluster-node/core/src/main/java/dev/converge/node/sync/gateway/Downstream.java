@@ -5,20 +5,20 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Logs;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
+import dev.converge.node.changes.LogPositions;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerTurns;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.DeviceTypes;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.node.sync.session.Scoped;
+import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.IdOrder;
@@ -52,21 +52,21 @@ final class Downstream {
 
   private final CallerTurns turns;
   private final CallerTurns readTurns;
-  private final NodeSide node;
+  private final GatewayNode node;
   private final DeviceTypes types;
   private final EncodedStates states;
   private final UserStates userStates;
   private final DigestCheck digests;
   private final SyncMetrics metrics;
-  private final Pace pace;
+  private final ResponseLimits responseLimits;
   private final BooleanSupplier isBusy;
 
   Downstream(
-      NodeSide node,
+      GatewayNode node,
       DeviceTypes types,
       EncodedStates states,
       SyncMetrics metrics,
-      Pace pace,
+      ResponseLimits responseLimits,
       BooleanSupplier isBusy) {
     this.turns = node.newTurns();
     this.readTurns = node.newTurns();
@@ -76,7 +76,7 @@ final class Downstream {
     this.userStates = new UserStates(node, states);
     this.digests = new DigestCheck(node, types, states);
     this.metrics = metrics;
-    this.pace = pace;
+    this.responseLimits = responseLimits;
     this.isBusy = isBusy;
   }
 
@@ -88,18 +88,20 @@ final class Downstream {
    * @param held the rest of the cursor of a user under access rules; null for other callers
    */
   CompletionStage<Frame.Changes> changes(
-      OpenSession open, Frame.Got got, Checkpoint from, @Nullable GroupCursor held) {
+      OpenSession open, Frame.Got got, SyncCursor from, @Nullable GroupCursor held) {
     // Ids outside the scopes stay, to be answered with their problem.
-    Wanted named =
-        new Wanted(
-            Wanted.of(got.behind()).keys(),
-            Wanted.of(Scoped.of(open.who().scopes(), got.behind()).granted()).prefixes());
-    WantedPartitions wanted = new WantedPartitions(node, open.with(GatewaySession::want), named);
+    KeySelection named =
+        new KeySelection(
+            KeySelection.of(got.behind()).keys(),
+            KeySelection.of(ScopedFilters.of(open.who().scopes(), got.behind()).granted())
+                .prefixes());
+    SelectedPartitions wanted =
+        new SelectedPartitions(node, open.with(GatewaySession::want), named);
     if (!wanted.isComplete()
         && (held != null || open.waits().hasWaitedForPartition(LONGEST_OUTAGE, node.now()))) {
       return CompletableFuture.failedFuture(wanted.unavailable());
     }
-    long behind = Logs.rowsBetween(from.token().positions(), wanted.upTo());
+    long behind = LogPositions.rowsBetween(from.token().positions(), wanted.upTo());
     metrics.behind(behind);
     open.activity().behind(behind);
     long delay = Math.min(got.delay(), LONGEST_DELAY.toMillis());
@@ -110,9 +112,9 @@ final class Downstream {
   /** A {@code got} with its session and its parsed cursor. */
   private record Request(
       OpenSession open,
-      WantedPartitions wanted,
+      SelectedPartitions wanted,
       Frame.Got got,
-      Checkpoint from,
+      SyncCursor from,
       @Nullable GroupCursor held) {
     /** Returns an answer that makes no progress. */
     Frame.Changes unchanged(long finalTo) {
@@ -122,14 +124,14 @@ final class Downstream {
   }
 
   /** Works like {@link DigestCheck#differs}; a busy gateway does not compare. */
-  CompletionStage<Boolean> differs(OpenSession open, Checkpoint from, Digest digest) {
+  CompletionStage<Boolean> differs(OpenSession open, SyncCursor from, Digest digest) {
     return isBusy.getAsBoolean() ? completedFuture(false) : digests.differs(open, from, digest);
   }
 
   private CompletionStage<Frame.Changes> poll(Request request, long until) {
     OpenSession open = request.open();
-    WantedPartitions wanted = request.wanted();
-    Wanted want = wanted.want();
+    SelectedPartitions wanted = request.wanted();
+    KeySelection want = wanted.want();
     long began = System.nanoTime();
     return pageInTurn(request)
         .thenCompose(
@@ -160,7 +162,7 @@ final class Downstream {
               CompletableFuture<Void> wake =
                   user != null
                       ? user.nextChange()
-                      : wanted.nextChange(Checkpoint.parse(changes.from()).token().positions());
+                      : wanted.nextChange(SyncCursor.parse(changes.from()).token().positions());
               open.state().wakeOnNews(wake);
               if (open.state().hasReplaced(want)) {
                 wake.complete(null);
@@ -189,7 +191,7 @@ final class Downstream {
 
   private CompletionStage<Boolean> afterDeferral(long began) {
     metrics.deferred("reads", 1);
-    long left = began + pace.deferral().toNanos() - System.nanoTime();
+    long left = began + responseLimits.deferral().toNanos() - System.nanoTime();
     return left <= 0
         ? completedFuture(true)
         : new CompletableFuture<Boolean>().completeOnTimeout(true, left, TimeUnit.NANOSECONDS);
@@ -210,17 +212,17 @@ final class Downstream {
 
   /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
   private CompletionStage<Page> pageInTurn(Request request) {
-    WantedPartitions wanted = request.wanted();
+    SelectedPartitions wanted = request.wanted();
     Frame.Got got = request.got();
     long lists = 0;
-    for (WantedPartitions.Part part : wanted.parts()) {
+    for (SelectedPartitions.Part part : wanted.parts()) {
       lists += part.want().prefixes().size() + part.want().keys().size() / 8 + got.behind().size();
     }
     return turns
         .run(
             request.open().who().name(),
             LIST_COST * lists,
-            pace.deferral(),
+            responseLimits.deferral(),
             () -> page(request),
             Page::cost)
         .exceptionallyCompose(
@@ -233,7 +235,7 @@ final class Downstream {
 
   /** Discards a page during which a partition closed: its cursor would skip the failed reads. */
   private CompletionStage<Page> page(Request request) {
-    WantedPartitions wanted = request.wanted();
+    SelectedPartitions wanted = request.wanted();
     if (!wanted.isCurrent()) {
       return completedFuture(new Page(request.unchanged(0), false, true, 0, null));
     }
@@ -251,20 +253,21 @@ final class Downstream {
 
   private CompletionStage<Page> fill(Request request, long finalTo, @Nullable UserPage user) {
     OpenSession open = request.open();
-    WantedPartitions wanted = request.wanted();
+    SelectedPartitions wanted = request.wanted();
     Frame.Got got = request.got();
-    Checkpoint from = user == null ? request.from() : user.resume(request.from());
-    Checkpoint.Page page = from.page();
+    SyncCursor from = user == null ? request.from() : user.resume(request.from());
+    SyncCursor.Page page = from.page();
     String question = wanted.question();
     // With another question the list begins again: what is lacking now may have been passed over.
     String after = page != null && page.question().equals(question) ? page.last() : "";
     SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from));
-    CompletionStage<Listing> listed = completedFuture(Listing.EMPTY);
-    for (WantedPartitions.Part part : wanted.parts()) {
+    CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);
+    for (SelectedPartitions.Part part : wanted.parts()) {
       listed = listed.thenCompose(others -> list(part, from, after, user).thenApply(others::and));
     }
     wanted.requestFinality();
-    int room = got.room() == 0 ? pace.size() : Math.min(got.room(), pace.size());
+    int room =
+        got.room() == 0 ? responseLimits.size() : Math.min(got.room(), responseLimits.size());
     return listed
         .thenCompose(
             listing ->
@@ -277,7 +280,7 @@ final class Downstream {
                         wanted.behind(),
                         listing,
                         room,
-                        pace.patience(),
+                        responseLimits.patience(),
                         isBusy)
                     .fill())
         .<Page>thenCompose(
@@ -311,10 +314,10 @@ final class Downstream {
     return read.thenCompose(state -> userStates.shownTo(user, key, state));
   }
 
-  private CompletionStage<Listing> list(
-      WantedPartitions.Part part, Checkpoint from, String after, @Nullable UserPage user) {
+  private CompletionStage<KeyPage> list(
+      SelectedPartitions.Part part, SyncCursor from, String after, @Nullable UserPage user) {
     if (user != null) {
-      return user.list(part, from, after, pace.entities());
+      return user.list(part, from, after, responseLimits.entities());
     }
     part.partition().requireConfirmed();
     // A first load lists all that is wanted anyway.
@@ -323,32 +326,33 @@ final class Downstream {
       lacking.removeAll(part.want().prefixes());
     }
     return changed(part.partition(), from.token().positions(), part.want(), after)
-        .thenCombine(all(part.partition(), lacking, after), Listing::and);
+        .thenCombine(all(part.partition(), lacking, after), KeyPage::and);
   }
 
-  private CompletionStage<Listing> changed(
-      PartitionSide partition, VersionVector place, Wanted want, String after) {
-    Optional<Listing> inMemory = partition.recent().since(place, want, after, pace.entities());
+  private CompletionStage<KeyPage> changed(
+      GatewayPartition partition, VersionVector place, KeySelection want, String after) {
+    Optional<KeyPage> inMemory =
+        partition.recent().since(place, want, after, responseLimits.entities());
     if (inMemory.isPresent()) {
       metrics.lookup("memory");
       return completedFuture(inMemory.get());
     }
     return partition
-        .changed(place, want, after, pace.entities())
+        .changed(place, want, after, responseLimits.entities())
         .thenCompose(
             indexed -> {
               metrics.lookup(indexed.isPresent() ? "index" : "scan");
               return indexed.isPresent()
                   ? completedFuture(indexed.get())
                   : all(partition, want.prefixes(), after)
-                      .thenApply(Listing.first(want.keys(), after, pace.entities())::and);
+                      .thenApply(KeyPage.first(want.keys(), after, responseLimits.entities())::and);
             });
   }
 
   /** Lists the next entities of the journal, changed or not. */
-  private CompletionStage<Listing> all(
-      PartitionSide partition, Set<String> prefixes, String after) {
-    CompletionStage<Listing> all = completedFuture(Listing.EMPTY);
+  private CompletionStage<KeyPage> all(
+      GatewayPartition partition, Set<String> prefixes, String after) {
+    CompletionStage<KeyPage> all = completedFuture(KeyPage.EMPTY);
     for (String prefix : prefixes) {
       HostedType<?, ?, ?> type = types.find(Keys.typeOf(prefix));
       boolean isBegun = after.startsWith(prefix);
@@ -359,13 +363,14 @@ final class Downstream {
             all.thenCompose(
                 others ->
                     partition
-                        .ids(type.type(), Keys.idOf(prefix), afterId, pace.entities())
+                        .ids(type.type(), Keys.idOf(prefix), afterId, responseLimits.entities())
                         .thenApply(ids -> ids.stream().map(type.type()::key).toList())
                         .thenApply(
                             keys ->
                                 keys.isEmpty()
                                     ? others
-                                    : others.and(Listing.first(keys, after, pace.entities()))));
+                                    : others.and(
+                                        KeyPage.first(keys, after, responseLimits.entities()))));
       }
     }
     return all;
@@ -375,7 +380,7 @@ final class Downstream {
   CompletionStage<Frame.Answer> read(OpenSession open, Frame.Read read) {
     if (!open.who().scopes().hasEntity(read.type(), read.id())) {
       return completedFuture(
-          new Frame.Answer(read.ask(), null, Scoped.refusal(read.type(), read.id())));
+          new Frame.Answer(read.ask(), null, ScopedFilters.refusal(read.type(), read.id())));
     }
     HostedType<?, ?, ?> type = types.find(read.type());
     if (type == null) {
@@ -395,7 +400,7 @@ final class Downstream {
         .run(
             open.who().name(),
             0,
-            pace.patience(),
+            responseLimits.patience(),
             () -> shown(open, key, states.read(type, read.id(), level, open.hasCode(read.type()))),
             Encoded::size)
         .thenApply(

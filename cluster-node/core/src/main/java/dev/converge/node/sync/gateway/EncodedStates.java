@@ -16,14 +16,14 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.StatePatch;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.fold.UserCodeException;
-import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.sync.gateway.PatchBases.Version;
 import dev.converge.node.sync.partition.DeviceTypes;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
@@ -135,13 +135,13 @@ final class EncodedStates {
 
   private record Read(VersionVector at, CompletableFuture<Encoded> result, int size) {}
 
-  private final NodeSide node;
+  private final GatewayNode node;
   private final DeviceTypes types;
   private final Throttle throttle;
   private final Cache<Name, Read> reads;
   private final PatchBases versions;
 
-  EncodedStates(NodeSide node, DeviceTypes types, Throttle throttle, GatewayMemory memory) {
+  EncodedStates(GatewayNode node, DeviceTypes types, Throttle throttle, GatewayMemory memory) {
     this.node = node;
     this.types = types;
     this.throttle = throttle;
@@ -173,7 +173,7 @@ final class EncodedStates {
       return completedFuture(Encoded.failed(key, unknownType(Keys.typeOf(key))));
     }
     int number = node.layout().partitionOf(Keys.idOf(key));
-    PartitionSide partition = node.find(number).orElse(null);
+    GatewayPartition partition = node.find(number).orElse(null);
     if (partition == null) {
       return CompletableFuture.failedFuture(node.unavailable(number));
     }
@@ -243,20 +243,24 @@ final class EncodedStates {
   CompletionStage<Encoded> read(
       HostedType<?, ?, ?> type, String id, ReadLevel level, boolean code) {
     int number = node.layout().partitionOf(id);
-    PartitionSide partition = node.find(number).orElse(null);
+    GatewayPartition partition = node.find(number).orElse(null);
     if (partition == null) {
       return CompletableFuture.failedFuture(node.unavailable(number));
     }
     // A state's token must name no other partition, or no later state would cover it.
     ReadLevel own =
         level instanceof ReadLevel.Session session
-            ? ReadLevel.session(Logs.own(partition.id(), session.token()))
+            ? ReadLevel.session(LogPositions.own(partition.id(), session.token()))
             : level;
     return read(partition, type, id, own, code);
   }
 
   private <C, E, S> CompletionStage<Encoded> read(
-      PartitionSide partition, HostedType<C, E, S> type, String id, ReadLevel level, boolean code) {
+      GatewayPartition partition,
+      HostedType<C, E, S> type,
+      String id,
+      ReadLevel level,
+      boolean code) {
     return partition
         .read(type.type(), id, level, LIMIT)
         .thenApply(answer -> withReaders(encode(type, id, answer, code), answer))

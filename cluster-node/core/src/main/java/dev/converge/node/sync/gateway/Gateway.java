@@ -16,10 +16,10 @@ import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.recording.Exchanged;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.StoreLimitException;
-import dev.converge.node.sync.partition.Conflicts;
+import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.EntityCommands;
-import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.PartitionEvents;
 import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
@@ -59,7 +59,7 @@ public final class Gateway implements AutoCloseable {
   /** Each prefix costs a look at the database in a first load. */
   static final int MOST_PREFIXES = 2_000;
 
-  private final NodeSide node;
+  private final GatewayNode node;
   private final Limits limits;
   private final Handshakes handshakes;
   private final SessionFrames frames;
@@ -75,12 +75,12 @@ public final class Gateway implements AutoCloseable {
 
   public Gateway(
       String name,
-      NodeSide node,
+      GatewayNode node,
       Collection<HostedType<?, ?, ?>> hosted,
       Limits limits,
-      Conflicts conflicts,
+      ConflictFormat conflicts,
       SyncMetrics metrics,
-      Pace pace,
+      ResponseLimits responseLimits,
       EdgeConfig config,
       GatewayMemory memory,
       PeerQuestions peers,
@@ -99,30 +99,37 @@ public final class Gateway implements AutoCloseable {
             rooms,
             metrics::sessions);
     DeviceTypes types = new DeviceTypes(hosted);
-    Histories histories = new Histories(node, pace.earlier().dividedBy(2));
+    HistoryVerifier historyVerifier =
+        new HistoryVerifier(node, responseLimits.earlier().dividedBy(2));
     this.handshakes =
-        new Handshakes(node, sessions, histories, types, limits, config.lowestClients(), metrics);
+        new Handshakes(
+            node, sessions, historyVerifier, types, limits, config.lowestClients(), metrics);
     LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     Throttle writes = new Throttle(millis);
     Throttle reads = new Throttle(millis);
-    Admission admission =
-        new Admission(
+    WriteValidator validator =
+        new WriteValidator(
             node,
             types,
             limits,
             new EntityCommands(node, conflicts),
-            histories,
-            pace.earlier(),
+            historyVerifier,
+            responseLimits.earlier(),
             new PartStore(limits.item(), Math.max(memory.parts(), limits.item()), node::now));
     Quotas quotas = new Quotas(config.writesPerMinute(), config.bytesPerDay());
     this.states = new EncodedStates(node, types, reads, memory);
     this.roomAccess = new RoomAccess(node, states, rooms, sessions);
     this.frames =
         new SessionFrames(
-            new Upstream(node, admission, quotas, writes, queuedBytes, metrics),
+            new Upstream(node, validator, quotas, writes, queuedBytes, metrics),
             new Downstream(
-                node, types, states, metrics, pace, () -> reads.isBusy() || writes.isBusy()),
-            histories,
+                node,
+                types,
+                states,
+                metrics,
+                responseLimits,
+                () -> reads.isBusy() || writes.isBusy()),
+            historyVerifier,
             rooms,
             roomAccess,
             types,

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a sync cursor that follows the {@link Checkpoint} of a user under access rules. As
+ * The part of a sync cursor that follows the {@link SyncCursor} of a user under access rules. As
  * the device stores it together with its groups, any gateway knows what to tell and to list.
  *
  * @param rules the hash of the rules under which the device got its states

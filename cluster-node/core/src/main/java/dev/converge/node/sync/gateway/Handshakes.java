@@ -9,13 +9,13 @@ import dev.converge.node.config.LowestClients;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.partition.DeviceTypes;
+import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.HistoryCheck;
-import dev.converge.node.sync.partition.NodeSide;
 import dev.converge.node.sync.registry.DeviceRecord;
-import dev.converge.node.sync.session.Activity;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.node.sync.session.Scoped;
+import dev.converge.node.sync.session.ScopedFilters;
+import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.threads.Failures;
 import java.util.HashSet;
@@ -44,25 +44,25 @@ final class Handshakes {
           Capabilities.WEBSOCKET,
           Capabilities.WHERE);
 
-  private final NodeSide node;
+  private final GatewayNode node;
   private final Sessions sessions;
-  private final Histories histories;
+  private final HistoryVerifier historyVerifier;
   private final DeviceTypes types;
   private final Limits limits;
   private final LowestClients lowestClients;
   private final SyncMetrics metrics;
 
   Handshakes(
-      NodeSide node,
+      GatewayNode node,
       Sessions sessions,
-      Histories histories,
+      HistoryVerifier historyVerifier,
       DeviceTypes types,
       Limits limits,
       LowestClients lowestClients,
       SyncMetrics metrics) {
     this.node = node;
     this.sessions = sessions;
-    this.histories = histories;
+    this.historyVerifier = historyVerifier;
     this.types = types;
     this.limits = limits;
     this.lowestClients = lowestClients;
@@ -84,7 +84,7 @@ final class Handshakes {
                     .<CompletionStage<Frame>>map(refusal -> completedFuture(refusal))
                     .orElseGet(
                         () ->
-                            histories
+                            historyVerifier
                                 .check(hello)
                                 .thenApply(history -> admit(exchange, hello, record, history))));
   }
@@ -113,7 +113,7 @@ final class Handshakes {
         why -> {
           SyncLog.turnedAway(hello, why);
           if (record.isOwner(hello.device(), who)) {
-            sessions.remember(Activity.turnedAway(who, hello, why, node.now()));
+            sessions.remember(SessionStatistics.turnedAway(who, hello, why, node.now()));
           }
         });
     return refusal;
@@ -155,7 +155,7 @@ final class Handshakes {
     OpenSession open = exchange.session;
     boolean isRepeat = open != null && open.device().equals(asked.device());
     if (history.isLost()) {
-      Frame.Reset reset = histories.reset(asked.device(), history);
+      Frame.Reset reset = historyVerifier.reset(asked.device(), history);
       if (open != null && isRepeat) {
         open.history().reset(reset);
       }
@@ -163,7 +163,7 @@ final class Handshakes {
     }
     long now = node.now();
     Principal who = exchange.who;
-    Scoped scoped = Scoped.of(who.scopes(), asked.want());
+    ScopedFilters scoped = ScopedFilters.of(who.scopes(), asked.want());
     Frame.Hello hello = asked.withWant(scoped.granted());
     if (!sessions.makeRoom(isRepeat ? open : null, who, hello, now)) {
       metrics.deferred("sessions", 1);

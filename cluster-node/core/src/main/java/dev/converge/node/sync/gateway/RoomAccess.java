@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.User;
-import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.peer.Keys;
@@ -22,13 +22,13 @@ final class RoomAccess {
           "this node cannot check the user's access to a room now; retry, or use another node",
           1_000);
 
-  private final NodeSide node;
+  private final GatewayNode node;
   private final UserStates checks;
   private final Rooms rooms;
   private final Sessions sessions;
   private final DeniedJoins denied = new DeniedJoins();
 
-  RoomAccess(NodeSide node, EncodedStates states, Rooms rooms, Sessions sessions) {
+  RoomAccess(GatewayNode node, EncodedStates states, Rooms rooms, Sessions sessions) {
     this.node = node;
     this.checks = new UserStates(node, states);
     this.rooms = rooms;

@@ -15,7 +15,7 @@ import dev.converge.node.sync.rooms.Rooms;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.GatewaySession.Work;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.node.sync.session.Scoped;
+import dev.converge.node.sync.session.ScopedFilters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +31,7 @@ final class SessionFrames {
 
   private final Upstream upstream;
   private final Downstream downstream;
-  private final Histories histories;
+  private final HistoryVerifier historyVerifier;
   private final Rooms rooms;
   private final RoomAccess roomAccess;
   private final DeviceTypes types;
@@ -40,14 +40,14 @@ final class SessionFrames {
   SessionFrames(
       Upstream upstream,
       Downstream downstream,
-      Histories histories,
+      HistoryVerifier historyVerifier,
       Rooms rooms,
       RoomAccess roomAccess,
       DeviceTypes types,
       AccessRules rules) {
     this.upstream = upstream;
     this.downstream = downstream;
-    this.histories = histories;
+    this.historyVerifier = historyVerifier;
     this.rooms = rooms;
     this.roomAccess = roomAccess;
     this.types = types;
@@ -55,14 +55,14 @@ final class SessionFrames {
   }
 
   CompletionStage<List<Frame>> answer(Exchange exchange, OpenSession open, Frame frame) {
-    return histories
+    return historyVerifier
         .objection(open, frame)
         .thenCompose(
             objection ->
                 objection.isPresent()
                     ? say(objection.get())
                     : take(exchange, open, frame)
-                        .thenApply(answer -> histories.marked(open, frame, answer)));
+                        .thenApply(answer -> historyVerifier.marked(open, frame, answer)));
   }
 
   private static CompletionStage<List<Frame>> say(Frame frame) {
@@ -122,9 +122,9 @@ final class SessionFrames {
     if (got.delay() > 0) {
       exchange.onLongPoll.run();
     }
-    Checkpoint given = got.from() == null ? Checkpoint.START : Checkpoint.parse(got.from());
+    SyncCursor given = got.from() == null ? SyncCursor.START : SyncCursor.parse(got.from());
     boolean isRescoped =
-        given.scopes() != 0 && given.scopes() != Scoped.fingerprint(open.who().scopes());
+        given.scopes() != 0 && given.scopes() != ScopedFilters.fingerprint(open.who().scopes());
     GroupCursor stored = GroupCursor.parse(got.from());
     // Under other rules, or with rules that have come or gone, all states are sent again.
     boolean hasRules = open.who().user().isPresent();
@@ -134,7 +134,7 @@ final class SessionFrames {
     GroupCursor held = isSameRules ? stored : hasRules ? GroupCursor.start(rules.hash()) : null;
     long decisions = open.with(GatewaySession::decisions);
     upstream.watch(open);
-    return (isStale ? completedFuture(Checkpoint.AGAIN) : histories.verified(open, given))
+    return (isStale ? completedFuture(SyncCursor.AGAIN) : historyVerifier.verified(open, given))
         .thenCompose(
             from ->
                 differs(open, got, from)
@@ -143,7 +143,7 @@ final class SessionFrames {
                             differs ? reload(open) : changes(open, got, from, held, decisions)));
   }
 
-  private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, Checkpoint from) {
+  private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, SyncCursor from) {
     Digest digest = got.digest();
     // A digest would be compared with entities that the user may not read.
     return digest == null
@@ -155,7 +155,7 @@ final class SessionFrames {
   }
 
   private CompletionStage<List<Frame>> reload(OpenSession open) {
-    Frame.Reset reset = histories.reload(open);
+    Frame.Reset reset = historyVerifier.reload(open);
     open.history().reset(reset);
     return say(reset);
   }
@@ -163,7 +163,7 @@ final class SessionFrames {
   private CompletionStage<List<Frame>> changes(
       OpenSession open,
       Frame.Got got,
-      Checkpoint from,
+      SyncCursor from,
       @Nullable GroupCursor held,
       long decisions) {
     return downstream

@@ -6,9 +6,9 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.node.sync.rooms.Rooms;
-import dev.converge.node.sync.session.Activity;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.SessionStatistics;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public final class Sessions {
   private final LinkedHashMap<String, OpenSession> open = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The last session that has ended, by device. */
-  private final Cache<String, Activity> ended;
+  private final Cache<String, SessionStatistics> ended;
 
   /** The estimated heap of the open sessions: their last measure, and the hellos since. */
   private long bytes;
@@ -223,14 +223,14 @@ public final class Sessions {
   }
 
   /** Keeps the figures of a session that has ended, or never began, for operators. */
-  void remember(Activity past) {
+  void remember(SessionStatistics past) {
     ended.asMap().merge(past.device(), past, (a, b) -> a.lastSeen() > b.lastSeen() ? a : b);
   }
 
   /** Ends silent sessions; those in a room sooner, as others still see their cursors. */
   void expire(long now) {
     for (OpenSession session : all()) {
-      Activity activity = session.activity();
+      SessionStatistics activity = session.activity();
       if (now - activity.lastSeen() > SILENCE || (!activity.isOnline(now) && rooms.has(session))) {
         end(session, UNKNOWN);
       }
@@ -269,11 +269,11 @@ public final class Sessions {
   /**
    * Returns one session for each device seen here: the latest, of those online if there are any.
    */
-  Collection<Activity> devices(long now) {
-    Map<String, Activity> latest = new HashMap<>(ended.asMap());
-    Comparator<Activity> order =
-        Comparator.<Activity, Boolean>comparing(one -> one.isOnline(now))
-            .thenComparingLong(Activity::lastSeen);
+  Collection<SessionStatistics> devices(long now) {
+    Map<String, SessionStatistics> latest = new HashMap<>(ended.asMap());
+    Comparator<SessionStatistics> order =
+        Comparator.<SessionStatistics, Boolean>comparing(one -> one.isOnline(now))
+            .thenComparingLong(SessionStatistics::lastSeen);
     for (OpenSession session : all()) {
       latest.merge(session.device(), session.activity(), (a, b) -> order.compare(a, b) > 0 ? a : b);
     }

@@ -5,11 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
-import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.LogPositions;
 import dev.converge.node.load.ByteLimit;
 import dev.converge.node.metrics.SyncMetrics;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
@@ -19,30 +19,30 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The way up: holds a batch to the gateway's capacity and the device's quota, has {@link Admission}
- * run it, and watches until a majority has it. Thread-safe.
+ * The way up: holds a batch to the gateway's capacity and the device's quota, has {@link
+ * WriteValidator} run it, and watches until a majority has it. Thread-safe.
  */
 final class Upstream {
 
   private static final long SHORTEST_PAUSE = 1_000;
   private static final int SMALL_BATCH = 50;
 
-  private final NodeSide node;
-  private final Admission admission;
+  private final GatewayNode node;
+  private final WriteValidator validator;
   private final Quotas quotas;
   private final SyncMetrics metrics;
   private final Throttle throttle;
   private final ByteLimit bytes;
 
   Upstream(
-      NodeSide node,
-      Admission admission,
+      GatewayNode node,
+      WriteValidator validator,
       Quotas quotas,
       Throttle throttle,
       ByteLimit bytes,
       SyncMetrics metrics) {
     this.node = node;
-    this.admission = admission;
+    this.validator = validator;
     this.quotas = quotas;
     this.throttle = throttle;
     this.bytes = bytes;
@@ -74,7 +74,7 @@ final class Upstream {
   }
 
   Frame piece(OpenSession open, Frame.Piece piece) {
-    return admission.piece(open, piece);
+    return validator.piece(open, piece);
   }
 
   private static boolean isPutOff(Verdict verdict) {
@@ -111,8 +111,8 @@ final class Upstream {
 
   private CompletionStage<List<Verdict>> withinQuota(
       OpenSession open, Frame.Write write, boolean isRepeat) {
-    List<WriteItem> items = admission.withParts(open, write.items());
-    Quotas.Grant grant = quotas.take(Admission.sender(open), items, node.now());
+    List<WriteItem> items = validator.withParts(open, write.items());
+    Quotas.Grant grant = quotas.take(WriteValidator.sender(open), items, node.now());
     List<Verdict> rest =
         putOff(
             items.subList(grant.items(), items.size()),
@@ -123,7 +123,7 @@ final class Upstream {
         new Frame.Write(
             write.batch(), write.until(), items.subList(0, grant.items()), write.access());
     long began = System.nanoTime();
-    return admission
+    return validator
         .run(open, granted, isRepeat)
         .thenApply(
             verdicts -> {
@@ -158,20 +158,20 @@ final class Upstream {
   /** Tells the session when a majority has its writes, for as long as some are not safe. */
   void watch(OpenSession open) {
     // Apart, so that a partition without a majority does not hold up the others.
-    Logs.byPartition(node.layout(), open.with(GatewaySession::unsafeRows))
+    LogPositions.byPartition(node.layout(), open.with(GatewaySession::unsafeRows))
         .forEach(
             (number, rows) ->
                 node.find(number)
                     .ifPresent(partition -> watch(open, partition, SessionToken.of(rows))));
   }
 
-  private void watch(OpenSession open, PartitionSide partition, SessionToken rows) {
+  private void watch(OpenSession open, GatewayPartition partition, SessionToken rows) {
     int number = partition.id().number();
     if (!open.waits().startWatching(number)) {
       return;
     }
     partition
-        .safe(rows, PartitionSide.SAFE_LIMIT)
+        .safe(rows, GatewayPartition.SAFE_LIMIT)
         .whenComplete(
             (done, error) -> {
               open.waits().stopWatching(number);

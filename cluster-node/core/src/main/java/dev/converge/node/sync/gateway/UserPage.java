@@ -9,11 +9,11 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.access.GroupQuery;
 import dev.converge.node.access.UserGroups;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.security.access.User;
-import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
@@ -33,9 +33,9 @@ import java.util.stream.Collectors;
  * thread after the other.
  */
 final class UserPage {
-  private final NodeSide node;
+  private final GatewayNode node;
   private final OpenSession open;
-  private final WantedPartitions wanted;
+  private final SelectedPartitions wanted;
   private final GroupCursor held;
   private final UserGroups.Member member;
 
@@ -56,9 +56,9 @@ final class UserPage {
   private final Set<Integer> rebuilt = new HashSet<>();
 
   private UserPage(
-      NodeSide node,
+      GatewayNode node,
       OpenSession open,
-      WantedPartitions wanted,
+      SelectedPartitions wanted,
       GroupCursor held,
       UserGroups.Member member,
       Map<Integer, VersionVector> indexedIn,
@@ -80,7 +80,7 @@ final class UserPage {
 
   /** Brings the index up to date and finds the user's groups. Fails as {@link UserGroups} does. */
   static CompletionStage<UserPage> begin(
-      NodeSide node, OpenSession open, WantedPartitions wanted, GroupCursor held) {
+      GatewayNode node, OpenSession open, SelectedPartitions wanted, GroupCursor held) {
     UserGroups groups = node.groups();
     long version = groups.version();
     Map<Integer, VersionVector> indexed = new ConcurrentHashMap<>();
@@ -97,7 +97,8 @@ final class UserPage {
         .thenCompose(
             fresh ->
                 groups.member(
-                    open.who().user().orElseThrow(), Stamp.parse(held.token(), node.layout())))
+                    open.who().user().orElseThrow(),
+                    TimedPositions.parse(held.token(), node.layout())))
         .thenApply(member -> new UserPage(node, open, wanted, held, member, indexed, version));
   }
 
@@ -106,10 +107,10 @@ final class UserPage {
   }
 
   /** Returns the checkpoint to go on from. With other groups, an interrupted list begins again. */
-  Checkpoint resume(Checkpoint from) {
+  SyncCursor resume(SyncCursor from) {
     return told.equals(held.told())
         ? from
-        : new Checkpoint(from.token(), null, from.time(), from.scopes());
+        : new SyncCursor(from.token(), null, from.time(), from.scopes());
   }
 
   /** Keeps a cursor from passing the index. */
@@ -118,11 +119,11 @@ final class UserPage {
   }
 
   /** Lists the next entities of a partition that the device may lack, or may have to drop. */
-  CompletionStage<Listing> list(
-      WantedPartitions.Part part, Checkpoint from, String after, int limit) {
+  CompletionStage<KeyPage> list(
+      SelectedPartitions.Part part, SyncCursor from, String after, int limit) {
     part.partition().requireConfirmed();
     VersionVector place = from.token().positions();
-    Wanted lacking = new Wanted(Wanted.NOTHING.keys(), part.lacking());
+    KeySelection lacking = new KeySelection(KeySelection.NOTHING.keys(), part.lacking());
     List<String> ahead = open.comparisons().ahead().stream().filter(part.want()::has).toList();
     int number = part.partition().id().number();
     GroupQuery.Changed query =
@@ -135,7 +136,7 @@ final class UserPage {
               if (found.isOlderThanIndex() && node.isMirror()) {
                 rebuilt.add(number);
               }
-              return found.listing().and(Listing.first(ahead, after, limit));
+              return found.listing().and(KeyPage.first(ahead, after, limit));
             });
   }
 
@@ -165,7 +166,10 @@ final class UserPage {
       open.comparisons().sent(key, isAhead);
     }
     boolean isNew = !told.equals(held.told());
-    String token = isNew ? Stamp.text(new Stamp(member.at(), node.now()), List.of()) : held.token();
+    String token =
+        isNew
+            ? TimedPositions.text(new TimedPositions(member.at(), node.now()), List.of())
+            : held.token();
     Frame.Access access =
         isNew ? new Frame.Access(user().groups().stream().sorted().toList(), token) : null;
     Set<String> complete = page.more() ? listed : user().groups();
@@ -208,10 +212,10 @@ final class UserPage {
     if (got.holds().isEmpty()) {
       return all;
     }
-    Wanted holds = Wanted.of(got.holds());
+    KeySelection holds = KeySelection.of(got.holds());
     Set<String> sent =
         items.stream().map(item -> Keys.key(item.type(), item.id())).collect(Collectors.toSet());
-    for (Map.Entry<Integer, Wanted> part : holds.byPartition(node.layout()).entrySet()) {
+    for (Map.Entry<Integer, KeySelection> part : holds.byPartition(node.layout()).entrySet()) {
       List<String> keys = part.getValue().keys().stream().filter(k -> !sent.contains(k)).toList();
       String seen =
           SessionToken.of(indexedIn.getOrDefault(part.getKey(), VersionVector.empty())).text();
@@ -234,7 +238,7 @@ final class UserPage {
   private CompletionStage<List<Frame.Sum>> sums() {
     List<Filter> filters = open.hello().want();
     CompletionStage<List<Frame.Sum>> all = completedFuture(List.of());
-    for (WantedPartitions.Part part : wanted.parts()) {
+    for (SelectedPartitions.Part part : wanted.parts()) {
       GroupQuery.Sums query = new GroupQuery.Sums(user().groups(), part.want(), filters);
       all =
           all.thenCompose(

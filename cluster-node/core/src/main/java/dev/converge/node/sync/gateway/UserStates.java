@@ -7,8 +7,8 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.node.access.GroupQuery;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
 import java.util.HashSet;
@@ -22,10 +22,10 @@ import java.util.concurrent.CompletionStage;
  * read looks like one that does not exist. Thread-safe.
  */
 final class UserStates {
-  private final NodeSide node;
+  private final GatewayNode node;
   private final EncodedStates states;
 
-  UserStates(NodeSide node, EncodedStates states) {
+  UserStates(GatewayNode node, EncodedStates states) {
     this.node = node;
     this.states = states;
   }
@@ -70,7 +70,7 @@ final class UserStates {
   /** The notice has the partition's positions, as the entity's own would show that it exists. */
   private Encoded gone(String key, Encoded read) {
     int number = partitionOf(key);
-    PartitionSide partition = node.find(number).orElseThrow(() -> node.unavailable(number));
+    GatewayPartition partition = node.find(number).orElseThrow(() -> node.unavailable(number));
     SessionToken seen = SessionToken.of(partition.held()).merge(read.seen());
     return new Encoded(
         EntityState.gone(Keys.typeOf(key), Keys.idOf(key), seen.text()), seen, null, 0, false);

@@ -58,10 +58,10 @@ public final class EntityCommands implements Commands {
   private static final long SOON = 1_000;
   private static final String LOST = "a concurrent write discarded or changed this one";
 
-  private final NodeSide node;
-  private final Conflicts conflicts;
+  private final GatewayNode node;
+  private final ConflictFormat conflicts;
 
-  public EntityCommands(NodeSide node, Conflicts conflicts) {
+  public EntityCommands(GatewayNode node, ConflictFormat conflicts) {
     this.node = node;
     this.conflicts = conflicts;
   }
@@ -323,7 +323,8 @@ public final class EntityCommands implements Commands {
     return new Verdict(item.name(), Verdict.Is.APPLIED, place, rule, lost, null, 0);
   }
 
-  private Verdict failed(PartitionSide partition, WriteItem item, Throwable cause, long finalTo) {
+  private Verdict failed(
+      GatewayPartition partition, WriteItem item, Throwable cause, long finalTo) {
     if (!node.isOpen(partition)) {
       return unavailable(item); // a stopped component can throw anything
     }

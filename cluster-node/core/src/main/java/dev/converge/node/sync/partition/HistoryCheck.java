@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.changes.Logs;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.LogPositions;
+import dev.converge.node.changes.TimedPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,10 @@ import java.util.stream.Stream;
  * @param isGivenUp whether the loss is due to a restore from a backup
  */
 public record HistoryCheck(
-    VersionVector known, List<Stamp> pending, Map<ReplicaId, Long> lost, boolean isGivenUp) {
+    VersionVector known,
+    List<TimedPositions> pending,
+    Map<ReplicaId, Long> lost,
+    boolean isGivenUp) {
   public static final HistoryCheck EMPTY =
       new HistoryCheck(VersionVector.empty(), List.of(), Map.of(), false);
 
@@ -30,19 +33,20 @@ public record HistoryCheck(
    * Checks stamps whose positions are all those of events. The positions in a closed partition stay
    * pending, with the times that they have.
    */
-  public static CompletionStage<HistoryCheck> ofEvents(NodeSide node, List<Stamp> stamps) {
-    Map<Integer, List<Stamp>> parts = new TreeMap<>();
-    for (Stamp stamp : stamps) {
-      Logs.byPartition(node.layout(), stamp.rows())
+  public static CompletionStage<HistoryCheck> ofEvents(
+      GatewayNode node, List<TimedPositions> stamps) {
+    Map<Integer, List<TimedPositions>> parts = new TreeMap<>();
+    for (TimedPositions stamp : stamps) {
+      LogPositions.byPartition(node.layout(), stamp.rows())
           .forEach(
               (number, rows) ->
                   parts
                       .computeIfAbsent(number, first -> new ArrayList<>())
-                      .add(new Stamp(rows, stamp.time())));
+                      .add(new TimedPositions(rows, stamp.time())));
     }
     CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
-    for (Map.Entry<Integer, List<Stamp>> part : parts.entrySet()) {
-      PartitionSide partition = node.find(part.getKey()).orElse(null);
+    for (Map.Entry<Integer, List<TimedPositions>> part : parts.entrySet()) {
+      GatewayPartition partition = node.find(part.getKey()).orElse(null);
       CompletionStage<HistoryCheck> one =
           partition == null
               ? completedFuture(EMPTY.withPending(part.getValue()))
@@ -53,26 +57,29 @@ public record HistoryCheck(
   }
 
   private static CompletionStage<HistoryCheck> ofEventsIn(
-      PartitionSide partition, List<Stamp> stamps) {
+      GatewayPartition partition, List<TimedPositions> stamps) {
     CompletionStage<HistoryCheck> all = completedFuture(EMPTY);
-    for (Stamp stamp : stamps) {
+    for (TimedPositions stamp : stamps) {
       all = all.thenCombine(of(partition, stamp, true), HistoryCheck::and);
     }
     return all.thenApply(
-        check -> check.withPending(check.pending.stream().reduce(Stamp::merge).stream().toList()));
+        check ->
+            check.withPending(
+                check.pending.stream().reduce(TimedPositions::merge).stream().toList()));
   }
 
-  private HistoryCheck withPending(List<Stamp> stamps) {
+  private HistoryCheck withPending(List<TimedPositions> stamps) {
     return new HistoryCheck(known, stamps, lost, isGivenUp);
   }
 
   /** Checks the positions of a checkpoint, which may be those of other rows than events. */
-  public static CompletionStage<HistoryCheck> ofRows(PartitionSide partition, Stamp stamp) {
+  public static CompletionStage<HistoryCheck> ofRows(
+      GatewayPartition partition, TimedPositions stamp) {
     return of(partition, stamp, false);
   }
 
   private static CompletionStage<HistoryCheck> of(
-      PartitionSide partition, Stamp stamp, boolean areEvents) {
+      GatewayPartition partition, TimedPositions stamp, boolean areEvents) {
     // In this order: what is final is among the rows that are held afterwards.
     boolean isFinal = partition.finalTo() >= stamp.time();
     VersionVector held = partition.held();
@@ -105,7 +112,7 @@ public record HistoryCheck(
                 return before.and(
                     here == lsn
                         ? known(at(origin, match.lastEvent()))
-                        : pending(new Stamp(named, stamp.time())));
+                        : pending(new TimedPositions(named, stamp.time())));
               });
     }
     return all;
@@ -125,7 +132,7 @@ public record HistoryCheck(
     return new HistoryCheck(events, List.of(), Map.of(), false);
   }
 
-  private static HistoryCheck pending(Stamp stamp) {
+  private static HistoryCheck pending(TimedPositions stamp) {
     return new HistoryCheck(VersionVector.empty(), List.of(stamp), Map.of(), false);
   }
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** A partition that is open in this process, so that commands can run in it. */
-public interface HostedPartition extends PartitionSide {
+public interface HostedPartition extends GatewayPartition {
   <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id);
 
   /** Returns whether the journal has events at these positions, and they all bear that author. */

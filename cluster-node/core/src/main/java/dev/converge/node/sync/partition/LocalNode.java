@@ -29,7 +29,7 @@ import java.util.function.Function;
  * Changes are tracked from the first device on, so a node without devices pays nothing for them.
  * Thread-safe.
  */
-public final class LocalNode implements NodeSide, AutoCloseable {
+public final class LocalNode implements GatewayNode, AutoCloseable {
   /** The most entities whose last change is kept in memory, and the estimated heap of each. */
   private static final int RECENT = 100_000;
 
@@ -173,7 +173,7 @@ public final class LocalNode implements NodeSide, AutoCloseable {
   }
 
   @Override
-  public Optional<PartitionSide> find(int number) {
+  public Optional<GatewayPartition> find(int number) {
     return Optional.ofNullable(attached.get(number));
   }
 

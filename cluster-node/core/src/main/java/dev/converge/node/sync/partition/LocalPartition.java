@@ -3,11 +3,11 @@ package dev.converge.node.sync.partition;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.node.changes.IndexFollower;
-import dev.converge.node.changes.Listing;
-import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
+import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.ScopeFollower;
 import dev.converge.node.sync.registry.DeviceRecords;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityRef;
@@ -48,7 +48,7 @@ public final class LocalPartition implements HostedPartition {
   private final Replicas replicas;
   private final ReplicaLog log;
   private final RecentChanges recent;
-  private final IndexFollower index;
+  private final ScopeFollower index;
   private final DeviceRecords records;
   private final Executor worker;
   private final AtomicLong newestEvent = new AtomicLong();
@@ -64,7 +64,7 @@ public final class LocalPartition implements HostedPartition {
    *
    * @param worker for queries of the journal
    */
-  LocalPartition(Partition partition, RecentChanges recent, IndexFollower index, Executor worker) {
+  LocalPartition(Partition partition, RecentChanges recent, ScopeFollower index, Executor worker) {
     this.id = partition.id();
     this.entities = partition.entities();
     this.replicas = partition.replicas();
@@ -94,7 +94,7 @@ public final class LocalPartition implements HostedPartition {
   }
 
   private @Nullable Map<String, VersionVector> newestBetween(VersionVector from, VersionVector to) {
-    if (Logs.rowsBetween(from, to) > MISSED_ROWS) {
+    if (LogPositions.rowsBetween(from, to) > MISSED_ROWS) {
       return null;
     }
     Map<String, VersionVector> newest = new LinkedHashMap<>();
@@ -127,7 +127,7 @@ public final class LocalPartition implements HostedPartition {
     return records;
   }
 
-  IndexFollower index() {
+  ScopeFollower index() {
     return index;
   }
 
@@ -253,8 +253,8 @@ public final class LocalPartition implements HostedPartition {
   }
 
   @Override
-  public CompletionStage<Optional<Listing>> changed(
-      VersionVector place, Wanted want, String after, int limit) {
+  public CompletionStage<Optional<KeyPage>> changed(
+      VersionVector place, KeySelection want, String after, int limit) {
     return index.since(place, want, after, limit);
   }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * How far a log here is the one that a {@code Stamp} was taken from.
+ * How far a log here is the one that a {@code TimedPositions} was taken from.
  *
  * @param lastEvent the position up to which the events are not later than the stamp
  * @param isReused whether a later event has one of the stamp's positions

@@ -20,10 +20,10 @@ final class Refusals {
   }
 
   /** Works like {@link #of}, and requests the finality that a waiting write needs. */
-  static Verdict at(NodeSide node, WriteItem item, String rule, String why, long finalTo) {
+  static Verdict at(GatewayNode node, WriteItem item, String rule, String why, long finalTo) {
     // A time in the future cannot be promised yet; the device asks again.
     if (!mayRefuse(item, finalTo) && item.tried() <= node.now()) {
-      node.findFor(item.id()).ifPresent(PartitionSide::requestFinality);
+      node.findFor(item.id()).ifPresent(GatewayPartition::requestFinality);
     }
     return of(item, rule, why, finalTo);
   }

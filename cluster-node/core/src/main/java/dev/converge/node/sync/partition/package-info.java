@@ -3,10 +3,10 @@
  * process.
  *
  * <pre>
- * NodeView, PartitionView    the node and each open partition
- * LocalNode, LocalPartition  their local implementations
- * Commands, EntityCommands   a device's write at its entity, and the verdict
- * HistoryCheck               what a device has seen, compared with a partition's logs
+ * GatewayNode, GatewayPartition    the node and each open partition
+ * LocalNode, LocalPartition      their local implementations
+ * Commands, EntityCommands       a device's write at its entity, and the verdict
+ * HistoryCheck                   what a device has seen, compared with a partition's logs
  * </pre>
  */
 @NullMarked

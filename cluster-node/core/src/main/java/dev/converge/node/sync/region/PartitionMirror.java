@@ -4,8 +4,8 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.RecentChanges;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.remote.SharedRound;
+import dev.converge.node.changes.TimedPositions;
+import dev.converge.node.changes.remote.CoalescedCall;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.sync.partition.PartitionEvents;
 import dev.converge.node.sync.region.PartitionServices.Header;
@@ -47,7 +47,7 @@ final class PartitionMirror implements AutoCloseable {
   private final Function<VersionVector, RecentChanges> newRecent;
   private final Executor executor;
   private final PartitionEvents events;
-  private final SharedRound<RemotePartition> round;
+  private final CoalescedCall<RemotePartition> round;
   private final Subscription subscription;
   private final AtomicBoolean wantsFinality = new AtomicBoolean();
 
@@ -80,7 +80,7 @@ final class PartitionMirror implements AutoCloseable {
     this.newRecent = newRecent;
     this.executor = executor;
     this.events = events;
-    this.round = new SharedRound<>(this::fetch, executor);
+    this.round = new CoalescedCall<>(this::fetch, executor);
     this.subscription = new Subscription(this::poll, SyncServices.POLLING, Scheduler.on(executor));
   }
 
@@ -151,7 +151,7 @@ final class PartitionMirror implements AutoCloseable {
     VersionVector none = VersionVector.empty();
     PartitionStatus.Request request =
         before == null
-            ? new PartitionStatus.Request(0, new Stamp(none, 0), none, named, finality)
+            ? new PartitionStatus.Request(0, new TimedPositions(none, 0), none, named, finality)
             : before.request(named, finality);
     long askedAt = System.nanoTime();
     return PartitionServices.STATUS

@@ -12,19 +12,19 @@ import static dev.converge.pekko.remote.Wire.FIXED64;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.RecentChanges;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.EntityCommands;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.partition.HistoryCheck;
 import dev.converge.node.sync.partition.LocalNode;
 import dev.converge.node.sync.partition.LocalPartition;
 import dev.converge.node.sync.partition.LogMatch;
-import dev.converge.node.sync.partition.PartitionSide;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
@@ -58,7 +58,7 @@ public final class PartitionServices {
    * @param opening differs each time that the partition opens
    * @param held covers every position in the response, and has a time that none is later than
    */
-  record Header(long opening, Stamp held) {}
+  record Header(long opening, TimedPositions held) {}
 
   record Reply<R>(Header header, R body) {}
 
@@ -68,7 +68,7 @@ public final class PartitionServices {
 
   record Ids(String type, String prefix, String after, int limit) {}
 
-  record Changed(VersionVector place, Wanted want, String after, int limit) {}
+  record Changed(VersionVector place, KeySelection want, String after, int limit) {}
 
   record Safe(SessionToken rows, Duration limit) {}
 
@@ -118,7 +118,7 @@ public final class PartitionServices {
               Ids.class, TEXT.at("type"), TEXT.at("prefix"), TEXT.at("after"), COUNT.at("limit")),
           reply(TEXTS));
 
-  static final Service<Changed, Reply<Optional<Listing>>> CHANGED =
+  static final Service<Changed, Reply<Optional<KeyPage>>> CHANGED =
       SyncServices.query(
           "sync-changed/1",
           Wire.of(Changed.class, WANTED.at("want"), TEXT.at("after"), COUNT.at("limit")),
@@ -133,7 +133,7 @@ public final class PartitionServices {
 
   static final Service<Safe, Reply<Empty>> SAFE =
       SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
-          .withTimeout(PartitionSide.SAFE_LIMIT.plusSeconds(5));
+          .withTimeout(GatewayPartition.SAFE_LIMIT.plusSeconds(5));
 
   /** A late copy of a refused write could take effect, so the device alone repeats writes. */
   static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE =
@@ -190,7 +190,8 @@ public final class PartitionServices {
   }
 
   private static <R> Reply<R> withHeader(LocalPartition local, R body) {
-    return new Reply<>(new Header(local.opening(), new Stamp(local.held(), local.now())), body);
+    return new Reply<>(
+        new Header(local.opening(), new TimedPositions(local.held(), local.now())), body);
   }
 
   private CompletionStage<PartitionStatus> status(

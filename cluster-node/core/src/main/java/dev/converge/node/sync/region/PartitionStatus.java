@@ -8,8 +8,8 @@ import static dev.converge.pekko.remote.Wire.FIXED64;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.changes.RecentChanges;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.changes.TimedPositions;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.remote.Wire;
 import java.util.List;
 import java.util.Map;
@@ -43,15 +43,15 @@ record PartitionStatus(
   /**
    * What the replica set says about one log.
    *
-   * @param cutOff see {@link PartitionSide#reachable}
-   * @param givenUpAfter see {@link PartitionSide#isGivenUp}
-   * @param isWhole see {@link PartitionSide#hasWholeLog}
+   * @param cutOff see {@link GatewayPartition#reachable}
+   * @param givenUpAfter see {@link GatewayPartition#isGivenUp}
+   * @param isWhole see {@link GatewayPartition#hasWholeLog}
    */
   record LogEnd(long cutOff, long givenUpAfter, boolean isWhole) {
     /** Proves nothing about a log. */
     static final LogEnd UNKNOWN = new LogEnd(Long.MAX_VALUE, Long.MAX_VALUE, false);
 
-    static LogEnd of(PartitionSide partition, ReplicaId origin) {
+    static LogEnd of(GatewayPartition partition, ReplicaId origin) {
       VersionVector endless = VersionVector.empty().with(origin, Long.MAX_VALUE);
       long cutOff = partition.reachable(endless).get(origin);
       // A restore gives up either a whole log, or what follows its cut-off.
@@ -73,7 +73,7 @@ record PartitionStatus(
    */
   record Request(
       long opening,
-      Stamp seen,
+      TimedPositions seen,
       VersionVector place,
       List<ReplicaId> origins,
       boolean wantsFinality) {

@@ -2,16 +2,16 @@ package dev.converge.node.sync.region;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.access.UserGroups;
-import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.remote.SyncServices;
 import dev.converge.node.recording.Recorder;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.sync.partition.Commands;
 import dev.converge.node.sync.partition.EntityCommands;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.partition.LocalNode;
-import dev.converge.node.sync.partition.NodeSide;
 import dev.converge.node.sync.partition.PartitionEvents;
-import dev.converge.node.sync.partition.PartitionSide;
 import dev.converge.node.sync.registry.DeviceEntries;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.pekko.NodeClock;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * are reached like the others, so that a move changes nothing for a session. They are followed from
  * the first device on. Thread-safe.
  */
-public final class RegionNode implements NodeSide, AutoCloseable {
+public final class RegionNode implements GatewayNode, AutoCloseable {
   private final LocalNode host;
   private final Region region;
   private final DeviceEntries entries;
@@ -82,7 +82,7 @@ public final class RegionNode implements NodeSide, AutoCloseable {
   @Override
   public CompletionStage<Void> refresh(Set<Integer> partitions, VersionVector named) {
     Set<Integer> due = new TreeSet<>(partitions);
-    Logs.byPartition(layout(), named)
+    LogPositions.byPartition(layout(), named)
         .forEach(
             (number, rows) -> {
               if (find(number).filter(open -> open.held().covers(rows)).isEmpty()) {
@@ -114,8 +114,8 @@ public final class RegionNode implements NodeSide, AutoCloseable {
   }
 
   @Override
-  public Optional<PartitionSide> find(int number) {
-    return mirrors.get(number).current().map(PartitionSide.class::cast);
+  public Optional<GatewayPartition> find(int number) {
+    return mirrors.get(number).current().map(GatewayPartition.class::cast);
   }
 
   @Override

@@ -3,13 +3,13 @@ package dev.converge.node.sync.region;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.RecentChanges;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.changes.remote.SyncServices;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.partition.LogMatch;
-import dev.converge.node.sync.partition.PartitionSide;
 import dev.converge.node.sync.region.PartitionServices.Changed;
 import dev.converge.node.sync.region.PartitionServices.Erased;
 import dev.converge.node.sync.region.PartitionServices.Found;
@@ -41,7 +41,7 @@ import java.util.concurrent.TimeUnit;
  * last {@link PartitionStatus}. An instance outlasts moves, and ends if the partition becomes
  * unreachable or has lost history. Thread-safe; nothing blocks.
  */
-final class RemotePartition implements PartitionSide {
+final class RemotePartition implements GatewayPartition {
   /** Several polls; an older status means that this worker was paused or is cut off. */
   private static final long CONFIRMED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -57,7 +57,7 @@ final class RemotePartition implements PartitionSide {
   private long opening;
 
   /** All that responses have named, so that no device has more from this worker. */
-  private Stamp seen;
+  private TimedPositions seen;
 
   /**
    * Creates the view from a first status.
@@ -226,8 +226,8 @@ final class RemotePartition implements PartitionSide {
   }
 
   @Override
-  public CompletionStage<Optional<Listing>> changed(
-      VersionVector place, Wanted want, String after, int limit) {
+  public CompletionStage<Optional<KeyPage>> changed(
+      VersionVector place, KeySelection want, String after, int limit) {
     return call(PartitionServices.CHANGED, new Changed(place, want, after, limit));
   }
 

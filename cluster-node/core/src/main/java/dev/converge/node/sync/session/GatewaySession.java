@@ -5,7 +5,7 @@ import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.node.config.LowestClients;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class GatewaySession {
 
   private Frame.Hello hello;
   private long helloBytes;
-  private Wanted want;
+  private KeySelection want;
 
   /** The tokens of the states sent last, by key, the latest at the end. */
   private final Map<String, String> bases = new LinkedHashMap<>();
@@ -66,7 +66,7 @@ public final class GatewaySession {
   GatewaySession(Frame.Hello hello) {
     this.hello = hello;
     this.helloBytes = bytes(hello);
-    this.want = Wanted.of(hello.want());
+    this.want = KeySelection.of(hello.want());
   }
 
   /** Returns why a device cannot be served; null if it can. */
@@ -127,14 +127,14 @@ public final class GatewaySession {
   void hello(Frame.Hello again) {
     hello = again;
     helloBytes = bytes(again);
-    want = Wanted.of(again.want());
+    want = KeySelection.of(again.want());
   }
 
   Frame.Hello hello() {
     return hello;
   }
 
-  public Wanted want() {
+  public KeySelection want() {
     return want;
   }
 

@@ -3,8 +3,8 @@ package dev.converge.node.sync.session;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.node.changes.Logs;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.LogPositions;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -25,12 +25,12 @@ public final class OpenSession {
   private final Principal who;
   private final DeviceRecord record;
   private final SessionState state;
-  private final Activity activity;
+  private final SessionStatistics activity;
   private final DecidedBatches batches = new DecidedBatches();
   private final LastBatch lastBatch = new LastBatch();
   private final SessionHistory history = new SessionHistory();
   private final long since;
-  private final Comparisons comparisons = new Comparisons();
+  private final GroupComparisons comparisons = new GroupComparisons();
   private final PartitionWaits waits = new PartitionWaits();
 
   /** Whether the scopes of the token leave out something that the device wants. */
@@ -45,7 +45,7 @@ public final class OpenSession {
     this.record = record;
     this.since = now;
     this.activity =
-        new Activity(id, record.isEnrolled() ? record.by() : who.name(), who, hello, now);
+        new SessionStatistics(id, record.isEnrolled() ? record.by() : who.name(), who, hello, now);
     this.state = new SessionState(hello, activity);
   }
 
@@ -62,7 +62,7 @@ public final class OpenSession {
     return record;
   }
 
-  public Activity activity() {
+  public SessionStatistics activity() {
     return activity;
   }
 
@@ -79,7 +79,7 @@ public final class OpenSession {
     return state;
   }
 
-  public Comparisons comparisons() {
+  public GroupComparisons comparisons() {
     return comparisons;
   }
 
@@ -120,7 +120,7 @@ public final class OpenSession {
 
   /** Returns the fingerprint of the scopes that this session's cursors carry; 0 for none. */
   public int narrowedBy() {
-    return denies.get() ? Scoped.fingerprint(who.scopes()) : 0;
+    return denies.get() ? ScopedFilters.fingerprint(who.scopes()) : 0;
   }
 
   public LastBatch lastBatch() {
@@ -146,9 +146,9 @@ public final class OpenSession {
     VersionVector given =
         history
             .known()
-            .merge(Stamp.rowsOf(history.pending()))
+            .merge(TimedPositions.rowsOf(history.pending()))
             .merge(with(GatewaySession::unsafeRows));
-    return Logs.byPartition(layout, given).containsKey(partition)
+    return LogPositions.byPartition(layout, given).containsKey(partition)
         || with(GatewaySession::want).byPartition(layout).containsKey(partition);
   }
 

@@ -2,7 +2,7 @@ package dev.converge.node.sync.session;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Frame;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.sync.partition.HistoryCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The events that a session's device has been given, here and before. Thread-safe. */
 public final class SessionHistory {
   private VersionVector known = VersionVector.empty();
-  private List<Stamp> pending = List.of();
+  private List<TimedPositions> pending = List.of();
   private Frame.@Nullable Reset reset;
 
   /** Begins again with what a hello has named. */
@@ -32,7 +32,7 @@ public final class SessionHistory {
   }
 
   /** Returns what the device has seen elsewhere, and this node cannot judge yet. */
-  public synchronized List<Stamp> pending() {
+  public synchronized List<TimedPositions> pending() {
     return pending;
   }
 
@@ -40,7 +40,7 @@ public final class SessionHistory {
   public synchronized String give(VersionVector events, long now) {
     known = known.merge(events);
     // What is pending keeps its time, which is the only evidence against it.
-    return Stamp.text(new Stamp(known, now), pending);
+    return TimedPositions.text(new TimedPositions(known, now), pending);
   }
 
   /** Sets the answer to every frame until the next hello, as any one answer may be lost. */

@@ -2,7 +2,7 @@ package dev.converge.node.sync.session;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.pekko.SessionToken;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ public final class SessionState {
   private static final int MAX_POLLS = 4;
 
   private final GatewaySession session;
-  private final Activity activity;
+  private final SessionStatistics activity;
   private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
 
   /** Rooms that have changed since the device was told, and whether it was evicted from them. */
@@ -33,7 +33,7 @@ public final class SessionState {
 
   private Frame.@Nullable Problem end;
 
-  SessionState(Frame.Hello hello, Activity activity) {
+  SessionState(Frame.Hello hello, SessionStatistics activity) {
     this.session = new GatewaySession(hello);
     this.activity = activity;
   }
@@ -59,7 +59,7 @@ public final class SessionState {
 
   /** Tells whether a hello has come since {@code want} was read. */
   @SuppressWarnings("ReferenceEquality") // each hello makes a new one
-  public synchronized boolean hasReplaced(Wanted want) {
+  public synchronized boolean hasReplaced(KeySelection want) {
     return session.want() != want;
   }
 

@@ -8,8 +8,8 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.node.sync.rooms.Rooms;
-import dev.converge.node.sync.session.Activity;
 import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.peer.Keys;
 import java.util.List;
@@ -54,8 +54,8 @@ class RoomsTest {
     assertThat(rooms.news(anna)).containsExactly(benWith("new"));
     assertThat(rooms.news(anna)).isEmpty();
 
-    anna.activity().spoke(Activity.ONLINE_FOR);
-    sessions.expire(Activity.ONLINE_FOR);
+    anna.activity().spoke(SessionStatistics.ONLINE_FOR);
+    sessions.expire(SessionStatistics.ONLINE_FOR);
     assertThat(rooms.news(anna)).containsExactly(benWith());
   }
 

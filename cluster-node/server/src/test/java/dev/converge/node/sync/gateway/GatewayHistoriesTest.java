@@ -17,7 +17,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
-import dev.converge.node.sync.partition.Conflicts;
+import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -51,8 +51,8 @@ class GatewayHistoriesTest {
           "converge.histories",
           Boolean.getBoolean("tests.quick") ? 100 : Boolean.getBoolean("tests.full") ? 1500 : 500);
   private static final long FIRST = 20_261_220_000_000L;
-  static final Conflicts NO_CONFLICTS =
-      new Conflicts() {
+  static final ConflictFormat NO_CONFLICTS =
+      new ConflictFormat() {
         @Override
         public String name(String type, String id, Dot event) {
           throw new AssertionError("tags do not escalate");
@@ -188,7 +188,7 @@ class GatewayHistoriesTest {
           Limits.DEFAULT,
           NO_CONFLICTS,
           metrics,
-          new Pace(
+          new ResponseLimits(
               Duration.ZERO,
               1 + random.nextInt(50),
               1 + random.nextInt(4),

@@ -77,7 +77,7 @@ class LongPollTest {
   void aListThatGoesOnAtALaggingNodeDoesNotPassOverWhatThatLacks() {
     SessionToken ahead = SessionToken.of(VersionVector.empty().with(ReplicaId.of("node-1"), 1));
     String begun =
-        new Checkpoint(SessionToken.EMPTY, new Checkpoint.Page(ahead, "tags|0", "")).text();
+        new SyncCursor(SessionToken.EMPTY, new SyncCursor.Page(ahead, "tags|0", "")).text();
     String session = session();
     Frame.Changes last =
         (Frame.Changes) ask(session, new Frame.Got(1, begun, List.of(), 0)).join().get(0);

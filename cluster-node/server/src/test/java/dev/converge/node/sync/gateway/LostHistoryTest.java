@@ -10,7 +10,7 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.sync.partition.LogMatch;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -227,13 +227,13 @@ class LostHistoryTest {
   @Test
   void aCheckpointKeepsItsTimeAndStaysATokenForOlderNodes() {
     SessionToken token = SessionToken.parse(upTo(7));
-    assertThat(Checkpoint.parse("AQIBX4WAgICAgICAQGQGbm9kZS0xAAc"))
-        .isEqualTo(new Checkpoint(token, null, 100, 5));
-    assertThat(Stamp.parse("AQEGbm9kZS0xAAc.100", PartitionLayout.SINGLE))
-        .containsExactly(new Stamp(token.positions(), 100));
-    for (Checkpoint.Page page : new Checkpoint.Page[] {null, new Checkpoint.Page(token, "k", "")}) {
-      Checkpoint stamped = new Checkpoint(token, page, 1_797_724_800_000L, Integer.MAX_VALUE);
-      assertThat(Checkpoint.parse(stamped.text())).isEqualTo(stamped);
+    assertThat(SyncCursor.parse("AQIBX4WAgICAgICAQGQGbm9kZS0xAAc"))
+        .isEqualTo(new SyncCursor(token, null, 100, 5));
+    assertThat(TimedPositions.parse("AQEGbm9kZS0xAAc.100", PartitionLayout.SINGLE))
+        .containsExactly(new TimedPositions(token.positions(), 100));
+    for (SyncCursor.Page page : new SyncCursor.Page[] {null, new SyncCursor.Page(token, "k", "")}) {
+      SyncCursor stamped = new SyncCursor(token, page, 1_797_724_800_000L, Integer.MAX_VALUE);
+      assertThat(SyncCursor.parse(stamped.text())).isEqualTo(stamped);
       assertThat(SessionToken.parse(stamped.text().split("\\.", -1)[0]).covers(token)).isTrue();
     }
   }

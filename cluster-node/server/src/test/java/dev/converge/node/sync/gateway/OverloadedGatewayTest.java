@@ -15,8 +15,8 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
-import dev.converge.node.sync.session.Activity;
 import dev.converge.node.sync.session.OpenSession;
+import dev.converge.node.sync.session.SessionStatistics;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -43,7 +43,7 @@ class OverloadedGatewayTest {
       new SimulatedGateway(
           () -> now,
           new MemoryBudget(8_000_000),
-          new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, SHORT, SHORT));
+          new ResponseLimits(Duration.ZERO, ResponseLimits.USUAL.size(), 1_000, SHORT, SHORT));
 
   private Principal caller = ANYBODY;
 
@@ -193,7 +193,7 @@ class OverloadedGatewayTest {
     assertThat(refusal.after()).isPositive();
     assertThat(hello("small", ids("c", 10))).isInstanceOf(Frame.Welcome.class);
 
-    now += Activity.ONLINE_FOR + 1;
+    now += SessionStatistics.ONLINE_FOR + 1;
     assertThat(hello("second", ids("b", 2_500))).isInstanceOf(Frame.Welcome.class);
     assertThat(got(first, null).join()).isEqualTo(Sessions.UNKNOWN);
   }

@@ -14,7 +14,7 @@ import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.engine.event.OriginId;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.TagsType.Tag;
@@ -52,7 +52,8 @@ class PartitionedGatewayTest {
           Limits.DEFAULT,
           GatewayHistoriesTest.NO_CONFLICTS,
           new SyncMetrics(new PrometheusRegistry()),
-          new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
+          new ResponseLimits(
+              Duration.ZERO, ResponseLimits.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
           EdgeConfig.DEFAULT,
           new GatewayMemory(MemoryBudget.ofHeap()),
           PeerQuestions.NONE,
@@ -81,7 +82,7 @@ class PartitionedGatewayTest {
   }
 
   private static List<String> logs(Frame.Changes changes) {
-    return Checkpoint.parse(changes.from()).rows().entries().keySet().stream()
+    return SyncCursor.parse(changes.from()).rows().entries().keySet().stream()
         .map(ReplicaId::name)
         .toList();
   }
@@ -192,14 +193,16 @@ class PartitionedGatewayTest {
   void aLogFromBeforeASplitDoesNotAdvanceWhileAPartitionIsClosed() {
     ReplicaId old = ReplicaId.of("before-the-split");
     node.partitions.forEach(one -> one.recent().skipTo(VersionVector.empty().with(old, 9)));
-    Checkpoint from = new Checkpoint(SessionToken.of(VersionVector.empty().with(old, 5)), null);
-    Wanted all = Wanted.of(List.of(ALL));
-    assertThat(new WantedPartitions(node, all, Wanted.NOTHING).upTo(from).positions().get(old))
+    SyncCursor from = new SyncCursor(SessionToken.of(VersionVector.empty().with(old, 5)), null);
+    KeySelection all = KeySelection.of(List.of(ALL));
+    assertThat(
+            new SelectedPartitions(node, all, KeySelection.NOTHING).upTo(from).positions().get(old))
         .isEqualTo(9);
 
     node.close(NORTH);
 
-    assertThat(new WantedPartitions(node, all, Wanted.NOTHING).upTo(from).positions().get(old))
+    assertThat(
+            new SelectedPartitions(node, all, KeySelection.NOTHING).upTo(from).positions().get(old))
         .isEqualTo(5);
   }
 
@@ -341,7 +344,7 @@ class PartitionedGatewayTest {
   void theCursorFormatWithATimeForOnePartitionStaysReadable() {
     String text = "AQQBX4CAgICAgICAQMgBB190aW1lLjOAgICAgICAgEBkCG5vZGUtMS4wAAkIbm9kZS0xLjMABw";
 
-    Checkpoint cursor = Checkpoint.parse(text);
+    SyncCursor cursor = SyncCursor.parse(text);
 
     assertThat(cursor.timeOf(LAYOUT.id(NORTH))).isEqualTo(100);
     assertThat(cursor.timeOf(LAYOUT.id(SOUTH))).isEqualTo(200);

@@ -24,14 +24,14 @@ public final class SimulatedGateway {
   }
 
   public SimulatedGateway(MemoryBudget budget) {
-    this(() -> 1_000_000, budget, Pace.USUAL);
+    this(() -> 1_000_000, budget, ResponseLimits.USUAL);
   }
 
   SimulatedGateway(LongSupplier millis) {
-    this(millis, MemoryBudget.ofHeap(), Pace.USUAL);
+    this(millis, MemoryBudget.ofHeap(), ResponseLimits.USUAL);
   }
 
-  SimulatedGateway(LongSupplier millis, MemoryBudget budget, Pace pace) {
+  SimulatedGateway(LongSupplier millis, MemoryBudget budget, ResponseLimits pace) {
     this(new SimulatedNode("node-1", millis, new ArrayList<>()), budget, pace);
   }
 
@@ -44,7 +44,8 @@ public final class SimulatedGateway {
     this(
         node,
         MemoryBudget.ofHeap(),
-        new Pace(Duration.ZERO, Pace.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
+        new ResponseLimits(
+            Duration.ZERO, ResponseLimits.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
         EdgeConfig.DEFAULT,
         peers);
   }
@@ -53,17 +54,21 @@ public final class SimulatedGateway {
     this(
         new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>()),
         MemoryBudget.ofHeap(),
-        Pace.USUAL,
+        ResponseLimits.USUAL,
         config,
         PeerQuestions.NONE);
   }
 
-  private SimulatedGateway(SimulatedNode node, MemoryBudget budget, Pace pace) {
+  private SimulatedGateway(SimulatedNode node, MemoryBudget budget, ResponseLimits pace) {
     this(node, budget, pace, EdgeConfig.DEFAULT, PeerQuestions.NONE);
   }
 
   private SimulatedGateway(
-      SimulatedNode node, MemoryBudget budget, Pace pace, EdgeConfig config, PeerQuestions peers) {
+      SimulatedNode node,
+      MemoryBudget budget,
+      ResponseLimits pace,
+      EdgeConfig config,
+      PeerQuestions peers) {
     this.node = node;
     gateway =
         new Gateway(

@@ -1,8 +1,8 @@
 package dev.converge.node.sync.gateway;
 
 import dev.converge.node.load.CallerTurns;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.registry.DeviceRecord;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /** A gateway's node, made of simulated partitions that can close and reopen. */
-final class SimulatedHost implements NodeSide {
+final class SimulatedHost implements GatewayNode {
   final List<SimulatedNode> partitions;
 
   private final PartitionLayout layout;
@@ -83,7 +83,7 @@ final class SimulatedHost implements NodeSide {
   }
 
   @Override
-  public Optional<PartitionSide> find(int number) {
+  public Optional<GatewayPartition> find(int number) {
     return closed.contains(number) ? Optional.empty() : Optional.of(partitions.get(number));
   }
 

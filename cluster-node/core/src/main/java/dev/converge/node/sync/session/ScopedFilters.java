@@ -15,10 +15,10 @@ import java.util.TreeSet;
  * @param granted the allowed ids, and the allowed prefixes within each prefix
  * @param denied the other ids, and the prefix filters that are not granted in full
  */
-public record Scoped(List<Filter> granted, List<Filter> denied) {
-  public static Scoped of(Scopes scopes, List<Filter> filters) {
+public record ScopedFilters(List<Filter> granted, List<Filter> denied) {
+  public static ScopedFilters of(Scopes scopes, List<Filter> filters) {
     if (scopes.isAll()) {
-      return new Scoped(filters, List.of());
+      return new ScopedFilters(filters, List.of());
     }
     List<Filter> granted = new ArrayList<>();
     List<Filter> denied = new ArrayList<>();
@@ -44,7 +44,7 @@ public record Scoped(List<Filter> granted, List<Filter> denied) {
         denied.add(new Filter(type, others));
       }
     }
-    return new Scoped(granted, denied);
+    return new ScopedFilters(granted, denied);
   }
 
   /** Returns the problem of the first filter that is denied. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * ScopeIndexes}. While the index fails or lags, the answer is "unknown" and the gateway reads the
  * entities themselves. {@link #open} and {@link #since} may be called by any thread.
  */
-public final class IndexFollower {
+public final class ScopeFollower {
   private static final ManagedFile.Description DESCRIPTION =
       new ManagedFile.Description("the scope index", "devices will catch up slowly");
 
@@ -41,7 +41,7 @@ public final class IndexFollower {
   private long lag;
 
   /** Creates a follower that calls {@code onLag} each time it has measured its {@link #lag}. */
-  IndexFollower(Path folder, JournalDatabase log, ThreadScheduler worker, Runnable onLag) {
+  ScopeFollower(Path folder, JournalDatabase log, ThreadScheduler worker, Runnable onLag) {
     this.folder = folder;
     this.log = log;
     this.worker = worker;
@@ -102,10 +102,10 @@ public final class IndexFollower {
   }
 
   /** Answers as {@link RecentChanges#since}. */
-  public CompletionStage<Optional<Listing>> since(
-      VersionVector place, Wanted want, String after, int limit) {
-    CompletionStage<Optional<Listing>> all = completedFuture(Optional.of(Listing.EMPTY));
-    for (Wanted part : want.parts(FILTERS_AT_ONCE)) {
+  public CompletionStage<Optional<KeyPage>> since(
+      VersionVector place, KeySelection want, String after, int limit) {
+    CompletionStage<Optional<KeyPage>> all = completedFuture(Optional.of(KeyPage.EMPTY));
+    for (KeySelection part : want.parts(FILTERS_AT_ONCE)) {
       all =
           all.thenCompose(
               before ->
@@ -117,8 +117,8 @@ public final class IndexFollower {
     return all;
   }
 
-  private CompletionStage<Optional<Listing>> query(
-      VersionVector place, Wanted want, String after, int limit) {
+  private CompletionStage<Optional<KeyPage>> query(
+      VersionVector place, KeySelection want, String after, int limit) {
     return CompletableFuture.supplyAsync(
         () -> {
           ScopeIndex complete = follow();

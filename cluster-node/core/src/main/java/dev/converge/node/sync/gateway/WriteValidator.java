@@ -13,7 +13,7 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
-import dev.converge.node.changes.Stamp;
+import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.history.Author;
 import dev.converge.node.json.BadInputException;
@@ -27,9 +27,9 @@ import dev.converge.node.sync.gateway.WriteChain.Attempt;
 import dev.converge.node.sync.partition.Commands;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.EntityCommands;
-import dev.converge.node.sync.partition.NodeSide;
+import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.session.OpenSession;
-import dev.converge.node.sync.session.Scoped;
+import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
@@ -53,8 +53,8 @@ import org.slf4j.LoggerFactory;
  * Checks the writes of devices one by one, and runs those that pass: a {@link WriteChain} for each
  * entity, side by side. Thread-safe.
  */
-final class Admission {
-  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+final class WriteValidator {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteValidator.class);
 
   /** The longest that a command waits for its author's context and for its commit. */
   private static final Duration LIMIT = Duration.ofSeconds(3);
@@ -66,11 +66,11 @@ final class Admission {
   private static final Set<Verdict.Is> UNSETTLED =
       Set.of(Verdict.Is.WAIT, Verdict.Is.AGAIN, Verdict.Is.RENAMED);
 
-  private final NodeSide node;
+  private final GatewayNode node;
   private final DeviceTypes types;
   private final Limits limits;
   private final EntityCommands local;
-  private final Histories histories;
+  private final HistoryVerifier historyVerifier;
   private final Duration earlier;
   private final PartStore parts;
 
@@ -79,19 +79,19 @@ final class Admission {
    *
    * @param earlier how long a write waits for others of the device on which it was made
    */
-  Admission(
-      NodeSide node,
+  WriteValidator(
+      GatewayNode node,
       DeviceTypes types,
       Limits limits,
       EntityCommands commands,
-      Histories histories,
+      HistoryVerifier historyVerifier,
       Duration earlier,
       PartStore parts) {
     this.node = node;
     this.types = types;
     this.limits = limits;
     this.local = commands;
-    this.histories = histories;
+    this.historyVerifier = historyVerifier;
     this.earlier = earlier;
     this.parts = parts;
   }
@@ -179,10 +179,10 @@ final class Admission {
           .thenCompose(next -> next);
     }
 
-    private List<Stamp> accessToken() {
+    private List<TimedPositions> accessToken() {
       String token = write.access();
       try {
-        return token == null ? List.of() : Stamp.parse(token, node.layout());
+        return token == null ? List.of() : TimedPositions.parse(token, node.layout());
       } catch (IllegalArgumentException e) {
         return List.of(); // it grants nothing, and must not block the device's queue
       }
@@ -278,7 +278,8 @@ final class Admission {
             "the token has the role read, but writing requires the role write");
       }
       if (!writer.scopes().hasEntity(item.type(), item.id())) {
-        return refused(Frame.Problem.NOT_ALLOWED, Scoped.refusal(item.type(), item.id()).detail());
+        return refused(
+            Frame.Problem.NOT_ALLOWED, ScopedFilters.refusal(item.type(), item.id()).detail());
       }
       if (lacking != null && !parts.isTooLarge(sender(open), lacking)) {
         return decided(
@@ -310,7 +311,7 @@ final class Admission {
         Numbers.check(item.command());
         SessionToken seen =
             item.seen().isEmpty() ? SessionToken.EMPTY : SessionToken.parse(item.seen());
-        if (histories.isLost(open, seen.positions())) {
+        if (historyVerifier.isLost(open, seen.positions())) {
           return refused(
               Verdict.STALE_CONTEXT,
               "the write is based on a state that the cluster has lost; submit it again"

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * sessions that may not read it. A change of a user's grants counts as one in the user's own group.
  * Thread-safe.
  */
-public final class GroupNews {
+public final class GroupNotifier {
   private static final int SLOTS = 1_024;
   private static final long BETWEEN_POLLS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -36,7 +36,7 @@ public final class GroupNews {
   private volatile Consumer<GroupChanges> observer = changes -> {};
 
   /** Runs all that follows an update on {@code executor}, so that the next one does not wait. */
-  GroupNews(Executor executor) {
+  GroupNotifier(Executor executor) {
     this.executor = executor;
   }
 

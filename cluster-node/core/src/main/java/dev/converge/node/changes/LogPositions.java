@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Operations on log positions, such as their assignment to partitions. */
-public final class Logs {
-  private Logs() {}
+public final class LogPositions {
+  private LogPositions() {}
 
   /**
    * Divides positions by partition number. A log that no partition owns is from a cluster with

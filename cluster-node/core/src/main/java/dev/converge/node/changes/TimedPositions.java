@@ -15,22 +15,26 @@ import java.util.stream.Stream;
  * @param rows {origin → LSN}
  * @param time none of these rows is later, in milliseconds since 1970
  */
-public record Stamp(VersionVector rows, long time) {
+public record TimedPositions(VersionVector rows, long time) {
   boolean isEmpty() {
     return rows.isEmpty();
   }
 
-  public Stamp merge(Stamp other) {
-    return other.isEmpty() ? this : new Stamp(rows.merge(other.rows), Math.max(time, other.time));
+  public TimedPositions merge(TimedPositions other) {
+    return other.isEmpty()
+        ? this
+        : new TimedPositions(rows.merge(other.rows), Math.max(time, other.time));
   }
 
   /** Returns the positions of all these stamps. */
-  public static VersionVector rowsOf(List<Stamp> stamps) {
-    return stamps.stream().map(Stamp::rows).reduce(VersionVector.empty(), VersionVector::merge);
+  public static VersionVector rowsOf(List<TimedPositions> stamps) {
+    return stamps.stream()
+        .map(TimedPositions::rows)
+        .reduce(VersionVector.empty(), VersionVector::merge);
   }
 
   /** Returns the text of {@code mark.history}: each stamp's token and time, joined by dots. */
-  public static String text(Stamp known, List<Stamp> pending) {
+  public static String text(TimedPositions known, List<TimedPositions> pending) {
     return Stream.concat(Stream.of(known), pending.stream())
         .filter(stamp -> !stamp.isEmpty())
         .map(stamp -> SessionToken.of(stamp.rows).text() + '.' + stamp.time)
@@ -42,7 +46,7 @@ public record Stamp(VersionVector rows, long time) {
    *
    * @throws IllegalArgumentException if it is anything else
    */
-  public static List<Stamp> parse(String text, PartitionLayout layout) {
+  public static List<TimedPositions> parse(String text, PartitionLayout layout) {
     // One is known. An open partition has one that is pending, and a closed one up to two.
     int most = layout.isPartitioned() ? 1 + 2 * layout.count() : 2;
     String[] parts = text.isEmpty() ? new String[0] : text.split("\\.", -1);
@@ -50,9 +54,11 @@ public record Stamp(VersionVector rows, long time) {
       throw new IllegalArgumentException(
           "invalid history token: it has " + parts.length + " parts");
     }
-    List<Stamp> stamps = new ArrayList<>();
+    List<TimedPositions> stamps = new ArrayList<>();
     for (int i = 0; i < parts.length; i += 2) {
-      stamps.add(new Stamp(SessionToken.parse(parts[i]).positions(), Long.parseLong(parts[i + 1])));
+      stamps.add(
+          new TimedPositions(
+              SessionToken.parse(parts[i]).positions(), Long.parseLong(parts[i + 1])));
     }
     return stamps;
   }

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * A call whose result must be newer than the request for it. One is in flight at a time, and all
  * who ask meanwhile share the next, so its rate does not grow with the load. Thread-safe.
  */
-public final class SharedRound<T> {
+public final class CoalescedCall<T> {
   private final Supplier<CompletionStage<T>> call;
   private final Executor executor;
   private @Nullable CompletableFuture<T> next;
   private boolean isRunning;
 
-  public SharedRound(Supplier<CompletionStage<T>> call, Executor executor) {
+  public CoalescedCall(Supplier<CompletionStage<T>> call, Executor executor) {
     this.call = call;
     this.executor = executor;
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * Requests to other regions. They travel through the host of the first partition, because a worker
  * without partitions has no link. Thread-safe.
  */
-public final class RegionQuestions implements PeerQuestions {
+public final class RegionRequests implements PeerQuestions {
   @SuppressWarnings("ArrayRecordComponent")
   private record Ask(String peer, String topic, byte[] question) {}
 
@@ -30,7 +30,7 @@ public final class RegionQuestions implements PeerQuestions {
    * @param others the names of the other regions, reachable or not
    * @param links those of the partitions on this worker
    */
-  public RegionQuestions(Region region, Set<String> others, PeerQuestions links) {
+  public RegionRequests(Region region, Set<String> others, PeerQuestions links) {
     this.region = region;
     this.others = others;
     this.links = links;

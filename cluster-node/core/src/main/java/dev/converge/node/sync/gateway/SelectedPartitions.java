@@ -2,11 +2,11 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.changes.Logs;
+import dev.converge.node.changes.KeySelection;
+import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
-import dev.converge.node.changes.Wanted;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.peer.Keys;
@@ -29,37 +29,37 @@ import java.util.concurrent.CompletableFuture;
  * ends. Prefixes that the device names as behind have to wait, since it names them until the end.
  * Thread-safe.
  */
-final class WantedPartitions {
+final class SelectedPartitions {
   /**
    * An open partition.
    *
    * @param want the session's filters that can match here
    * @param lacking the prefixes to list here whatever the cursor says
    */
-  record Part(PartitionSide partition, Wanted want, SortedSet<String> lacking) {}
+  record Part(GatewayPartition partition, KeySelection want, SortedSet<String> lacking) {}
 
-  private final NodeSide node;
-  private final Wanted want;
-  private final Wanted behind;
+  private final GatewayNode node;
+  private final KeySelection want;
+  private final KeySelection behind;
   private final List<Part> parts = new ArrayList<>();
   private final SortedSet<Integer> closed = new TreeSet<>();
 
   /** Looks up the partitions of a session's filters and of the entities named as behind. */
-  WantedPartitions(NodeSide node, Wanted want, Wanted behind) {
+  SelectedPartitions(GatewayNode node, KeySelection want, KeySelection behind) {
     this.node = node;
     this.want = want;
-    Map<Integer, Wanted> wanted = want.byPartition(node.layout());
-    Map<Integer, Wanted> named = behind.byPartition(node.layout());
+    Map<Integer, KeySelection> wanted = want.byPartition(node.layout());
+    Map<Integer, KeySelection> named = behind.byPartition(node.layout());
     SortedSet<Integer> numbers = new TreeSet<>(wanted.keySet());
     numbers.addAll(named.keySet());
     for (int number : numbers) {
-      Optional<PartitionSide> partition = node.find(number);
+      Optional<GatewayPartition> partition = node.find(number);
       if (partition.isPresent()) {
         parts.add(
             new Part(
                 partition.get(),
-                wanted.getOrDefault(number, Wanted.NOTHING),
-                named.getOrDefault(number, Wanted.NOTHING).prefixes()));
+                wanted.getOrDefault(number, KeySelection.NOTHING),
+                named.getOrDefault(number, KeySelection.NOTHING).prefixes()));
       } else {
         closed.add(number);
       }
@@ -69,18 +69,19 @@ final class WantedPartitions {
     } else {
       SortedSet<String> keys = new TreeSet<>(behind.keys());
       keys.removeIf(key -> closed.contains(node.layout().partitionOf(Keys.idOf(key))));
-      this.behind = new Wanted(keys, Wanted.NOTHING.prefixes());
-      parts.replaceAll(part -> new Part(part.partition(), part.want(), Wanted.NOTHING.prefixes()));
+      this.behind = new KeySelection(keys, KeySelection.NOTHING.prefixes());
+      parts.replaceAll(
+          part -> new Part(part.partition(), part.want(), KeySelection.NOTHING.prefixes()));
     }
   }
 
   /** Returns the filters of the session. */
-  Wanted want() {
+  KeySelection want() {
     return want;
   }
 
   /** Returns the entities that are named as behind and can be sent now. */
-  Wanted behind() {
+  KeySelection behind() {
     return behind;
   }
 
@@ -103,11 +104,11 @@ final class WantedPartitions {
     return parts.stream().allMatch(part -> node.isOpen(part.partition()));
   }
 
-  /** Returns {@link Checkpoint.Page#question}: a list begins again if a partition was left out. */
+  /** Returns {@link SyncCursor.Page#question}: a list begins again if a partition was left out. */
   String question() {
     SortedSet<String> names = new TreeSet<>(behind.prefixes());
     closed.forEach(number -> names.add(Integer.toString(number)));
-    return Checkpoint.question(names);
+    return SyncCursor.question(names);
   }
 
   /** Returns the positions up to which the open partitions know their changes. */
@@ -120,8 +121,8 @@ final class WantedPartitions {
   }
 
   /** Returns the token that holds after the last page of a list that is continued now. */
-  SessionToken upTo(Checkpoint from) {
-    Checkpoint.Page page = from.page();
+  SessionToken upTo(SyncCursor from) {
+    SyncCursor.Page page = from.page();
     // The list may have begun at a node that has entities which this one cannot list yet.
     VersionVector reached = page == null ? upTo() : upTo().meet(page.upTo().positions());
     for (int number : closed) {
@@ -140,7 +141,7 @@ final class WantedPartitions {
    */
   private VersionVector keepSharedLogs(VersionVector reached, VersionVector before) {
     Set<ReplicaId> shared = new HashSet<>(before.entries().keySet());
-    shared.removeIf(origin -> Logs.isOwned(node.layout(), origin));
+    shared.removeIf(origin -> LogPositions.isOwned(node.layout(), origin));
     for (Part part : parts) {
       part.partition().recent().upTo().entries().keySet().stream()
           .filter(origin -> !part.partition().id().owns(origin))

@@ -7,7 +7,7 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.OpenConflict;
 
 /** The external names of conflicts, and the format of decisions on them. */
-public interface Conflicts {
+public interface ConflictFormat {
   /** Returns the name of the conflict about an event of an entity. */
   String name(String type, String id, Dot event);
 

@@ -19,10 +19,10 @@ import java.util.stream.IntStream;
  * @param keys entities that are named one by one
  * @param prefixes what the keys of all others begin with
  */
-public record Wanted(SortedSet<String> keys, SortedSet<String> prefixes) {
-  public static final Wanted NOTHING = of(List.of());
+public record KeySelection(SortedSet<String> keys, SortedSet<String> prefixes) {
+  public static final KeySelection NOTHING = of(List.of());
 
-  public static Wanted of(List<Filter> filters) {
+  public static KeySelection of(List<Filter> filters) {
     SortedSet<String> keys = new TreeSet<>();
     SortedSet<String> prefixes = new TreeSet<>();
     for (Filter filter : filters) {
@@ -32,7 +32,7 @@ public record Wanted(SortedSet<String> keys, SortedSet<String> prefixes) {
         prefixes.add(Keys.key(filter.type(), filter.prefix()));
       }
     }
-    return new Wanted(
+    return new KeySelection(
         Collections.unmodifiableSortedSet(keys), Collections.unmodifiableSortedSet(prefixes));
   }
 
@@ -51,12 +51,13 @@ public record Wanted(SortedSet<String> keys, SortedSet<String> prefixes) {
    * Divides this among the partitions that can hold its entities. A single partition is always
    * included, so that its cursors do not depend on the filters.
    */
-  public Map<Integer, Wanted> byPartition(PartitionLayout layout) {
+  public Map<Integer, KeySelection> byPartition(PartitionLayout layout) {
     if (!layout.isPartitioned()) {
       return Map.of(0, this);
     }
-    Map<Integer, Wanted> parts = new TreeMap<>();
-    Function<Integer, Wanted> empty = number -> new Wanted(new TreeSet<>(), new TreeSet<>());
+    Map<Integer, KeySelection> parts = new TreeMap<>();
+    Function<Integer, KeySelection> empty =
+        number -> new KeySelection(new TreeSet<>(), new TreeSet<>());
     for (String key : keys) {
       parts.computeIfAbsent(layout.partitionOf(Keys.idOf(key)), empty).keys().add(key);
     }
@@ -69,13 +70,13 @@ public record Wanted(SortedSet<String> keys, SortedSet<String> prefixes) {
   }
 
   /** Splits this into at least one part, each of at most {@code size} keys or prefixes. */
-  List<Wanted> parts(int size) {
+  List<KeySelection> parts(int size) {
     if (keys.size() + prefixes.size() <= size) {
       return List.of(this);
     }
-    List<Wanted> parts = new ArrayList<>();
-    chunks(keys, size).forEach(chunk -> parts.add(new Wanted(chunk, new TreeSet<>())));
-    chunks(prefixes, size).forEach(chunk -> parts.add(new Wanted(new TreeSet<>(), chunk)));
+    List<KeySelection> parts = new ArrayList<>();
+    chunks(keys, size).forEach(chunk -> parts.add(new KeySelection(chunk, new TreeSet<>())));
+    chunks(prefixes, size).forEach(chunk -> parts.add(new KeySelection(new TreeSet<>(), chunk)));
     return parts;
   }
 

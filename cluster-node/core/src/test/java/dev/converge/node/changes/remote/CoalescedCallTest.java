@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class SharedRoundTest {
+class CoalescedCallTest {
   private final List<CompletableFuture<Integer>> calls = new ArrayList<>();
-  private final SharedRound<Integer> round =
-      new SharedRound<>(
+  private final CoalescedCall<Integer> round =
+      new CoalescedCall<>(
           () -> {
             CompletableFuture<Integer> call = new CompletableFuture<>();
             calls.add(call);

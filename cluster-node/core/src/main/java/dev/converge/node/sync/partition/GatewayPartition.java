@@ -2,9 +2,9 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.node.changes.Listing;
+import dev.converge.node.changes.KeyPage;
+import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.RecentChanges;
-import dev.converge.node.changes.Wanted;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * One partition as a gateway sees it, from its opening to its closing. Positions are those of this
  * partition's logs. Thread-safe; nothing blocks.
  */
-public interface PartitionSide {
+public interface GatewayPartition {
   /** The longest single wait for a majority; see {@link #safe}. */
   Duration SAFE_LIMIT = Duration.ofSeconds(30);
 
@@ -72,7 +72,9 @@ public interface PartitionSide {
   /** Returns whether no other node can have rows of this log that are missing here. */
   boolean hasWholeLog(ReplicaId origin);
 
-  /** Compares a log up to a position that it has reached with the time of a {@code Stamp}. */
+  /**
+   * Compares a log up to a position that it has reached with the time of a {@code TimedPositions}.
+   */
   CompletionStage<LogMatch> match(ReplicaId origin, long lsn, long time);
 
   /** Completes when a majority of the replicas has these rows; fails if that takes too long. */
@@ -91,8 +93,8 @@ public interface PartitionSide {
       EntityType<?, ?, S> type, String id, ReadLevel level, Duration limit);
 
   /** Asks the scope index as {@link RecentChanges#since}; empty if it does not know either. */
-  default CompletionStage<Optional<Listing>> changed(
-      VersionVector place, Wanted want, String after, int limit) {
+  default CompletionStage<Optional<KeyPage>> changed(
+      VersionVector place, KeySelection want, String after, int limit) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param end the key up to which the page is complete; null if no page follows
  */
-public record Listing(List<String> keys, @Nullable String end) {
-  public static final Listing EMPTY = new Listing(List.of(), null);
+public record KeyPage(List<String> keys, @Nullable String end) {
+  public static final KeyPage EMPTY = new KeyPage(List.of(), null);
 
   private static final Comparator<String> ORDER = IdOrder.BY_CODE_POINT;
 
   /** Takes the first {@code limit} keys behind {@code after}. */
-  public static Listing first(Collection<String> keys, String after, int limit) {
+  public static KeyPage first(Collection<String> keys, String after, int limit) {
     List<String> page =
         keys.stream()
             .filter(key -> ORDER.compare(key, after) > 0)
@@ -26,14 +26,14 @@ public record Listing(List<String> keys, @Nullable String end) {
             .distinct()
             .limit(limit)
             .toList();
-    return new Listing(page, page.size() < limit ? null : page.get(limit - 1));
+    return new KeyPage(page, page.size() < limit ? null : page.get(limit - 1));
   }
 
   /** Merges two pages. Keys that only one of them reaches are left for the next page. */
-  public Listing and(Listing other) {
+  public KeyPage and(KeyPage other) {
     String last =
         end == null || (other.end != null && ORDER.compare(other.end, end) < 0) ? other.end : end;
-    return new Listing(
+    return new KeyPage(
         Stream.concat(keys.stream(), other.keys.stream())
             .filter(key -> last == null || ORDER.compare(key, last) <= 0)
             .sorted(ORDER)

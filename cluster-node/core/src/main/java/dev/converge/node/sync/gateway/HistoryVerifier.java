@@ -9,12 +9,12 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
-import dev.converge.node.changes.Logs;
-import dev.converge.node.changes.Stamp;
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeySelection;
+import dev.converge.node.changes.LogPositions;
+import dev.converge.node.changes.TimedPositions;
+import dev.converge.node.sync.partition.GatewayNode;
+import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.partition.HistoryCheck;
-import dev.converge.node.sync.partition.NodeSide;
-import dev.converge.node.sync.partition.PartitionSide;
 import dev.converge.node.sync.session.GatewaySession;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.SessionHistory;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Finds devices that hold events which the cluster has lost, and tells them what is left. See "Lost
  * history" in {@code docs/sync-protocol.md}. Thread-safe.
  */
-final class Histories {
+final class HistoryVerifier {
   /** The response to a device that cannot be reset, and would never take an older state. */
   private static final Frame.Problem RESTORED =
       Frame.Problem.of(
@@ -57,11 +57,11 @@ final class Histories {
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  private final NodeSide node;
+  private final GatewayNode node;
   private final Duration wait;
 
   /** Lets a hello wait up to {@code wait} for rows that the device has seen, or for finality. */
-  Histories(NodeSide node, Duration wait) {
+  HistoryVerifier(GatewayNode node, Duration wait) {
     this.node = node;
     this.wait = wait;
   }
@@ -72,14 +72,14 @@ final class Histories {
     if (history == null || !hello.can().contains(Capabilities.HISTORY)) {
       return completedFuture(HistoryCheck.EMPTY);
     }
-    List<Stamp> stamps;
+    List<TimedPositions> stamps;
     try {
-      stamps = Stamp.parse(history, node.layout());
+      stamps = TimedPositions.parse(history, node.layout());
     } catch (IllegalArgumentException e) {
       return completedFuture(HistoryCheck.EMPTY); // of a newer node, or damaged: as if it had none
     }
     long deadline = System.nanoTime() + wait.toNanos();
-    return node.refresh(Set.of(), Stamp.rowsOf(stamps))
+    return node.refresh(Set.of(), TimedPositions.rowsOf(stamps))
         .thenCompose(fresh -> HistoryCheck.ofEvents(node, stamps))
         .thenCompose(
             first ->
@@ -89,22 +89,22 @@ final class Histories {
                         .thenCompose(done -> HistoryCheck.ofEvents(node, stamps)));
   }
 
-  private CompletionStage<Boolean> decidable(List<Stamp> pending, long deadline) {
+  private CompletionStage<Boolean> decidable(List<TimedPositions> pending, long deadline) {
     return Polling.until(
         () -> completedFuture(!decidability(pending).contains(false)), PAUSE, deadline);
   }
 
   /** Returns, for each pending stamp of an open partition, whether it can be judged now. */
-  private List<Boolean> decidability(List<Stamp> pending) {
+  private List<Boolean> decidability(List<TimedPositions> pending) {
     List<Boolean> all = new ArrayList<>();
-    for (Stamp stamp : pending) {
+    for (TimedPositions stamp : pending) {
       inOpenPartitions(stamp.rows())
           .forEach((partition, rows) -> all.add(isDecidable(partition, rows, stamp.time())));
     }
     return all;
   }
 
-  private static boolean isDecidable(PartitionSide partition, VersionVector rows, long time) {
+  private static boolean isDecidable(GatewayPartition partition, VersionVector rows, long time) {
     if (partition.finalTo() >= time || partition.held().covers(partition.reachable(rows))) {
       return true;
     }
@@ -113,9 +113,9 @@ final class Histories {
   }
 
   /** Divides positions by partition. A closed one is left out: it proves nothing. */
-  private Map<PartitionSide, VersionVector> inOpenPartitions(VersionVector rows) {
-    Map<PartitionSide, VersionVector> parts = new LinkedHashMap<>();
-    Logs.byPartition(node.layout(), rows)
+  private Map<GatewayPartition, VersionVector> inOpenPartitions(VersionVector rows) {
+    Map<GatewayPartition, VersionVector> parts = new LinkedHashMap<>();
+    LogPositions.byPartition(node.layout(), rows)
         .forEach((number, own) -> node.find(number).ifPresent(found -> parts.put(found, own)));
     return parts;
   }
@@ -127,13 +127,16 @@ final class Histories {
    *     device would take all its writes there for lost
    */
   Frame.Reset reset(String device, HistoryCheck check) {
-    List<Stamp> pending =
-        check.pending().stream().map(one -> new Stamp(check.cut(one.rows()), one.time())).toList();
-    Map<Integer, VersionVector> awaited = Logs.byPartition(node.layout(), Stamp.rowsOf(pending));
+    List<TimedPositions> pending =
+        check.pending().stream()
+            .map(one -> new TimedPositions(check.cut(one.rows()), one.time()))
+            .toList();
+    Map<Integer, VersionVector> awaited =
+        LogPositions.byPartition(node.layout(), TimedPositions.rowsOf(pending));
     VersionVector kept = VersionVector.empty();
     boolean isRemoved = false;
     for (int number = 0; number < node.layout().count(); number++) {
-      PartitionSide partition = node.find(number).orElse(null);
+      GatewayPartition partition = node.find(number).orElse(null);
       if (partition == null) {
         throw node.unavailable(number);
       }
@@ -148,7 +151,7 @@ final class Histories {
             ? "it has events that were removed by restore-from --until"
             : "it holds events that the cluster has lost");
     return new Frame.Reset(
-        Stamp.text(new Stamp(check.cut(check.known()), node.now()), pending),
+        TimedPositions.text(new TimedPositions(check.cut(check.known()), node.now()), pending),
         SessionToken.of(kept).text(),
         isRemoved);
   }
@@ -175,9 +178,9 @@ final class Histories {
     Set<Integer> wanted = new TreeSet<>();
     if (frame instanceof Frame.Got got) {
       wanted.addAll(open.with(GatewaySession::want).byPartition(node.layout()).keySet());
-      wanted.addAll(Wanted.of(got.behind()).byPartition(node.layout()).keySet());
+      wanted.addAll(KeySelection.of(got.behind()).byPartition(node.layout()).keySet());
     }
-    return node.refresh(wanted, named.merge(Stamp.rowsOf(open.history().pending())));
+    return node.refresh(wanted, named.merge(TimedPositions.rowsOf(open.history().pending())));
   }
 
   private CompletionStage<Optional<Frame>> objection(
@@ -200,13 +203,15 @@ final class Histories {
               open.device(),
               new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp)));
     }
-    List<Stamp> pending = history.pending();
+    List<TimedPositions> pending = history.pending();
     if (history.reset() != null || pending.isEmpty() || !decidability(pending).contains(true)) {
       return completedFuture(Optional.ofNullable(history.reset()));
     }
-    List<Stamp> stamps = new ArrayList<>();
+    List<TimedPositions> stamps = new ArrayList<>();
     long now = node.now();
-    inOpenPartitions(history.known()).values().forEach(rows -> stamps.add(new Stamp(rows, now)));
+    inOpenPartitions(history.known())
+        .values()
+        .forEach(rows -> stamps.add(new TimedPositions(rows, now)));
     stamps.addAll(pending);
     return HistoryCheck.ofEvents(node, stamps)
         .thenApply(
@@ -229,7 +234,7 @@ final class Histories {
         .anyMatch(part -> isLost(open, part.getKey(), part.getValue()));
   }
 
-  private static boolean isLost(OpenSession open, PartitionSide partition, VersionVector rows) {
+  private static boolean isLost(OpenSession open, GatewayPartition partition, VersionVector rows) {
     boolean isFinal = partition.finalTo() >= open.since() + CLOCK_MARGIN;
     VersionVector held = partition.held();
     if (held.covers(rows)) {
@@ -250,7 +255,7 @@ final class Histories {
   private static VersionVector named(Frame frame) {
     if (frame instanceof Frame.Got got && got.from() != null) {
       try {
-        return Checkpoint.parse(got.from()).rows();
+        return SyncCursor.parse(got.from()).rows();
       } catch (IllegalArgumentException e) {
         return VersionVector.empty();
       }
@@ -266,7 +271,7 @@ final class Histories {
   private static VersionVector merged(Stream<@Nullable String> tokens) {
     return tokens
         .distinct()
-        .map(Histories::positions)
+        .map(HistoryVerifier::positions)
         .reduce(VersionVector.empty(), VersionVector::merge);
   }
 
@@ -281,13 +286,13 @@ final class Histories {
   }
 
   /** Returns the checkpoint to go on from: the device's, without what the cluster has lost. */
-  CompletionStage<Checkpoint> verified(OpenSession open, Checkpoint given) {
+  CompletionStage<SyncCursor> verified(OpenSession open, SyncCursor given) {
     CompletionStage<HistoryCheck> all = completedFuture(HistoryCheck.EMPTY);
-    Checkpoint marked = given;
+    SyncCursor marked = given;
     for (Map.Entry<Integer, VersionVector> rows :
-        Logs.byPartition(node.layout(), given.rows()).entrySet()) {
+        LogPositions.byPartition(node.layout(), given.rows()).entrySet()) {
       PartitionId id = node.layout().id(rows.getKey());
-      PartitionSide partition = node.find(id.number()).orElse(null);
+      GatewayPartition partition = node.find(id.number()).orElse(null);
       if (partition == null) {
         marked = marked.unverifiedIn(id);
         continue;
@@ -296,14 +301,14 @@ final class Histories {
       long time = given.timeOf(id);
       if (time == 0) { // of an older node
         if (isLost(open, partition, rows.getValue())) {
-          return completedFuture(Checkpoint.AGAIN);
+          return completedFuture(SyncCursor.AGAIN);
         }
       } else if (time < open.since()) {
-        Stamp stamp = new Stamp(rows.getValue(), time);
+        TimedPositions stamp = new TimedPositions(rows.getValue(), time);
         all = all.thenCombine(HistoryCheck.ofRows(partition, stamp), HistoryCheck::and);
       }
     }
-    Checkpoint from = marked;
+    SyncCursor from = marked;
     return all.thenApply(
         check -> {
           if (!check.isLost()) {
@@ -312,8 +317,8 @@ final class Histories {
           // A device that cannot be reset may hold lost states, which only others can replace.
           VersionVector left = check.cut(from.token().positions());
           return open.can(Capabilities.HISTORY) && !left.isEmpty()
-              ? new Checkpoint(SessionToken.of(left), null)
-              : Checkpoint.AGAIN;
+              ? new SyncCursor(SessionToken.of(left), null)
+              : SyncCursor.AGAIN;
         });
   }
 

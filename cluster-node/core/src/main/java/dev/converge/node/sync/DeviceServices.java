@@ -11,19 +11,19 @@ import dev.converge.node.recording.Recorder;
 import dev.converge.node.sync.gateway.DeviceDirectory;
 import dev.converge.node.sync.gateway.Gateway;
 import dev.converge.node.sync.gateway.GatewayMemory;
-import dev.converge.node.sync.gateway.Pace;
-import dev.converge.node.sync.partition.Conflicts;
+import dev.converge.node.sync.gateway.ResponseLimits;
+import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.EntityCommands;
+import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.LocalDeviceEntries;
 import dev.converge.node.sync.partition.LocalNode;
-import dev.converge.node.sync.partition.NodeSide;
 import dev.converge.node.sync.partition.PartitionEvents;
 import dev.converge.node.sync.region.PartitionServices;
 import dev.converge.node.sync.region.RegionNode;
-import dev.converge.node.sync.region.RegionQuestions;
+import dev.converge.node.sync.region.RegionRequests;
 import dev.converge.node.sync.region.RemoteDeviceEntries;
-import dev.converge.node.sync.region.WorkerQuestions;
+import dev.converge.node.sync.region.WorkerRequests;
 import dev.converge.node.sync.registry.DeviceEntries;
 import dev.converge.node.sync.registry.DeviceRegistry;
 import dev.converge.node.sync.rooms.RegionRooms;
@@ -43,7 +43,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** All that a node runs for devices, wired together. Thread-safe. */
-public final class Edge implements AutoCloseable {
+public final class DeviceServices implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(5);
 
   /**
@@ -60,14 +60,14 @@ public final class Edge implements AutoCloseable {
       Partitions partitions,
       PeerQuestions peers,
       Collection<HostedType<?, ?, ?>> types,
-      Conflicts conflicts,
+      ConflictFormat conflicts,
       SyncMetrics metrics,
       MemoryBudget budget,
       Executor executor,
       CompletableFuture<Throwable> ended,
       UserGroups groups,
       OptionalLong maxFileBytes) {
-    private Gateway gateway(String name, NodeSide node, PeerQuestions gateways) {
+    private Gateway gateway(String name, GatewayNode node, PeerQuestions gateways) {
       EdgeConfig edge = config.edge();
       Limits limits =
           new Limits(
@@ -83,7 +83,7 @@ public final class Edge implements AutoCloseable {
           limits,
           conflicts,
           metrics,
-          Pace.USUAL,
+          ResponseLimits.USUAL,
           edge,
           memory,
           gateways,
@@ -122,7 +122,7 @@ public final class Edge implements AutoCloseable {
    */
   private record Placement(
       String name,
-      NodeSide node,
+      GatewayNode node,
       DeviceEntries entries,
       PartitionEvents hostEvents,
       PeerQuestions gateways,
@@ -136,7 +136,7 @@ public final class Edge implements AutoCloseable {
   private final DeviceRegistry registry;
   private final DeviceDirectory directory;
 
-  private Edge(Setup setup, Host host, Gateway gateway, Placement placement) {
+  private DeviceServices(Setup setup, Host host, Gateway gateway, Placement placement) {
     this.host = host;
     this.gateway = gateway;
     this.placement = placement;
@@ -156,7 +156,7 @@ public final class Edge implements AutoCloseable {
   }
 
   /** Starts the services of a node that hosts all its partitions. */
-  public static Edge local(Setup setup) {
+  public static DeviceServices local(Setup setup) {
     Host host = setup.host(new GatewayMemory(setup.budget()).recentChanges(), true);
     LocalNode node = host.node();
     String name = setup.config().name();
@@ -175,11 +175,11 @@ public final class Edge implements AutoCloseable {
             PeerQuestions.NONE,
             rooms::refresh,
             () -> {});
-    return new Edge(setup, host, gateway, placement);
+    return new DeviceServices(setup, host, gateway, placement);
   }
 
   /** Starts the services of a worker, and serves the gateways of the others. */
-  public static Edge inRegion(Setup setup, Region region, LongSupplier wallMillis) {
+  public static DeviceServices inRegion(Setup setup, Region region, LongSupplier wallMillis) {
     // A worker keeps the recent changes twice: as a host, and for its sessions. It keeps no scope
     // index, because another host may erase entities or find the database put back.
     Host host = setup.host(new GatewayMemory(setup.budget()).recentChanges() / 2, false);
@@ -188,13 +188,13 @@ public final class Edge implements AutoCloseable {
         .start(new EntityCommands(local, setup.conflicts()));
     DeviceEntries entries = new RemoteDeviceEntries(region, new LocalDeviceEntries(local));
     RegionNode node = new RegionNode(local, region, entries, wallMillis);
-    PeerQuestions workers = new WorkerQuestions(region);
+    PeerQuestions workers = new WorkerRequests(region);
     Gateway gateway = setup.gateway(region.worker(), node, workers);
     node.serve(gateway.events());
     local.serve(PartitionEvents.NONE);
     Set<String> others =
         setup.config().peers().stream().map(it -> it.name()).collect(Collectors.toSet());
-    PeerQuestions regions = new RegionQuestions(region, others, setup.peers());
+    PeerQuestions regions = new RegionRequests(region, others, setup.peers());
     RegionRooms rooms =
         new RegionRooms(
             region, node.layout(), gateway.rooms(), setup.peers(), node::now, setup.executor());
@@ -208,7 +208,7 @@ public final class Edge implements AutoCloseable {
             regions,
             rooms::refresh,
             node::close);
-    return new Edge(setup, host, gateway, placement);
+    return new DeviceServices(setup, host, gateway, placement);
   }
 
   /** Returns the way in for messages of devices. */

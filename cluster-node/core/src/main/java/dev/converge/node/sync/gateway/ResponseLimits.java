@@ -12,9 +12,10 @@ import java.time.Duration;
  *     up
  * @param deferral how long it holds back an answer without any, as devices ask again at once
  */
-public record Pace(Duration earlier, int size, int entities, Duration patience, Duration deferral) {
+public record ResponseLimits(
+    Duration earlier, int size, int entities, Duration patience, Duration deferral) {
   /** Earlier writes that another gateway took just before are on their way. */
-  public static final Pace USUAL =
-      new Pace(
+  public static final ResponseLimits USUAL =
+      new ResponseLimits(
           Duration.ofSeconds(2), 256 << 10, 1_000, Duration.ofSeconds(4), Duration.ofSeconds(2));
 }

@@ -11,10 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Requests between the gateways of one region, addressed by worker name. Thread-safe. */
-public final class WorkerQuestions implements PeerQuestions {
+public final class WorkerRequests implements PeerQuestions {
   private final Region region;
 
-  public WorkerQuestions(Region region) {
+  public WorkerRequests(Region region) {
     this.region = region;
   }
 

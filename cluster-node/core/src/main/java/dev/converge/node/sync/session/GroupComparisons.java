@@ -1,13 +1,13 @@
 package dev.converge.node.sync.session;
 
-import dev.converge.node.changes.Wanted;
+import dev.converge.node.changes.KeySelection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a session under access rules still has to compare with the index. Thread-safe. */
-public final class Comparisons {
+public final class GroupComparisons {
   private static final int MOST_AHEAD = 128;
 
   /**
@@ -16,16 +16,16 @@ public final class Comparisons {
    */
   private final Set<String> ahead = new HashSet<>();
 
-  private @Nullable Wanted compared;
+  private @Nullable KeySelection compared;
   private long comparedOpenings;
 
   /** Returns whether the device needs sums: after each hello, and after an index was replaced. */
   @SuppressWarnings("ReferenceEquality") // each hello makes a new one
-  public synchronized boolean isDue(Wanted want, long openings) {
+  public synchronized boolean isDue(KeySelection want, long openings) {
     return compared != want || comparedOpenings != openings;
   }
 
-  public synchronized void compared(Wanted want, long openings) {
+  public synchronized void compared(KeySelection want, long openings) {
     compared = want;
     comparedOpenings = openings;
   }

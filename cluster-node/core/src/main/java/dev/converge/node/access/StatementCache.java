@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The statements of one transaction, each prepared once. Not thread-safe. */
-final class Statements implements AutoCloseable {
+final class StatementCache implements AutoCloseable {
   /** A receiver of rows. */
   interface Rows {
     /** Takes the current row; returns false to skip the remaining ones. */
@@ -20,7 +20,7 @@ final class Statements implements AutoCloseable {
   private final Connection connection;
   private final Map<String, PreparedStatement> prepared = new HashMap<>();
 
-  Statements(Connection connection) {
+  StatementCache(Connection connection) {
     this.connection = connection;
   }
 

@@ -15,17 +15,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** The node services that a gateway needs. Thread-safe; nothing blocks. */
-public interface NodeSide {
+public interface GatewayNode {
   PartitionLayout layout();
 
   /** Returns a partition if it is open. */
-  Optional<PartitionSide> find(int number);
+  Optional<GatewayPartition> find(int number);
 
   /** Returns the failure of a request that needs a closed partition. */
   PartitionUnavailableException unavailable(int number);
 
   /** Returns the partition of an entity id if it is open. */
-  default Optional<PartitionSide> findFor(String id) {
+  default Optional<GatewayPartition> findFor(String id) {
     return find(layout().partitionOf(id));
   }
 
@@ -57,7 +57,7 @@ public interface NodeSide {
   }
 
   /** Returns false if this instance has closed, even if the partition has reopened since. */
-  default boolean isOpen(PartitionSide partition) {
+  default boolean isOpen(GatewayPartition partition) {
     return find(partition.id().number()).orElse(null) == partition;
   }
 

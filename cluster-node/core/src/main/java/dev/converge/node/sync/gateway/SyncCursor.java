@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token all that changed up to here was sent
  * @param page where a longer list of changes was interrupted; null between lists
- * @param time at which these places existed, see {@code Stamp}; 0 if an older node made it
+ * @param time at which these places existed, see {@code TimedPositions}; 0 if an older node made it
  * @param scopes the fingerprint of the token's scopes if these kept something from being sent; else
  *     0
  */
-public record Checkpoint(SessionToken token, @Nullable Page page, long time, int scopes) {
+public record SyncCursor(SessionToken token, @Nullable Page page, long time, int scopes) {
   /** Nothing was sent. */
-  public static final Checkpoint START = new Checkpoint(SessionToken.EMPTY, null);
+  public static final SyncCursor START = new SyncCursor(SessionToken.EMPTY, null);
 
   /**
    * Time and scopes travel as an entry of the token, with an incarnation that no replica has, since
@@ -40,14 +40,14 @@ public record Checkpoint(SessionToken token, @Nullable Page page, long time, int
   private static final String OWN_TIME = "_time";
 
   /** Covers nothing, but is no first load: entities that no filter takes are sent as gone. */
-  static final Checkpoint AGAIN =
-      new Checkpoint(
+  static final SyncCursor AGAIN =
+      new SyncCursor(
           SessionToken.of(VersionVector.empty().with(new ReplicaId("_again", NO_REPLICA), 1)),
           null);
 
   private static final String BETWEEN = ".";
 
-  public Checkpoint(SessionToken token, @Nullable Page page) {
+  public SyncCursor(SessionToken token, @Nullable Page page) {
     this(token, page, 0, 0);
   }
 
@@ -84,7 +84,7 @@ public record Checkpoint(SessionToken token, @Nullable Page page, long time, int
   }
 
   /** Returns a copy that keeps {@link #timeOf} a partition, as its logs cannot be compared now. */
-  Checkpoint unverifiedIn(PartitionId partition) {
+  SyncCursor unverifiedIn(PartitionId partition) {
     VersionVector positions = token.positions();
     return partition.own(positions).isEmpty()
         ? this
@@ -92,13 +92,13 @@ public record Checkpoint(SessionToken token, @Nullable Page page, long time, int
   }
 
   /** Returns a copy in which a partition has no time of its own. */
-  Checkpoint verifiedIn(PartitionId partition) {
+  SyncCursor verifiedIn(PartitionId partition) {
     ReplicaId entry = ownTime(partition);
     return token.positions().get(entry) == 0 ? this : with(without(token, entry::equals));
   }
 
-  private Checkpoint with(SessionToken other) {
-    return new Checkpoint(other, page, time, scopes);
+  private SyncCursor with(SessionToken other) {
+    return new SyncCursor(other, page, time, scopes);
   }
 
   private static ReplicaId ownTime(PartitionId partition) {
@@ -139,7 +139,7 @@ public record Checkpoint(SessionToken token, @Nullable Page page, long time, int
    *
    * @throws IllegalArgumentException if it is anything else
    */
-  public static Checkpoint parse(String text) {
+  public static SyncCursor parse(String text) {
     int groups = text.indexOf(GroupCursor.MARK);
     String[] parts = (groups < 0 ? text : text.substring(0, groups)).split("\\.", -1);
     if (parts.length == 2 || parts.length > 4) {
@@ -148,15 +148,15 @@ public record Checkpoint(SessionToken token, @Nullable Page page, long time, int
     }
     SessionToken stamped = SessionToken.parse(parts[parts.length == 1 ? 0 : 1]);
     Optional<ReplicaId> stamp =
-        stamped.positions().entries().keySet().stream().filter(Checkpoint::isStamp).findFirst();
+        stamped.positions().entries().keySet().stream().filter(SyncCursor::isStamp).findFirst();
     long time = stamp.map(stamped.positions()::get).orElse(0L);
     int scopes = stamp.map(entry -> (int) entry.incarnation()).orElse(0);
-    SessionToken last = without(stamped, Checkpoint::isStamp);
+    SessionToken last = without(stamped, SyncCursor::isStamp);
     if (parts.length == 1) {
-      return new Checkpoint(last, null, time, scopes);
+      return new SyncCursor(last, null, time, scopes);
     }
-    return new Checkpoint(
-        without(SessionToken.parse(parts[0]), Checkpoint::isStamp),
+    return new SyncCursor(
+        without(SessionToken.parse(parts[0]), SyncCursor::isStamp),
         new Page(
             last,
             new String(Base64.getUrlDecoder().decode(parts[2]), StandardCharsets.UTF_8),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The figures of one session that operators see. Small, as it outlives the session. Times are the
  * cluster's, in milliseconds. Thread-safe.
  */
-public final class Activity {
+public final class SessionStatistics {
   /** Longer than the longest poll. */
   public static final long ONLINE_FOR = 75_000;
 
@@ -68,7 +68,7 @@ public final class Activity {
   private @Nullable Reason waiting;
   private @Nullable Reason lastRefusal;
 
-  Activity(String session, String tenant, Principal who, Frame.Hello hello, long now) {
+  SessionStatistics(String session, String tenant, Principal who, Frame.Hello hello, long now) {
     this.session = session;
     this.tenant = tenant;
     this.user = who.device().isPresent() ? "" : who.user().map(User::id).orElse(who.name());
@@ -84,8 +84,9 @@ public final class Activity {
   }
 
   /** Describes a device that was given no session. */
-  public static Activity turnedAway(Principal who, Frame.Hello hello, Frame.Problem why, long now) {
-    Activity activity = new Activity("", "", who, hello, now);
+  public static SessionStatistics turnedAway(
+      Principal who, Frame.Hello hello, Frame.Problem why, long now) {
+    SessionStatistics activity = new SessionStatistics("", "", who, hello, now);
     activity.failed(why);
     activity.disconnected();
     return activity;
