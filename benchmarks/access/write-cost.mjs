@@ -10,6 +10,7 @@ import http from 'node:http';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { cpu, folder, freePorts, launcher, request, run, start } from '../documents/servers.mjs';
+import { median } from '../statistics.mjs';
 
 const [JOBS, CALLERS] = [1000, 8];
 const WARM_UP = Number(process.env.WARM_UP ?? 60_000);
@@ -61,7 +62,6 @@ const job = (i) => ({
   lines: ['pump', 'seal', 'valve'].map((part) => ({ part, count: 1 })),
 });
 
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 const row = (...cells) => console.log(`| ${cells.join(' | ')} |`);
 
 /** Starts an identity provider on loopback. */

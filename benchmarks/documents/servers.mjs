@@ -48,6 +48,20 @@ export function liveHeaps(gcLog) {
   return heaps;
 }
 
+/** Forces a full collection, and returns the MB of heap that it leaves. */
+export function collectedHeap(pid, gcLog) {
+  execFileSync('jcmd', [String(pid), 'GC.run']);
+  return liveHeaps(gcLog).at(-1);
+}
+
+/** Clones this repository at a commit, and returns its launcher, which builds it on first use. */
+export function checkOut(commit) {
+  const source = path.join(folder, 'release');
+  execFileSync('git', ['clone', '-q', '--no-checkout', fileURLToPath(new URL('../..', import.meta.url)), source]);
+  execFileSync('git', ['-C', source, 'checkout', '-q', commit]);
+  return path.join(source, 'converge');
+}
+
 /** Sends a request and returns the body; rejects unless the status is 2xx. */
 export function request(method, url, body, headers = {}) {
   return new Promise((resolve, reject) => {
@@ -206,8 +220,7 @@ export async function startCluster() {
       },
       /** Forces a full collection, and returns the MB of heap that it leaves. */
       heap() {
-        execFileSync('jcmd', [String(this.pid()), 'GC.run']);
-        return liveHeaps(`${folder}/gc-${this.pid()}.log`).at(-1);
+        return collectedHeap(this.pid(), `${folder}/gc-${this.pid()}.log`);
       },
       /** Kills the node, and waits until the supervisor's new one is active. */
       async restart() {

@@ -12,6 +12,7 @@ import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import { run, startGuardedNode } from '../documents/servers.mjs';
+import { percentile } from '../statistics.mjs';
 import { frameBytes, openAll, outcomes, requestBytes, send, upgradeBytes } from './connection.mjs';
 import { INDEXES, load, range, tokenLines, tokenOf } from './data.mjs';
 import { hello, MESSAGES, REQUESTS, seeded, subscriptions } from './requests.mjs';
@@ -93,7 +94,7 @@ async function fuzz(node, deviceToken, random, until) {
 
 function report(node, bursts, calls) {
   const millis = calls.map((call) => call.millis).sort((a, b) => a - b);
-  const percentile = (share) => Math.round(millis[Math.ceil(millis.length * share) - 1]);
+  const millisAt = (share) => Math.round(percentile(millis, share));
   const failures = calls.filter((call) => call.failure);
   const collections = [...node.gcLog().matchAll(/Pause (\w+).* ([\d.]+)ms/g)];
   const full = collections.filter((match) => match[1] === 'Full').length;
@@ -108,14 +109,14 @@ function report(node, bursts, calls) {
   console.log(`${collections.length} pauses for garbage collection, ${full} of them full; the longest ${longest} ms`);
   console.log(
     `second client: ${calls.length} requests, ${failures.length} failed;`,
-    `p50 ${percentile(0.5)} ms, p99 ${percentile(0.99)} ms, slowest ${percentile(1)} ms`,
+    `p50 ${millisAt(0.5)} ms, p99 ${millisAt(0.99)} ms, slowest ${millisAt(1)} ms`,
   );
   if (!node.isAlive()) throw new Error('the node has ended');
   if (outcomes.has('500') || outcomes.has('bad-frame')) throw new Error('a request was invalid or failed the node');
   if (errors.length > 0) throw new Error(`the node logged ${errors.length} errors, the first: ${errors[0]}`);
   if (failures.length > 0)
     throw new Error(`the second client failed, first at ${failures[0].path}: ${failures[0].failure}`);
-  if (percentile(0.99) > Number(options['max-p99'])) throw new Error(`the p99 exceeds ${options['max-p99']} ms`);
+  if (millisAt(0.99) > Number(options['max-p99'])) throw new Error(`the p99 exceeds ${options['max-p99']} ms`);
 }
 
 await run(async () => {

@@ -9,6 +9,7 @@ import net from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { run, startConverge } from '../documents/servers.mjs';
+import { percentile } from '../statistics.mjs';
 
 const defaults = { url: '', work: 'counters', batch: '100', factor: '3', 'warm-up': '40', seconds: '20', pool: '0' };
 const { values: options } = parseArgs({
@@ -141,7 +142,6 @@ class Client {
 
 const having = (answers, outcome) => answers.filter((answer) => answer.outcome === outcome);
 const latencies = (answers) => answers.map(({ due, at }) => at - due).sort((a, b) => a - b);
-const percentile = (sorted, share) => sorted[Math.ceil(share * sorted.length) - 1] ?? 0;
 const number = (value) => Math.round(value).toLocaleString('en');
 const spread = (sorted) =>
   `p50 ${number(percentile(sorted, 0.5))} ms, p99 ${number(percentile(sorted, 0.99))} ms, max ${number(percentile(sorted, 1))} ms`;

@@ -6,6 +6,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { checksum } from '../../edge/js/client/json.js';
 import { request, run, stopAll } from '../documents/servers.mjs';
+import { median } from '../statistics.mjs';
 import { startNodes } from './nodes.mjs';
 
 const ENTITIES = 1000;
@@ -14,7 +15,6 @@ const [WARM_UP, ROUNDS, EVENTS] = [Number(process.env.WARM_UP ?? 200_000), 11, 3
 const [SETTLE_MILLIS, IDLE_MILLIS] = [180_000, 60_000];
 const DATABASES = { SQLite: false, PostgreSQL: true };
 
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 const row = (...cells) => console.log(`| ${cells.join(' | ')} |`);
 const post = async (url, body, headers) => JSON.parse(await request('POST', url, JSON.stringify(body), headers));
 

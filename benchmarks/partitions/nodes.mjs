@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { childrenOf, folder, freePorts, launcher, liveHeaps, request, start } from '../documents/servers.mjs';
+import { childrenOf, collectedHeap, folder, freePorts, launcher, request, start } from '../documents/servers.mjs';
 
 const TICK_MICROS = 10_000;
 let started = 0;
@@ -75,9 +75,10 @@ export async function startPostgresql(...options) {
 /**
  * Starts a cluster with a heap of 512 MB for each node.
  *
- * @param options `partitions`; the number of `nodes`; `isOnPostgresql`, with a server for each node; the `command`
+ * @param options `partitions`; the number of `nodes`; `isOnPostgresql`, with a server for each node; the `command`;
+ *   the types of `documents`
  */
-export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher }) {
+export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false, command = launcher, documents }) {
   const port = await freePorts(2 * nodes);
   const at = (offset) => ({ host: '127.0.0.1', port: port + offset });
   const all = Array.from({ length: nodes }, (_, i) => ({
@@ -87,10 +88,10 @@ export async function startNodes({ partitions, nodes = 1, isOnPostgresql = false
   }));
   const servers = [];
   for (const _ of all) servers.push(isOnPostgresql ? await startPostgresql() : undefined);
-  return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command)));
+  return Promise.all(all.map((self, i) => startNode(self, all, partitions, servers[i], command, documents)));
 }
 
-async function startNode(self, all, partitions, server, command) {
+async function startNode(self, all, partitions, server, command, documents) {
   const name = `${self.name}-${++started}`;
   const [data, config, gcLog] = [name, `${name}.conf`, `gc-${name}.log`].map((file) => path.join(folder, file));
   const converge = {
@@ -99,6 +100,7 @@ async function startNode(self, all, partitions, server, command) {
     remote: self.remote,
     peers: all.filter((peer) => peer !== self),
     database: server?.settings,
+    documents,
     partitions: partitions > 1 ? { count: partitions } : undefined,
   };
   fs.writeFileSync(config, JSON.stringify({ converge }));
@@ -114,9 +116,6 @@ async function startNode(self, all, partitions, server, command) {
     cpu: () => cpuOfTree(pid) + (server?.cpu() ?? 0),
     threads: () => fs.readdirSync(`/proc/${pid}/task`).length,
     /** Forces a full collection, and returns the MB of heap that it leaves. */
-    heap() {
-      execFileSync('jcmd', [String(pid), 'GC.run']);
-      return liveHeaps(gcLog).at(-1);
-    },
+    heap: () => collectedHeap(pid, gcLog),
   };
 }

@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { cpu, folder, freePorts, launcher, liveHeaps, run, start, stopAll } from '../documents/servers.mjs';
+import { collectedHeap, cpu, folder, freePorts, launcher, run, start, stopAll } from '../documents/servers.mjs';
 import { startPostgresql } from '../partitions/nodes.mjs';
 
 export const PARTITIONS = 16;
@@ -229,8 +229,7 @@ class Worker {
 
   /** Forces a full collection, and returns the MB of heap that it leaves. */
   liveHeap() {
-    execFileSync('jcmd', [String(this.child.pid), 'GC.run']);
-    return liveHeaps(this.gcLog).at(-1);
+    return collectedHeap(this.child.pid, this.gcLog);
   }
 
   /** Returns the sum of a metric's series. */

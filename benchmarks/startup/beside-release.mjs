@@ -2,11 +2,10 @@
 // Both are built and started once beforehand. Prints a table of medians.
 //
 //   node benchmarks/startup/beside-release.mjs [COMMIT [ROUNDS]]    5a07fdc5 and 5 by default
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { folder, freePorts, launcher, request, run, start, stopAll } from '../documents/servers.mjs';
+import { checkOut, folder, freePorts, launcher, request, run, start, stopAll } from '../documents/servers.mjs';
+import { median } from '../statistics.mjs';
 
 const commit = process.argv[2] ?? '5a07fdc5';
 const rounds = Number(process.argv[3] ?? 5);
@@ -30,13 +29,6 @@ const MEASURES = {
   },
 };
 
-function checkOut() {
-  const source = path.join(folder, 'release');
-  execFileSync('git', ['clone', '-q', '--no-checkout', fileURLToPath(new URL('../..', import.meta.url)), source]);
-  execFileSync('git', ['-C', source, 'checkout', '-q', commit]);
-  return path.join(source, 'converge');
-}
-
 async function seconds(command, measure) {
   const port = await freePorts(3 * NODES);
   const { args, isUp } = measure(path.join(folder, `data-${process.hrtime.bigint()}`), port);
@@ -47,10 +39,8 @@ async function seconds(command, measure) {
   return elapsed;
 }
 
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
-
 await run(async () => {
-  const sides = [launcher, checkOut()];
+  const sides = [launcher, checkOut(commit)];
   console.log(`| Seconds | This checkout | ${commit} | Ratio |\n| --- | --- | --- | --- |`);
   for (const [name, measure] of Object.entries(MEASURES)) {
     const times = sides.map(() => []);

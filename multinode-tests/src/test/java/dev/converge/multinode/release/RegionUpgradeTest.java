@@ -1,0 +1,155 @@
+package dev.converge.multinode.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.multinode.suite.JsonHttp;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Replaces the workers of a region of release 3 one by one while clients write. The clients never
+ * retry, and leave a worker only when it is about to stop, as a load balancer does.
+ */
+@Tag("full")
+@Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RegionUpgradeTest {
+  private static final List<String> NAMES = List.of("eu-1", "eu-2");
+  private static final int WRITES_PER_STEP = 100;
+
+  /** The acknowledged increments, by the counter's path. */
+  private final Map<String, AtomicLong> acknowledged = new ConcurrentHashMap<>();
+
+  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+  private final Map<String, Load> loads = new HashMap<>();
+
+  /** Increments an entity in each partition, and two keys of the store, through one worker. */
+  private final class Load {
+    private final List<CompletableFuture<Void>> clients = new ArrayList<>();
+    private final List<AtomicLong> sent = new ArrayList<>();
+    private volatile boolean isStopped;
+
+    Load(JsonHttp http) {
+      for (String key : Workers.KEYS) {
+        start(http, Features.path("counter", key + "c"), Map.of("command", "increment"));
+        String name = ApiTour.storeKeys(key).get(0);
+        start(http, "/v1/data/" + name, Map.of("type", "gcounter", "op", "increment"));
+      }
+    }
+
+    private void start(JsonHttp http, String path, Object body) {
+      AtomicLong count = new AtomicLong();
+      sent.add(count);
+      Runnable client =
+          () -> {
+            while (!isStopped) {
+              write(http, path, body);
+              count.incrementAndGet();
+            }
+          };
+      clients.add(CompletableFuture.runAsync(client, task -> new Thread(task).start()));
+    }
+
+    void awaitProgress() throws Exception {
+      for (AtomicLong count : sent) {
+        long target = count.get() + WRITES_PER_STEP;
+        Members.await("each client writes", () -> count.get() >= target);
+      }
+    }
+
+    void stop() {
+      isStopped = true;
+      clients.forEach(CompletableFuture::join);
+    }
+  }
+
+  private void write(JsonHttp http, String path, Object body) {
+    try {
+      JsonHttp.Answer response = http.post(path, body);
+      if (response.status() == 200) {
+        acknowledged.computeIfAbsent(path, any -> new AtomicLong()).incrementAndGet();
+      } else {
+        failures.add(path + ": " + response.body());
+      }
+    } catch (UncheckedIOException e) {
+      failures.add(path + ": " + e);
+    }
+  }
+
+  @Test
+  void noWriteFailsWhileTheWorkersAreReplaced(@TempDir Path folder) throws Exception {
+    Map<String, Process> released = new HashMap<>();
+    try (Workers workers = new Workers(Release.THIRD, folder)) {
+      try {
+        for (String name : NAMES) {
+          String config = workers.configFile(name, "").toString();
+          List<String> command = List.of("dev.converge.node.cli.Main", "node", "--config", config);
+          released.put(name, Release.THIRD.java(folder.resolve(name + ".log"), List.of(), command));
+          join(workers, name);
+        }
+        awaitBalance(workers);
+        for (String name : NAMES) {
+          loads.remove(name).stop();
+          released.get(name).destroy();
+          assertThat(released.get(name).waitFor()).as("the exit code of " + name).isZero();
+          awaitProgress();
+          workers.start(name, "");
+          join(workers, name);
+          awaitBalance(workers);
+        }
+      } finally {
+        loads.values().forEach(Load::stop);
+        released.values().forEach(process -> process.destroyForcibly().onExit().join());
+      }
+
+      assertThat(failures).isEmpty();
+      assertThat(acknowledged).hasSize(4);
+      for (String name : NAMES) {
+        acknowledged.forEach(
+            (path, count) ->
+                assertThat(workers.http(name).get(path).body().findValue("value").asLong())
+                    .as("%s at %s", path, name)
+                    .isEqualTo(count.get()));
+      }
+      System.out.println("acknowledged writes: " + acknowledged);
+    }
+  }
+
+  private void join(Workers workers, String name) throws Exception {
+    workers.awaitHttp(name);
+    Members.await(name + " is ready", () -> workers.http(name).get("/health/ready").status() == 200);
+    loads.put(name, new Load(workers.http(name)));
+  }
+
+  /** Waits until each worker hosts a partition, so that calls cross in both directions. */
+  private void awaitBalance(Workers workers) throws Exception {
+    Members.await(
+        "each worker hosts a partition",
+        () ->
+            workers.http(NAMES.get(0)).get("/v1/status").body().findValuesAsText("host").stream()
+                    .distinct()
+                    .filter(NAMES::contains)
+                    .count()
+                == NAMES.size());
+    awaitProgress();
+  }
+
+  private void awaitProgress() throws Exception {
+    for (Load load : loads.values()) {
+      load.awaitProgress();
+    }
+  }
+}
