@@ -139,7 +139,7 @@ class RegionUpgradeTest {
     Members.await(
         "each worker hosts a partition",
         () ->
-            workers.http(NAMES.get(0)).get("/v1/status").body().findValuesAsText("host").stream()
+            workers.http(NAMES.get(0)).get("/v1/region").body().findValuesAsText("host").stream()
                     .distinct()
                     .filter(NAMES::contains)
                     .count()

@@ -1,6 +1,7 @@
 package dev.converge.node.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -11,6 +12,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.Region;
 import java.time.Instant;
 import java.util.Timer;
 import java.util.UUID;
@@ -149,6 +152,33 @@ class LayeringTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.pekko..", "java.net.http..")
+        .check(ALL);
+  }
+
+  /** {@code Entities.ofRegion} is wiring too, but its released signature has no region. */
+  @Test
+  void only_the_wiring_asks_whether_a_node_is_a_worker() {
+    noClasses()
+        .that()
+        .haveNameNotMatching("dev.converge.(node.\\w*Wiring|pekko.Entities)(\\$.*)?")
+        .should()
+        .accessTargetWhere(
+            target(owner(assignableTo(Partitions.class))).and(target(name("region"))))
+        .check(ALL);
+  }
+
+  /** {@code PartitionCalls} serves the declared services about entities, after their header. */
+  @Test
+  void calls_between_workers_are_declared_as_services() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.converge.sharding")
+        .and()
+        .haveNameNotMatching("dev.converge.pekko.(remote.Service|PartitionCalls)")
+        .should()
+        .accessTargetWhere(
+            target(owner(assignableTo(Region.class)))
+                .and(target(nameMatching("call|callWorker|serve"))))
         .check(ALL);
   }
 

@@ -1,0 +1,78 @@
+package dev.converge.node.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The sizes and the jars of all modules' packages, from their source directories. */
+class PackagesTest {
+  private static final Path ROOT = Path.of("../..");
+  private static final String SOURCES = "/src/main/java/";
+  private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "data", "test");
+
+  /** The number of source files of each directory, by its path from the root. */
+  private static final Map<String, Integer> FILES = new TreeMap<>();
+
+  @BeforeAll
+  static void count() throws IOException {
+    Files.walkFileTree(
+        ROOT,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            String name = directory.getFileName().toString();
+            boolean isSkipped =
+                !directory.equals(ROOT)
+                    && !path(directory).contains(SOURCES)
+                    && (name.startsWith(".") || NOT_SOURCES.contains(name));
+            return isSkipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (file.toString().endsWith(".java") && path(file.getParent()).contains(SOURCES)) {
+              FILES.merge(path(file.getParent()), 1, Integer::sum);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    assertThat(FILES).containsKey("crdt" + SOURCES + "dev/converge/crdt");
+  }
+
+  private static String path(Path directory) {
+    return ROOT.relativize(directory).toString().replace('\\', '/');
+  }
+
+  @Test
+  void no_package_has_more_than_50_files() {
+    assertThat(FILES)
+        .allSatisfy((directory, files) -> assertThat(files).as(directory).isLessThanOrEqualTo(50));
+  }
+
+  /** ARCHITECTURE.md names the released classes that force these. */
+  @Test
+  void only_the_packages_of_released_api_span_two_jars() {
+    Set<String> seen = new HashSet<>();
+    Set<String> split = new TreeSet<>();
+    for (String directory : FILES.keySet()) {
+      String name = directory.substring(directory.indexOf(SOURCES) + SOURCES.length());
+      if (!seen.add(name)) {
+        split.add(name.replace('/', '.'));
+      }
+    }
+    assertThat(split)
+        .containsExactly("dev.converge.node.entity", "dev.converge.pekko", "dev.converge.pekko.wire");
+  }
+}
