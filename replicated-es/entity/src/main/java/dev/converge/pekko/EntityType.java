@@ -4,6 +4,11 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.platform.Backports;
+import dev.converge.pekko.TypeCodecs.CborEventCodec;
+import dev.converge.pekko.TypeCodecs.CborStateCodec;
+import dev.converge.pekko.TypeCodecs.EntityClasses;
+import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.codec.CborStates;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.TypeGraph;
 import java.time.Instant;
@@ -97,7 +102,7 @@ public record EntityType<C, E, S>(
       String name, Supplier<ReplicatedEntity<C, E, S>> entity) {
     JavaType events = EntityClasses.of(entity.get()).events();
     new TypeGraph(Cbor.MAPPER, events).requireReadable("The events of '" + name + "'");
-    return new EntityType<>(name, Cbor.events(events), id -> entity.get());
+    return new EntityType<>(name, new CborEventCodec<>(events), id -> entity.get());
   }
 
   /**
@@ -111,7 +116,7 @@ public record EntityType<C, E, S>(
     JavaType type = EntityClasses.of(this).states();
     String what = "The states of '" + name + "'";
     new TypeGraph(CborStates.MAPPER, type).requireReadable(what).requireNoComputedProperties(what);
-    return withStates(CborStates.<S>of(type));
+    return withStates(new CborStateCodec<S>(type));
   }
 
   /** Returns a copy that stores snapshots, with states encoded by {@code codec}. */
@@ -317,7 +322,7 @@ public record EntityType<C, E, S>(
     return with(Revision.of(factory).withBehavior(behavior().withCommands(codec)));
   }
 
-  private Behavior<E, S> behavior() {
+  private Revision.Behavior<E, S> behavior() {
     return Revision.of(factory).behavior();
   }
 

@@ -1,6 +1,8 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.converge.pekko.TypeCodecs.CborEventCodec;
+import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.wire.WireException;
 import java.util.function.Consumer;
 
@@ -65,6 +67,6 @@ public interface EventCodec<E> {
               + info.use()
               + "; use JsonTypeInfo.Id.NAME");
     }
-    return Cbor.events(Cbor.MAPPER.constructType(type));
+    return new CborEventCodec<>(Cbor.MAPPER.constructType(type));
   }
 }

@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ record RevisedStates<S>(
   /** Returns {@code codec} under the revision and migrations that a type declares. */
   static <S> StateCodec<S> of(String type, StateCodec<S> codec, Revision<?, ?, S> revision) {
     StateCodec<S> plain = plain(codec);
-    if (!revision.migrations().isEmpty() && !(plain instanceof CborStates)) {
+    if (!revision.migrations().isEmpty() && !(plain instanceof CborStateCodec)) {
       throw new IllegalArgumentException(
           "entity type '"
               + type
@@ -57,7 +58,7 @@ record RevisedStates<S>(
 
   @Override
   public S decode(byte[] bytes, int from) {
-    if (plain instanceof CborStates || from > version) {
+    if (plain instanceof CborStateCodec || from > version) {
       return plain.decode(migrated(bytes, from));
     }
     return plain.decode(bytes, Math.min(from, plain.version()));
@@ -77,7 +78,7 @@ record RevisedStates<S>(
     if (from > version) {
       throw StoredStates.newer(from, version);
     }
-    if (from == version || !(plain instanceof CborStates<S> cbor)) {
+    if (from == version || !(plain instanceof CborStateCodec<S> cbor)) {
       return bytes;
     }
     if (from < oldestMigrated()) {

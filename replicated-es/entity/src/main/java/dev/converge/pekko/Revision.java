@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entity factory with its type's timers and what the type declares about changes to the entity's
@@ -23,7 +24,7 @@ record Revision<C, E, S>(
     Map<Integer, UnaryOperator<ObjectNode>> migrations,
     boolean keepsHistory,
     List<EntityTimer<C, S>> timers,
-    Behavior<E, S> behavior)
+    Revision.Behavior<E, S> behavior)
     implements Function<String, ReplicatedEntity<C, E, S>> {
 
   static <C, E, S> Revision<C, E, S> of(Function<String, ReplicatedEntity<C, E, S>> factory) {
@@ -62,5 +63,48 @@ record Revision<C, E, S>(
 
   Revision<C, E, S> withBehavior(Behavior<E, S> changed) {
     return new Revision<>(factory, number, migrations, keepsHistory, timers, changed);
+  }
+
+  /** The reactions and the internal commands of an entity type. */
+  record Behavior<E, S>(
+      List<NamedReaction<E, S>> reactions,
+      List<Class<?>> internal,
+      @Nullable EventCodec<?> commands) {
+    static <E, S> Behavior<E, S> none() {
+      return new Behavior<E, S>(List.of(), List.of(), null);
+    }
+
+    Behavior<E, S> withReaction(String type, NamedReaction<E, S> reaction) {
+      if (reactions.stream().anyMatch(one -> one.name().equals(reaction.name()))) {
+        throw new IllegalArgumentException(
+            "entity type '"
+                + type
+                + "' has two reactions named '"
+                + reaction.name()
+                + "'; rename one of them");
+      }
+      List<NamedReaction<E, S>> more = new ArrayList<>(reactions);
+      more.add(reaction);
+      return new Behavior<>(List.copyOf(more), internal, commands);
+    }
+
+    Behavior<E, S> withInternal(Class<?> command) {
+      List<Class<?>> more = new ArrayList<>(internal);
+      more.add(command);
+      return new Behavior<>(reactions, List.copyOf(more), commands);
+    }
+
+    Behavior<E, S> withCommands(EventCodec<?> codec) {
+      return new Behavior<>(reactions, internal, codec);
+    }
+
+    boolean isInternal(Class<?> command) {
+      for (Class<?> one : internal) {
+        if (one.isAssignableFrom(command)) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 }

@@ -1,6 +1,8 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.converge.pekko.TypeCodecs.CborStateCodec;
+import dev.converge.pekko.codec.CborStates;
 import dev.converge.pekko.wire.WireException;
 
 /**
@@ -52,7 +54,7 @@ public interface StateCodec<S> {
    * for a generic type.
    */
   static <S> StateCodec<S> cbor(Class<S> type) {
-    return CborStates.of(CborStates.MAPPER.constructType(type));
+    return new CborStateCodec<>(CborStates.MAPPER.constructType(type));
   }
 
   /**
@@ -60,6 +62,6 @@ public interface StateCodec<S> {
    * {}}.
    */
   static <S> StateCodec<S> cbor(TypeReference<S> type) {
-    return CborStates.of(CborStates.MAPPER.constructType(type));
+    return new CborStateCodec<>(CborStates.MAPPER.constructType(type));
   }
 }

@@ -1,5 +1,9 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.TypeCodecs.CborEventCodec;
+import dev.converge.pekko.TypeCodecs.CborStateCodec;
+import dev.converge.pekko.TypeCodecs.EntityClasses;
+import dev.converge.pekko.codec.CborStates;
 import dev.converge.pekko.wire.TypeGraph;
 import dev.converge.pekko.wire.WireException;
 import java.util.Arrays;
@@ -27,7 +31,7 @@ public final class StoredStates {
                     + codec.version(),
                 null);
           }
-          return RevisedStates.plain(codec) instanceof CborStates<S> cbor
+          return RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor
               ? cbor.decodeUnchanged(bytes)
               : codec.decode(bytes, version);
         });
@@ -41,7 +45,7 @@ public final class StoredStates {
     return reading(
         codec,
         (bytes, version) -> {
-          if (!(RevisedStates.plain(codec) instanceof CborStates<S> cbor)) {
+          if (!(RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor)) {
             return codec.decode(bytes, version);
           }
           if (version > codec.version()) {
@@ -62,7 +66,7 @@ public final class StoredStates {
     return reading(
         codec,
         (bytes, version) ->
-            plain instanceof CborStates<S> cbor
+            plain instanceof CborStateCodec<S> cbor
                 ? cbor.decodeIgnoringUnknown(bytes)
                 : plain.decode(bytes, version));
   }
@@ -74,19 +78,20 @@ public final class StoredStates {
 
   /** Returns bytes that are the same for equal states at every node, to be hashed. */
   public static <S> byte[] canonical(StateCodec<S> codec, S state) {
-    return RevisedStates.plain(codec) instanceof CborStates<S> cbor
+    return RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor
         ? cbor.canonical(state)
         : codec.encode(state);
   }
 
   /** Describes the components of a type's events and state, to compare them between nodes. */
   public static String fingerprints(EntityType<?, ?, ?> type) {
-    String events = type.events() instanceof Cbor<?> cbor ? ", events " + cbor.fingerprint() : "";
+    String events =
+        type.events() instanceof CborEventCodec<?> cbor ? ", events " + cbor.fingerprint() : "";
     StateCodec<?> states = type.states();
     if (states == null) {
       return events + ", no checkpoints";
     }
-    return RevisedStates.plain(states) instanceof CborStates<?> cbor
+    return RevisedStates.plain(states) instanceof CborStateCodec<?> cbor
         ? events + ", state " + cbor.fingerprint()
         : events;
   }
@@ -98,7 +103,9 @@ public final class StoredStates {
   public static String stateFingerprint(EntityType<?, ?, ?> type) {
     StateCodec<?> states = type.states();
     if (states != null) {
-      return RevisedStates.plain(states) instanceof CborStates<?> cbor ? cbor.fingerprint() : "";
+      return RevisedStates.plain(states) instanceof CborStateCodec<?> cbor
+          ? cbor.fingerprint()
+          : "";
     }
     try {
       return new TypeGraph(CborStates.MAPPER, EntityClasses.of(type).states()).fingerprint();
@@ -116,7 +123,7 @@ public final class StoredStates {
       // With the state in the place of the empty one, new components cannot differ.
       S read = converting(codec, () -> state).decode(stored);
       return !Arrays.equals(canonical(codec, read), canonical(codec, state))
-          && (!(RevisedStates.plain(codec) instanceof CborStates<S> cbor)
+          && (!(RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor)
               || cbor.differsInStoredComponents(stored, read, state));
     } catch (WireException unreadable) {
       return false;
@@ -140,7 +147,7 @@ public final class StoredStates {
     return new StateCodec<>() {
       @Override
       public byte[] encode(S state) {
-        return RevisedStates.plain(codec) instanceof CborStates<S> cbor
+        return RevisedStates.plain(codec) instanceof CborStateCodec<S> cbor
             ? cbor.encodeVerified(state)
             : codec.encode(state);
       }

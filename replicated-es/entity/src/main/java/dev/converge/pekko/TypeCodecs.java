@@ -2,7 +2,10 @@ package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import dev.converge.pekko.codec.Cbor;
+import dev.converge.pekko.codec.CborStates;
 import dev.converge.pekko.wire.TypeGraph;
+import java.util.function.Function;
 
 /**
  * The codecs with which commands and states travel between the workers of a region: those that a
@@ -11,11 +14,22 @@ import dev.converge.pekko.wire.TypeGraph;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class TypeCodecs<C, S> {
-  private static final int COMMANDS = 0;
-  private static final int STATES = 2;
-
   private final EventCodec<C> commands;
   private final StateCodec<S> states;
+
+  /** The codec of {@link EventCodec#cbor}. */
+  static final class CborEventCodec<E> extends Cbor<E> implements EventCodec<E> {
+    CborEventCodec(JavaType type) {
+      super(type);
+    }
+  }
+
+  /** The codec of {@link StateCodec#cbor}. */
+  static final class CborStateCodec<S> extends CborStates<S> implements StateCodec<S> {
+    CborStateCodec(JavaType type) {
+      super(type);
+    }
+  }
 
   /**
    * Finds the codecs of a type.
@@ -32,9 +46,9 @@ public final class TypeCodecs<C, S> {
 
   private static <C> EventCodec<C> derivedCommands(EntityType<C, ?, ?> type) {
     try {
-      JavaType commands = argument(type, COMMANDS);
+      JavaType commands = argument(type, EntityClasses::commands);
       new TypeGraph(Cbor.MAPPER, commands).requireReadable("They");
-      return Cbor.events(commands);
+      return new CborEventCodec<>(commands);
     } catch (IllegalArgumentException e) {
       throw cannotTravel(type, "commands", "withCommands", e);
     }
@@ -42,26 +56,25 @@ public final class TypeCodecs<C, S> {
 
   private static <S> StateCodec<S> derivedStates(EntityType<?, ?, S> type) {
     try {
-      JavaType states = argument(type, STATES);
+      JavaType states = argument(type, EntityClasses::states);
       new TypeGraph(CborStates.MAPPER, states)
           .requireReadable("They")
           .requireNoComputedProperties("They");
-      return CborStates.of(states);
+      return new CborStateCodec<>(states);
     } catch (IllegalArgumentException e) {
       throw cannotTravel(type, "states", "withStates", e);
     }
   }
 
-  private static JavaType argument(EntityType<?, ?, ?> type, int index) {
-    Class<?> entity = type.factory().apply("example").getClass();
-    JavaType argument =
-        TypeFactory.defaultInstance()
-            .constructType(entity)
-            .findSuperType(ReplicatedEntity.class)
-            .containedTypeOrUnknown(index);
+  private static JavaType argument(
+      EntityType<?, ?, ?> type, Function<EntityClasses, JavaType> which) {
+    ReplicatedEntity<?, ?, ?> entity = type.factory().apply("example");
+    JavaType argument = which.apply(EntityClasses.declaredBy(entity));
     if (hasUnknownClass(argument)) {
       throw new IllegalArgumentException(
-          entity.getName() + " does not specify their class, but only " + argument.toCanonical());
+          entity.getClass().getName()
+              + " does not specify their class, but only "
+              + argument.toCanonical());
     }
     return argument;
   }
@@ -92,8 +105,37 @@ public final class TypeCodecs<C, S> {
 
   /** Encodes a state so that its maps and sets keep their iteration order. */
   public byte[] encode(S state) {
-    return RevisedStates.plain(states) instanceof CborStates<S> cbor
+    return RevisedStates.plain(states) instanceof CborStateCodec<S> cbor
         ? cbor.encodeInOrder(state)
         : states.encode(state);
+  }
+
+  /** The type arguments that an entity's class gives to {@link ReplicatedEntity}. */
+  public record EntityClasses(JavaType commands, JavaType events, JavaType states) {
+    /** Reads them off one entity of {@code type}, which is made for the purpose. */
+    public static EntityClasses of(EntityType<?, ?, ?> type) {
+      return of(type.factory().apply("example"));
+    }
+
+    static EntityClasses of(ReplicatedEntity<?, ?, ?> entity) {
+      if (entity.getClass().getTypeParameters().length > 0) {
+        throw new IllegalArgumentException(
+            entity.getClass().getName()
+                + " is generic, so its command, event and state types are unknown at run"
+                + " time: use a subclass that specifies them");
+      }
+      return declaredBy(entity);
+    }
+
+    private static EntityClasses declaredBy(ReplicatedEntity<?, ?, ?> entity) {
+      JavaType declared =
+          TypeFactory.defaultInstance()
+              .constructType(entity.getClass())
+              .findSuperType(ReplicatedEntity.class);
+      return new EntityClasses(
+          declared.containedTypeOrUnknown(0),
+          declared.containedTypeOrUnknown(1),
+          declared.containedTypeOrUnknown(2));
+    }
   }
 }

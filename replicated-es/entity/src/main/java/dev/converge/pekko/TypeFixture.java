@@ -4,7 +4,8 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.NaiveFold;
-import dev.converge.pekko.FixtureFile.Step;
+import dev.converge.pekko.codec.FixtureFile;
+import dev.converge.pekko.codec.FixtureFile.Step;
 import dev.converge.pekko.wire.WireException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ public final class TypeFixture {
       steps.add(
           Step.of(
               folded.event(),
+              SessionToken.of(folded.event().context().vector()).text(),
               Math.max(entity.schemaVersion(), type.events().versionOf(event)),
               stored(type.events(), event),
               stored(type.states(), NaiveFold.fold(entity.model(), events).state())));
@@ -85,7 +87,7 @@ public final class TypeFixture {
       try {
         E event = read(type, entity.schemaVersion(), step);
         stored(type.events(), event);
-        events.add(step.event(event));
+        events.add(step.event(SessionToken.parse(step.seen()).positions(), event));
         S refolded = NaiveFold.fold(entity.model(), events).state();
         stored(type.states(), refolded);
         outcome = new Outcome<>(refolded, migrated(type, entity, old, step.state(), refolded));

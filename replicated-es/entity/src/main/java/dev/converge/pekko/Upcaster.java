@@ -1,6 +1,7 @@
 package dev.converge.pekko;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.pekko.codec.StateTrees;
 import dev.converge.pekko.wire.WireException;
 import java.util.function.UnaryOperator;
 

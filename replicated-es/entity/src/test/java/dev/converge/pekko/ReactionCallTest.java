@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
+import dev.converge.pekko.NamedReaction.ReactionCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;

@@ -9,6 +9,7 @@ import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.testkit.ReplicatedEntityTestKit;
+import dev.converge.pekko.NamedReaction.ReactionCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

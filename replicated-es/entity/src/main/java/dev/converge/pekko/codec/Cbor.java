@@ -1,4 +1,4 @@
-package dev.converge.pekko;
+package dev.converge.pekko.codec;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -29,8 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** A user's events as CBOR. */
-final class Cbor<E> implements EventCodec<E> {
-  static final ObjectMapper MAPPER =
+public abstract class Cbor<E> {
+  public static final ObjectMapper MAPPER =
       CBORMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -51,7 +51,7 @@ final class Cbor<E> implements EventCodec<E> {
   private final ObjectReader reader;
   private final ObjectWriter writer;
 
-  private Cbor(JavaType type) {
+  public Cbor(JavaType type) {
     this.type = type;
     this.graph = new TypeGraph(MAPPER, type);
     this.mapper = graph.mapper();
@@ -59,15 +59,10 @@ final class Cbor<E> implements EventCodec<E> {
     this.writer = mapper.writerFor(type);
   }
 
-  static <E> EventCodec<E> events(JavaType type) {
-    return new Cbor<>(type);
-  }
-
-  String fingerprint() {
+  public String fingerprint() {
     return graph.fingerprint();
   }
 
-  @Override
   public byte[] encode(E event) {
     try {
       return writer.writeValueAsBytes(event);
@@ -77,12 +72,10 @@ final class Cbor<E> implements EventCodec<E> {
     }
   }
 
-  @Override
   public E decode(byte[] bytes) {
     return decode(bytes, property -> {});
   }
 
-  @Override
   public E decode(byte[] bytes, Consumer<String> skipped) {
     try {
       E event = reader.withAttribute(SKIPPED, skipped).readValue(bytes);

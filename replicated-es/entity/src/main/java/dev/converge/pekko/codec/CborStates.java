@@ -1,4 +1,4 @@
-package dev.converge.pekko;
+package dev.converge.pekko.codec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  * states compare equal. Checkpoints use the one in iteration order, because a handler may depend on
  * the order of a set or a map.
  */
-final class CborStates<S> implements StateCodec<S> {
+public abstract class CborStates<S> {
   private static final ObjectMapper IN_ORDER =
       CBORMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -44,7 +44,7 @@ final class CborStates<S> implements StateCodec<S> {
                   .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
           .build();
 
-  static final ObjectMapper MAPPER =
+  public static final ObjectMapper MAPPER =
       IN_ORDER
           .copy()
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
@@ -62,7 +62,7 @@ final class CborStates<S> implements StateCodec<S> {
   /** Omits empty optionals, which tells them from components that are null. */
   private final ObjectMapper withoutAbsent;
 
-  private CborStates(JavaType type) {
+  public CborStates(JavaType type) {
     this.type = type;
     this.graph = new TypeGraph(MAPPER, type);
     this.sorted =
@@ -82,25 +82,20 @@ final class CborStates<S> implements StateCodec<S> {
     }
   }
 
-  static <S> StateCodec<S> of(JavaType type) {
-    return new CborStates<>(type);
-  }
-
-  @Override
   public byte[] encode(S state) {
     return graph.declaresInsertionOrder() ? write(inOrder, state) : canonical(state);
   }
 
-  byte[] canonical(S state) {
+  public byte[] canonical(S state) {
     byte[] bytes = write(sorted, state);
     return graph.hasUnorderedKeys() ? StateTrees.withSortedKeys(bytes) : bytes;
   }
 
-  byte[] encodeInOrder(S state) {
+  public byte[] encodeInOrder(S state) {
     return write(inOrder, state);
   }
 
-  String fingerprint() {
+  public String fingerprint() {
     return graph.fingerprint();
   }
 
@@ -109,7 +104,7 @@ final class CborStates<S> implements StateCodec<S> {
    *
    * @throws WireException if reading it back would give another state
    */
-  byte[] encodeVerified(S state) {
+  public byte[] encodeVerified(S state) {
     byte[] bytes = write(inOrder, state);
     S back = decode(bytes);
     byte[] again = write(inOrder, back);
@@ -138,7 +133,6 @@ final class CborStates<S> implements StateCodec<S> {
     }
   }
 
-  @Override
   public S decode(byte[] bytes) {
     return decode(bytes, inOrder.readerFor(type));
   }
@@ -157,7 +151,7 @@ final class CborStates<S> implements StateCodec<S> {
   }
 
   /** Decodes a state only if it was written with the components that its classes have now. */
-  S decodeUnchanged(byte[] bytes) {
+  public S decodeUnchanged(byte[] bytes) {
     S state = decode(bytes);
     byte[] again = write(inOrder, state);
     if (!Arrays.equals(bytes, again)
@@ -169,14 +163,14 @@ final class CborStates<S> implements StateCodec<S> {
   }
 
   /** Decodes a state whose classes may have gained components; those come from {@code empty}. */
-  S decodeWithNewComponents(byte[] bytes, S empty) {
+  public S decodeWithNewComponents(byte[] bytes, S empty) {
     JsonNode stored = StateTrees.read(bytes);
     StateTrees.addComponents(stored, empty, StateTrees.read(write(inOrder, empty)), inOrder);
     return complete(decode(StateTrees.write(stored)), stored);
   }
 
   /** Decodes a state that may have more components than its classes, but lacks none. */
-  S decodeIgnoringUnknown(byte[] bytes) {
+  public S decodeIgnoringUnknown(byte[] bytes) {
     S state =
         decode(
             bytes,
@@ -201,7 +195,7 @@ final class CborStates<S> implements StateCodec<S> {
   }
 
   /** Compares two states but for the components that {@code stored}, the bytes of one, lacks. */
-  boolean differsInStoredComponents(byte[] stored, S read, S other) {
+  public boolean differsInStoredComponents(byte[] stored, S read, S other) {
     JsonNode one = StateTrees.read(canonical(read));
     JsonNode two = StateTrees.read(canonical(other));
     Set<String> added = StateTrees.paths(one);
@@ -212,7 +206,7 @@ final class CborStates<S> implements StateCodec<S> {
   }
 
   /** Passes an encoded state through migrations. */
-  byte[] migrated(byte[] bytes, List<UnaryOperator<ObjectNode>> steps) {
+  public byte[] migrated(byte[] bytes, List<UnaryOperator<ObjectNode>> steps) {
     JsonNode stored = StateTrees.read(bytes);
     ObjectNode json =
         stored instanceof ObjectNode object

@@ -1,4 +1,4 @@
-package dev.converge.pekko;
+package dev.converge.pekko.codec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -20,14 +20,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Compares and edits encoded states as trees. */
-final class StateTrees {
+public final class StateTrees {
   /** Keeps every number as it was written: the scale of a decimal, and NaN. */
   private static final ObjectMapper MAPPER =
       CBORMapper.builder().disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
 
   private StateTrees() {}
 
-  static JsonNode read(byte[] bytes) {
+  public static JsonNode read(byte[] bytes) {
     try {
       return MAPPER.readTree(bytes);
     } catch (IOException e) {
@@ -35,7 +35,7 @@ final class StateTrees {
     }
   }
 
-  static byte[] write(JsonNode tree) {
+  public static byte[] write(JsonNode tree) {
     try {
       return MAPPER.writeValueAsBytes(tree);
     } catch (IOException e) {

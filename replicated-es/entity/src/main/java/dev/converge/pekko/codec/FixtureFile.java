@@ -1,9 +1,10 @@
-package dev.converge.pekko;
+package dev.converge.pekko.codec;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -18,22 +19,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON file of a {@link TypeFixture}.
+ * The JSON file of a {@code TypeFixture}.
  *
  * @param format the version of this file format
  * @param steps in the total order
  */
-record FixtureFile(int format, String type, int revision, boolean keepsHistory, List<Step> steps) {
-  static final int FORMAT = 1;
+public record FixtureFile(
+    int format, String type, int revision, boolean keepsHistory, List<Step> steps) {
+  public static final int FORMAT = 1;
 
   /**
    * An event as a node stores it.
    *
    * @param shown the event's {@code toString()}, for people
+   * @param seen the vector of its context, as a session token
    * @param state the state after it, as in a checkpoint; null if the type has none
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Step(
+  public record Step(
       String shown,
       String dot,
       long time,
@@ -45,8 +48,12 @@ record FixtureFile(int format, String type, int revision, boolean keepsHistory, 
       byte[] payload,
       byte @Nullable [] state) {
 
-    static Step of(
-        ReplicatedEvent<?> event, int schemaVersion, byte[] payload, byte @Nullable [] state) {
+    public static Step of(
+        ReplicatedEvent<?> event,
+        String seen,
+        int schemaVersion,
+        byte[] payload,
+        byte @Nullable [] state) {
       List<String> alsoSeen = new ArrayList<>();
       event.context().cloud().forEach(dot -> alsoSeen.add(dot.toString()));
       OriginId request = event.originId();
@@ -54,7 +61,7 @@ record FixtureFile(int format, String type, int revision, boolean keepsHistory, 
           String.valueOf(event.payload()),
           event.dot().toString(),
           event.time().packed(),
-          SessionToken.of(event.context().vector()).text(),
+          seen,
           alsoSeen,
           request == null ? null : request.value(),
           event.fields().values(),
@@ -64,10 +71,10 @@ record FixtureFile(int format, String type, int revision, boolean keepsHistory, 
     }
 
     /** Returns the event, with its payload as the present code reads it. */
-    <E> ReplicatedEvent<E> event(E read) {
+    public <E> ReplicatedEvent<E> event(VersionVector seen, E read) {
       List<Dot> cloud = new ArrayList<>();
       alsoSeen.forEach(one -> cloud.add(Dot.parse(one)));
-      CausalContext context = CausalContext.of(SessionToken.parse(seen).positions(), cloud);
+      CausalContext context = CausalContext.of(seen, cloud);
       byte[] hash = record(context, new byte[0]).contentHash().bytes();
       return record(context, hash).event(read);
     }
@@ -85,7 +92,7 @@ record FixtureFile(int format, String type, int revision, boolean keepsHistory, 
     }
   }
 
-  void write(Path file) {
+  public void write(Path file) {
     try {
       Files.write(
           file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(this));
@@ -94,7 +101,7 @@ record FixtureFile(int format, String type, int revision, boolean keepsHistory, 
     }
   }
 
-  static FixtureFile read(Path file) {
+  public static FixtureFile read(Path file) {
     try {
       FixtureFile read = new ObjectMapper().readValue(Files.readAllBytes(file), FixtureFile.class);
       if (read.format() != FORMAT) {

@@ -1,4 +1,4 @@
-package dev.converge.pekko;
+package dev.converge.pekko.codec;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
