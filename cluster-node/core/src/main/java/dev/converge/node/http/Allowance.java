@@ -2,7 +2,6 @@ package dev.converge.node.http;
 
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerTurns;
-import dev.converge.pekko.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -32,11 +31,6 @@ public record Allowance(CallerLimits limits, String caller) {
   private static final String CODEC = "codec ";
   private static final String SUBSCRIBE = "subscribe ";
 
-  /** Returns an allowance that shares its limits with nobody. */
-  public static Allowance alone() {
-    return CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance("");
-  }
-
   /**
    * Runs the handler of a request in the caller's turn.
    *
@@ -50,7 +44,7 @@ public record Allowance(CallerLimits limits, String caller) {
           limits.turns().run(SCRAPE + caller, CallerTurns.LARGE, null, handler, response -> 0);
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
       case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN -> inTurn(SCAN, CallerTurns.LARGE, size, handler);
-      case ENTITY, STORE -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
+      case ENTITY, STORE, CHANGES -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
       case ENTITY_LIST ->
           isScan(call) ? handler.get() : inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
       case OTHER -> inTurn(OTHER, size, size, handler);

@@ -3,6 +3,7 @@ package dev.converge.node.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.config.AccessConfig.AuditLevel;
 import dev.converge.node.json.Json;
+import dev.converge.node.load.RateLimit;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import java.nio.charset.StandardCharsets;

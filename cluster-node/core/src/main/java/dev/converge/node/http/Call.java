@@ -44,15 +44,6 @@ public record Call(
   private static final AttributeKey<Integer> PARTITION =
       AttributeKey.create("converge-partition", Integer.class);
 
-  Call(
-      HttpRequest request,
-      Map<String, String> path,
-      Map<String, String> query,
-      byte[] body,
-      Principal who) {
-    this(request, path, query, body, who, Allowance.alone(), Set.of());
-  }
-
   /** Returns a copy that accepts a query parameter which is read elsewhere. */
   Call knowing(String parameter) {
     return new Call(request, path, query, body, who, allowance, Set.of(parameter));

@@ -2,13 +2,20 @@ package dev.converge.node.http;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** A count for each caller; callers at zero take no memory. Thread-safe. */
+/** A count for each caller, and their total; callers at zero take no memory. Thread-safe. */
 final class CallerCounts {
   private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+  private final AtomicInteger total = new AtomicInteger();
 
   void add(String caller, int more) {
+    total.addAndGet(more);
     counts.merge(caller, more, (a, b) -> a + b == 0 ? null : a + b);
+  }
+
+  int total() {
+    return total.get();
   }
 
   int of(String caller) {

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * @param subscriptions of all WebSockets at {@code /v1/stream}
  * @param backlog the changed keys that wait for slow subscribers
  */
-record CallerLimits(
+public record CallerLimits(
     CallerTurns turns, CallerQuota unsent, CallerQuota subscriptions, CallerQuota backlog) {
   private static final long MIN_BYTES = 8 << 20;
 
@@ -21,7 +21,7 @@ record CallerLimits(
    *
    * @param executor runs the work that had to wait for its turn
    */
-  static CallerLimits of(MemoryBudget budget, Executor executor) {
+  public static CallerLimits of(MemoryBudget budget, Executor executor) {
     long unread = Math.max(MIN_BYTES, budget.bytes() / 16);
     return new CallerLimits(
         new CallerTurns(executor),
@@ -31,7 +31,7 @@ record CallerLimits(
   }
 
   /** Returns a caller's access to these limits. */
-  Allowance allowance(String caller) {
+  public Allowance allowance(String caller) {
     return new Allowance(this, caller);
   }
 }

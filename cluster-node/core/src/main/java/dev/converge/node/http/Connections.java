@@ -52,9 +52,7 @@ public final class Connections {
   private final CallerCounts byName = new CallerCounts();
 
   /** The requests in progress, streams and sockets; the connections that are not idle. */
-  private final AtomicInteger inUse = new AtomicInteger();
-
-  private final CallerCounts inUseByCaller = new CallerCounts();
+  private final CallerCounts inUse = new CallerCounts();
 
   private final LastWord.Open openStreams = new LastWord.Open();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -87,8 +85,7 @@ public final class Connections {
    */
   public Flow<Message, Message, NotUsed> webSocket(
       Flow<Message, Message, NotUsed> flow, Call call, Consumer<String> reason) {
-    checkStreams(call.who());
-    checkRoom(call.allowance().caller());
+    checkStreams(call.who(), call.allowance().caller());
     return counted(
         watch.whileAllowed(
             flow.via(new LastWord<>(openStreams, MOVING, message -> true)),
@@ -120,15 +117,18 @@ public final class Connections {
         });
   }
 
+  int maxRequests() {
+    return limits.underWay();
+  }
+
   /** Counts a caller's connections that are in use, or no longer if {@code more} is negative. */
   void used(String caller, int more) {
-    inUse.addAndGet(more);
-    inUseByCaller.add(caller, more);
+    inUse.add(caller, more);
   }
 
   /** Returns the part of a limit that a caller may fill: the last twentieth is kept for others. */
   public int limitFor(String caller, int limit) {
-    return inUseByCaller.of(caller) > FEW ? limit - limit / 20 : limit;
+    return inUse.of(caller) > FEW ? limit - limit / 20 : limit;
   }
 
   /**
@@ -138,7 +138,7 @@ public final class Connections {
    * @throws Problem 429 if the caller may not use another
    */
   void checkHeap(String caller) {
-    if (inUseByCaller.of(caller) > FEW) {
+    if (inUse.of(caller) > FEW) {
       checkRoom(caller);
     }
   }
@@ -146,7 +146,7 @@ public final class Connections {
   /** Works like {@link #checkHeap} for any caller, before a request that keeps its connection. */
   public void checkRoom(String caller) {
     int limit = limitFor(caller, fitting - FEW);
-    if (inUse.get() > limit) {
+    if (inUse.total() > limit) {
       throw Problem.tooMany(
           limit
               + " connections are in use, the maximum for this node's heap; use another"
@@ -182,16 +182,18 @@ public final class Connections {
   /**
    * Tracks a response, which may be an event stream.
    *
-   * @param request what it answers
-   * @param who has asked
    * @throws Problem 429 if it is a stream and too many are open
    */
-  HttpResponse answer(HttpRequest request, Principal who, HttpResponse response) {
+  HttpResponse answer(
+      HttpRequest request,
+      Router.Route route,
+      Principal who,
+      String caller,
+      HttpResponse response) {
     if (EventStream.isOne(response)) {
-      boolean isDevice = request.getUri().path().equals(RoutePaths.SYNC);
+      boolean isDevice = route.workload() == Workload.SYNC;
       if (!isDevice) {
-        checkStreams(who);
-        checkRoom(Rates.caller(request, who));
+        checkStreams(who, caller);
       }
       Flow<ByteString, ByteString, NotUsed> untilTheEnd =
           watch.whileAllowed(
@@ -205,7 +207,7 @@ public final class Connections {
           counted(
               untilTheEnd,
               more -> {
-                used(Rates.caller(request, who), more);
+                used(caller, more);
                 if (isDevice) {
                   deviceStreamed(more);
                 } else {
@@ -278,7 +280,7 @@ public final class Connections {
     return isLeaving;
   }
 
-  private void checkStreams(Principal who) {
+  private void checkStreams(Principal who, String caller) {
     if (byName.of(who.name()) >= limits.each()) {
       throw Problem.tooMany(
           "'"
@@ -296,6 +298,7 @@ public final class Connections {
               + " several keys over one WebSocket at /v1/stream, or raise"
               + " converge.http.max-streams");
     }
+    checkRoom(caller);
   }
 
   /** Counts connections that have opened, or closed if {@code more} is negative. */

@@ -1,7 +1,6 @@
 package dev.converge.node.http;
 
 import dev.converge.pekko.PartitionUnavailableException;
-import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import dev.converge.pekko.remote.Service;
@@ -26,26 +25,18 @@ final class ForwardedRequests implements Service.Handler<RequestEnvelope, Respon
   private final Forwarding.Worker worker;
   private final Map<String, Router.Route> routes;
   private final AdmissionControl admission;
-  private final CallerLimits callers;
 
   private ForwardedRequests(
-      Forwarding.Worker worker,
-      Map<String, Router.Route> routes,
-      AdmissionControl admission,
-      CallerLimits callers) {
+      Forwarding.Worker worker, Map<String, Router.Route> routes, AdmissionControl admission) {
     this.worker = worker;
     this.routes = routes;
     this.admission = admission;
-    this.callers = callers;
   }
 
   /** Begins to serve these routes, by method and pattern, to the other workers. */
   static void serve(
-      Forwarding.Worker worker,
-      Map<String, Router.Route> routes,
-      AdmissionControl admission,
-      CallerLimits callers) {
-    SERVICE.serve(worker.region(), new ForwardedRequests(worker, routes, admission, callers));
+      Forwarding.Worker worker, Map<String, Router.Route> routes, AdmissionControl admission) {
+    SERVICE.serve(worker.region(), new ForwardedRequests(worker, routes, admission));
   }
 
   @Override
@@ -76,27 +67,24 @@ final class ForwardedRequests implements Service.Handler<RequestEnvelope, Respon
               .formatted(partition, name));
     }
     HttpRequest request = envelope.request();
-    Call call =
-        new Call(
-                request,
-                envelope.path(),
-                envelope.query(),
-                envelope.body(),
-                envelope.who(),
-                callers.allowance(envelope.caller()),
-                route.showsValues() ? Set.of(NumbersAsText.PARAMETER) : Set.of())
-            .at(partition);
-    AdmissionControl.Ticket ticket =
-        admission.admitForwarded(request, route, envelope.query(), envelope.caller());
+    AdmissionTicket ticket = admission.openForwarded();
     try {
-      if (!ticket.reserve(DecodedSize.ofJson(envelope.body()))) {
-        throw RequestBody.noMemory();
-      }
-      ticket.queued(envelope.body().length);
-      CompletionStage<HttpResponse> response =
-          worker.spans().within(envelope.trace(), () -> route.handler().handle(call));
-      ticket.handled();
-      return response.whenComplete((done, error) -> ticket.close());
+      Call call =
+          new Call(
+                  request,
+                  envelope.path(),
+                  envelope.query(),
+                  envelope.body(),
+                  envelope.who(),
+                  ticket.identify(route, envelope.caller()),
+                  route.showsValues() ? Set.of(NumbersAsText.PARAMETER) : Set.of())
+              .at(partition);
+      ticket.admit(request, envelope.query());
+      return ticket
+          .run(
+              call,
+              () -> worker.spans().within(envelope.trace(), () -> route.handler().handle(call)))
+          .whenComplete((done, error) -> ticket.close());
     } catch (RuntimeException e) {
       ticket.close();
       throw e;

@@ -10,7 +10,6 @@ import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Daemon;
 import io.opentelemetry.api.OpenTelemetry;
@@ -83,9 +82,10 @@ public final class HttpApi {
         new AdmissionControl(
             settings,
             entities.backlog(),
+            connections,
             metrics,
+            system.executionContext(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    CallerLimits callers = CallerLimits.of(MemoryBudget.of(settings), system.executionContext());
     AccessRules rules = userGroups.rules();
     RuleCheck check =
         new RuleCheck(
@@ -115,14 +115,14 @@ public final class HttpApi {
             check,
             connections,
             watch,
-            admission.bytes(),
+            admission.bodies,
             blocking,
             forwarding);
     groups.forEach(group -> group.addTo(router, context));
     new SessionRoutes(access, check).addTo(router);
     NotesRoutes.addTo(router);
     OpenApi.addTo(router, hosted, rules);
-    worker.ifPresent(it -> ForwardedRequests.serve(it, forwarding.routes(), admission, callers));
+    worker.ifPresent(it -> ForwardedRequests.serve(it, forwarding.routes(), admission));
     HttpServer server =
         new HttpServer(
             system,
@@ -134,9 +134,7 @@ public final class HttpApi {
             new Audit(config.access().audit()),
             connections,
             spans,
-            admission,
-            callers,
-            limits.underWay());
+            admission);
     return new HttpApi(server, access, connections, List.copyOf(groups), blocking);
   }
 

@@ -2,12 +2,9 @@ package dev.converge.node.http;
 
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.listener.HttpListener;
-import dev.converge.node.load.ByteLimit;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.node.security.access.Principal;
-import dev.converge.pekko.memory.DecodedSize;
-import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -19,9 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -36,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * every failure into a problem document.
  */
 public final class HttpServer {
-  private final AtomicInteger underWay = new AtomicInteger();
   private final NodeRun run = new NodeRun();
 
   private final ActorSystem<?> system;
@@ -48,8 +42,6 @@ public final class HttpServer {
   private final Connections connections;
   private final RequestSpans spans;
   private final AdmissionControl admission;
-  private final CallerLimits callers;
-  private final int maxUnderWay;
   private final RequestBody bodies;
   private final HttpListener listener;
 
@@ -57,7 +49,6 @@ public final class HttpServer {
    * Listens.
    *
    * @param system whose settings include {@code converge-http.conf}
-   * @param maxUnderWay how many requests may wait for their answer at once
    * @throws UncheckedIOException if the port is taken
    */
   HttpServer(
@@ -70,9 +61,7 @@ public final class HttpServer {
       Audit audit,
       Connections connections,
       RequestSpans spans,
-      AdmissionControl admission,
-      CallerLimits callers,
-      int maxUnderWay) {
+      AdmissionControl admission) {
     this.system = system;
     this.router = router;
     this.metrics = metrics;
@@ -82,8 +71,6 @@ public final class HttpServer {
     this.connections = connections;
     this.spans = spans;
     this.admission = admission;
-    this.callers = callers;
-    this.maxUnderWay = maxUnderWay;
     this.bodies =
         new RequestBody(
             system,
@@ -113,12 +100,6 @@ public final class HttpServer {
   private static final class Visit {
     private volatile Router.@Nullable Match match;
     private volatile @Nullable Principal who;
-    private volatile @Nullable Allowance allowance;
-
-    /** True for probes and requests of other nodes, which are never refused for overload. */
-    private volatile boolean isExempt;
-
-    private volatile AdmissionControl.@Nullable Ticket ticket;
   }
 
   private CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -131,7 +112,7 @@ public final class HttpServer {
                 limit
                     .timeoutAccess()
                     .updateHandler(late -> guard.share(late, noAnswer().response())));
-    int others = underWay.getAndIncrement() - connections.deviceRequests();
+    AdmissionTicket ticket = admission.open();
     Visit visit = new Visit();
     CompletionStage<HttpResponse> answer;
     try {
@@ -143,9 +124,7 @@ public final class HttpServer {
               .admit(request, match, who -> visit.who = who)
               .handle(
                   (who, error) ->
-                      error == null
-                          ? answer(request, match, who, visit, others)
-                          : refused(request, error))
+                      error == null ? answer(request, match, who, ticket) : refused(request, error))
               .thenCompose(Function.identity());
     } catch (RuntimeException e) {
       answer = refused(request, e);
@@ -153,20 +132,12 @@ public final class HttpServer {
     return answer
         .exceptionally(error -> Problem.of(error).response())
         .thenApply(response -> ResponseTap.pass(request, visit.match, response))
-        .thenApply(response -> sendable(request, Caching.applied(request, response), visit))
+        .thenApply(response -> ticket.send(request, Caching.applied(request, response)))
         .thenApply(response -> guard.share(request, run.signed(response)))
         .thenApply(connections::released)
         .whenComplete(
             (response, error) -> {
-              underWay.decrementAndGet();
-              AdmissionControl.Ticket ticket = visit.ticket;
-              if (ticket != null) {
-                ticket.close();
-              }
-              Allowance allowance = visit.allowance;
-              if (allowance != null) {
-                connections.used(allowance.caller(), -1);
-              }
+              ticket.close();
               int status = error == null ? response.status().intValue() : 500;
               long nanos = System.nanoTime() - start;
               Router.Match match = visit.match;
@@ -179,49 +150,20 @@ public final class HttpServer {
             });
   }
 
-  /** Replaces a response by a problem if there is no memory to keep it until it is read. */
-  private HttpResponse sendable(HttpRequest request, HttpResponse response, Visit visit) {
-    Allowance allowance = visit.allowance;
-    if (allowance == null || visit.isExempt) {
-      return response;
-    }
-    try {
-      return allowance.outflow().response(response);
-    } catch (Problem noRoom) {
-      metrics.overloaded("memory");
-      Problem problem =
-          request.method().value().equals("GET")
-              ? noRoom
-              : new Problem(
-                  ProblemType.NO_ANSWER,
-                  "the request was executed, but its response was dropped: " + noRoom.getMessage());
-      return Caching.applied(request, problem.response());
-    }
-  }
-
   private CompletionStage<HttpResponse> refused(HttpRequest request, Throwable why) {
     return bodies.drop(request).thenCompose(done -> CompletableFuture.failedFuture(why));
   }
 
   private CompletionStage<HttpResponse> answer(
-      HttpRequest request, Router.Match match, Principal who, Visit visit, int others) {
+      HttpRequest request, Router.Match match, Principal who, AdmissionTicket ticket) {
+    Allowance allowance;
     Map<String, String> query;
-    AdmissionControl.Ticket ticket;
-    Router.Route route = match.route();
-    Allowance allowance = callers.allowance(Rates.caller(request, who));
-    visit.allowance = allowance;
-    visit.isExempt = route.workload().isNeverRefused();
-    connections.used(allowance.caller(), 1);
     try {
-      if (!visit.isExempt) {
-        checkUnderWay(allowance.caller(), others);
-        connections.checkHeap(allowance.caller());
-      }
+      allowance = ticket.identify(match.route(), Rates.caller(request, who));
       query = query(request);
       checkContentType(request);
       run.check(request);
-      ticket = admission.admit(request, route, query, allowance.caller());
-      visit.ticket = ticket;
+      ticket.admit(request, query);
     } catch (RuntimeException e) {
       return refused(request, e);
     }
@@ -230,7 +172,7 @@ public final class HttpServer {
     return body.thenCompose(
             bytes -> {
               Call call = new Call(request, match.path(), query, bytes, who, allowance, Set.of());
-              if (isHere && bytes.length <= ByteLimit.SMALL) {
+              if (isHere && bytes.length <= CallerQuota.SMALL_MESSAGE) {
                 return serve(match, call, ticket);
               }
               // Parsing a batch would hold up the probes and refusals of other connections.
@@ -239,44 +181,16 @@ public final class HttpServer {
                       () -> serve(match, call, ticket), system.executionContext())
                   .thenCompose(Function.identity());
             })
-        .thenApply(response -> connections.answer(request, who, response));
+        .thenApply(
+            response ->
+                connections.answer(request, match.route(), who, allowance.caller(), response));
   }
 
   private CompletionStage<HttpResponse> serve(
-      Router.Match match, Call call, AdmissionControl.Ticket ticket) {
-    int size = DecodedSize.ofJson(call.body());
-    if (!ticket.reserve(size)) {
-      throw RequestBody.noMemory();
-    }
-    Supplier<CompletionStage<HttpResponse>> handling =
-        () -> {
-          try {
-            return spans.around(call.request(), match.route(), () -> match.handler().handle(call));
-          } finally {
-            ticket.handled();
-          }
-        };
-    return call.allowance()
-        .serve(match.route(), call, size, handling)
-        .exceptionallyCompose(
-            error -> {
-              if (Failures.cause(error) instanceof CallerTurns.NoTurnException) {
-                metrics.overloaded("caller");
-                throw Problem.of(error);
-              }
-              return CompletableFuture.failedFuture(error);
-            });
-  }
-
-  private void checkUnderWay(String caller, int others) {
-    int limit = connections.limitFor(caller, maxUnderWay);
-    if (others >= limit) {
-      metrics.overloaded("requests");
-      throw Problem.tooMany(
-          limit
-              + " requests are already in progress on this node; retry later or use another"
-              + " node");
-    }
+      Router.Match match, Call call, AdmissionTicket ticket) {
+    return ticket.run(
+        call,
+        () -> spans.around(call.request(), match.route(), () -> match.handler().handle(call)));
   }
 
   private static Problem noAnswer() {

@@ -3,6 +3,7 @@ package dev.converge.node.http;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.json.Json;
+import dev.converge.node.load.RateLimit;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.converge.node.http;
 
 import dev.converge.node.config.RateConfig;
+import dev.converge.node.load.RateLimit;
 import dev.converge.node.security.access.Principal;
 import java.net.InetAddress;
 import java.time.Duration;

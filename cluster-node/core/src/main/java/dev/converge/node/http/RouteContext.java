@@ -1,7 +1,7 @@
 package dev.converge.node.http;
 
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -23,6 +23,6 @@ public record RouteContext(
     RuleCheck rules,
     Connections connections,
     StreamWatch watch,
-    ByteLimit bytes,
+    CallerQuota bytes,
     Executor blocking,
     Forwarding forwarding) {}

@@ -20,6 +20,8 @@ enum Workload {
   STORE,
   /** Lists of keys, which hold a page of entries until it is rendered. */
   STORE_SCAN,
+  /** Streams of one entity's or key's changes, which have limits of their own. */
+  CHANGES,
   /** Reads of the feed and of telemetry, which bypass entities. */
   JOURNAL_SCAN,
   /** Status, documentation and pages. */
@@ -40,6 +42,9 @@ enum Workload {
     }
     if (pattern.equals("/v1/feed") || pattern.startsWith("/v1/telemetry/")) {
       return JOURNAL_SCAN;
+    }
+    if (pattern.endsWith("/changes")) {
+      return CHANGES;
     }
     if (pattern.equals("/v1/entities/{type}") && method.equals("GET")) {
       return ENTITY_LIST;

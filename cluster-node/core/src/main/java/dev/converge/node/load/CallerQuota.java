@@ -9,6 +9,15 @@ import java.util.Map;
  * Thread-safe; O(1).
  */
 public final class CallerQuota {
+  /**
+   * Messages of up to this size are counted but never refused, so that large ones cannot keep them
+   * out. The limits on connections bound their number.
+   */
+  public static final int SMALL_MESSAGE = 4 << 10;
+
+  /** The estimated heap for each byte of a message: the bytes and their parsed form. */
+  private static final int HEAP_PER_BYTE = 3;
+
   private final long capacity;
   private final Map<String, Long> byCaller = new HashMap<>();
   private long total;
@@ -28,10 +37,13 @@ public final class CallerQuota {
     return new Holding(caller);
   }
 
-  /** The bytes held for one request, stream or connection. Thread-safe. */
+  /** The bytes held for one message, request, stream or connection. Thread-safe. */
   public final class Holding {
     private final String caller;
-    private long bytes;
+
+    /** Changed under the lock; volatile, so that a request without a body never takes that. */
+    private volatile long bytes;
+
     private boolean isClosed;
 
     private Holding(String caller) {
@@ -71,9 +83,40 @@ public final class CallerQuota {
     public void add(long more) {
       synchronized (CallerQuota.this) {
         if (more != 0 && !isClosed) {
-          bytes += more;
+          bytes = bytes + more;
           total += more;
           byCaller.merge(caller, more, (a, b) -> a + b == 0 ? null : a + b);
+        }
+      }
+    }
+
+    /**
+     * Grows to the heap of a message, of which {@code size} bytes have arrived. A message that is
+     * alone always fits, so that none is refused for ever.
+     *
+     * @return false if there is no room; nothing is held any more then
+     */
+    public boolean growTo(long size) {
+      long heap = Math.min(capacity, size * HEAP_PER_BYTE);
+      if (heap <= bytes) {
+        return true;
+      }
+      synchronized (CallerQuota.this) {
+        long more = Math.max(0, heap - bytes);
+        if (size <= SMALL_MESSAGE || more == 0 || hasRoom(more)) {
+          add(more);
+          return true;
+        }
+        release();
+        return false;
+      }
+    }
+
+    /** Returns all bytes, and remains usable. Idempotent. */
+    public void release() {
+      if (bytes != 0) {
+        synchronized (CallerQuota.this) {
+          add(-bytes);
         }
       }
     }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
+import dev.converge.pekko.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,9 @@ class CallTest {
             Map.of(),
             Map.of(),
             new byte[0],
-            Principal.anybody(Role.READ));
+            Principal.anybody(Role.READ),
+            CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""),
+            Set.of());
     assertThat(call.header("Prefer")).hasValue("respond-async, return=minimal");
     assertThat(call.wantsMinimal()).isTrue();
     assertThat(call.header("Accept")).isEmpty();

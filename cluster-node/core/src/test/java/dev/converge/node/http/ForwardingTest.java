@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.pekko.PartitionUnavailableException;
+import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.CallException;
 import dev.converge.pekko.region.Region;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -105,7 +107,15 @@ class ForwardingTest {
     }
     return forwarding
         .placed(route, call -> 0)
-        .handle(new Call(request, Map.of(), Map.of(), new byte[0], Principal.anybody(Role.WRITE)))
+        .handle(
+            new Call(
+                request,
+                Map.of(),
+                Map.of(),
+                new byte[0],
+                Principal.anybody(Role.WRITE),
+                CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""),
+                Set.of()))
         .toCompletableFuture();
   }
 

@@ -3,6 +3,7 @@ package dev.converge.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.load.CallerQuota;
+import dev.converge.pekko.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class OutboxTest {
-  private final Outbox<String, String> outbox = new Outbox<>(Allowance.alone().backlog());
+  private final Outbox<String, String> outbox =
+      new Outbox<>(CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance("").backlog());
 
   private String next() {
     return outbox.next().toCompletableFuture().join().orElse("end");

@@ -18,6 +18,8 @@ class WorkloadTest {
     "/v1/conflicts, READ, ENTITY_SCAN",
     "/v1/data/{key}, WRITE, STORE",
     "/v1/data, READ, STORE_SCAN",
+    "/v1/data/{key}/changes, READ, CHANGES",
+    "/v1/entities/{type}/{id}/changes, READ, CHANGES",
     "/v1/feed, READ, JOURNAL_SCAN",
     "/v1/sync, READ, SYNC",
     "/v1/status, READ, OTHER"

@@ -8,6 +8,24 @@ class CallerQuotaTest {
   private final CallerQuota quota = new CallerQuota(800);
 
   @Test
+  void aLargeMessageFitsOnlyAloneAndASmallOneAlways() {
+    int large = CallerQuota.SMALL_MESSAGE + 1;
+    CallerQuota.Holding first = quota.holding("ada");
+    CallerQuota.Holding second = quota.holding("bob");
+    assertThat(first.growTo(large)).isTrue();
+    assertThat(second.growTo(200)).isTrue();
+    assertThat(quota.used()).isEqualTo(800 + 600);
+
+    assertThat(second.growTo(large)).isFalse();
+    assertThat(quota.used()).isEqualTo(800);
+
+    first.release();
+    first.release();
+    assertThat(second.growTo(large)).isTrue();
+    assertThat(quota.used()).isEqualTo(800);
+  }
+
+  @Test
   void aCallerThatFillsTheCapacityLeavesTheReserveToOthers() {
     assertThat(quota.holding("ada").tryAdd(400)).isTrue();
     assertThat(quota.holding("ada").tryAdd(400)).isTrue();

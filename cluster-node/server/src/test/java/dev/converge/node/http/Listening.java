@@ -6,7 +6,6 @@ import dev.converge.node.config.AccessConfig.AuditLevel;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.metrics.HttpMetrics;
-import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.threads.Backlog;
 import io.opentelemetry.api.OpenTelemetry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -85,9 +84,13 @@ public final class Listening implements AutoCloseable {
             audit,
             connections,
             new RequestSpans(OpenTelemetry.noop(), false),
-            new AdmissionControl(system.settings().config(), backlog, metrics, millis::get),
-            CallerLimits.of(MemoryBudget.of(system.settings().config()), system.executionContext()),
-            limits.underWay());
+            new AdmissionControl(
+                system.settings().config(),
+                backlog,
+                connections,
+                metrics,
+                system.executionContext(),
+                millis::get));
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
+import dev.converge.pekko.memory.MemoryBudget;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
@@ -109,7 +111,9 @@ public final class Requests implements AutoCloseable {
               match.path(),
               query,
               body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
-              who);
+              who,
+              CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""),
+              Set.of());
       HttpResponse response = match.handler().handle(call).toCompletableFuture().join();
       return ResponseTap.pass(call.request(), match, response);
     } catch (CompletionException | Problem | BadInputException e) {

@@ -25,9 +25,19 @@ public final class Daemon {
 
   /** Returns an executor of at most so many threads, which end when they are idle. */
   public static ExecutorService pool(String name, int threads) {
+    return pool(name, threads, Integer.MAX_VALUE);
+  }
+
+  /** Works like {@link #pool(String, int)}, but rejects a task if so many are waiting. */
+  public static ExecutorService pool(String name, int threads, int maxWaiting) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads(name));
+            threads,
+            threads,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(maxWaiting),
+            threads(name));
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }

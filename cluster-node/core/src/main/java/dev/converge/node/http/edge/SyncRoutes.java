@@ -11,7 +11,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.Gateway;
 import java.util.concurrent.CompletionStage;
@@ -42,7 +42,7 @@ final class SyncRoutes {
       Gateway gateway,
       Connections connections,
       int maxConnections,
-      ByteLimit bytes,
+      CallerQuota bytes,
       SyncMetrics metrics,
       ActorSystem<?> system) {
     this.gateway = gateway;

@@ -18,7 +18,7 @@ import dev.converge.node.http.RequestBody;
 import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.Subprotocols;
 import dev.converge.node.http.listener.HttpListener;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.gateway.Gateway;
 import dev.converge.node.sync.gateway.SyncLink;
@@ -78,14 +78,14 @@ final class SyncSocket {
   private final Gateway gateway;
   private final Connections connections;
   private final SyncMetrics metrics;
-  private final ByteLimit bytes;
+  private final CallerQuota bytes;
   private final Executor workers;
   private final Materializer materializer;
 
   SyncSocket(
       Gateway gateway,
       Connections connections,
-      ByteLimit bytes,
+      CallerQuota bytes,
       SyncMetrics metrics,
       ActorSystem<?> system) {
     this.gateway = gateway;
@@ -156,7 +156,7 @@ final class SyncSocket {
       Message message,
       Deltas deltas,
       Pause pause) {
-    ByteLimit.Reservation reservation = bytes.reservation(allowance.caller());
+    CallerQuota.Holding reservation = bytes.holding(allowance.caller());
     AtomicBoolean isAwaited = new AtomicBoolean(true);
     signalProgress(link, isAwaited, MOST_SIGNALS);
     return whole(message, reservation)
@@ -182,7 +182,7 @@ final class SyncSocket {
   }
 
   /** A large message that waits for its turn also holds the input that has arrived behind it. */
-  private boolean reserveUnpacked(byte[] content, ByteLimit.Reservation reservation) {
+  private boolean reserveUnpacked(byte[] content, CallerQuota.Holding reservation) {
     long size = RequestBody.claimedSize(content, gateway.limits().message());
     return size <= ORDINARY_BYTES || reservation.growTo(size);
   }
@@ -222,7 +222,7 @@ final class SyncSocket {
    * there is no memory for it.
    */
   private CompletionStage<Optional<ByteString>> whole(
-      Message message, ByteLimit.Reservation reservation) {
+      Message message, CallerQuota.Holding reservation) {
     if (message.isStrict()) {
       ByteString all =
           message.isText()

@@ -38,13 +38,20 @@ public final class EntityJson {
   }
 
   <S> ObjectNode answer(HostedType<?, ?, S> type, EntityAnswer<S> answer) {
-    ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
+    JsonNode state;
     try {
-      node.set("state", type.state(answer.state()));
+      state = type.state(answer.state());
     } catch (UserCodeException e) {
       // The response is rendered after the commit, so the client must not repeat the command.
       throw answer.written().isEmpty() ? e : Problem.of(e).with("stands", BooleanNode.TRUE);
     }
+    return answer(type, answer, state);
+  }
+
+  /** Renders an answer whose state has been rendered already. */
+  ObjectNode answer(HostedType<?, ?, ?> type, EntityAnswer<?> answer, JsonNode state) {
+    ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
+    node.set("state", state);
     if (answer.lost() != null) {
       node.put("lost", answer.lost());
     }

@@ -31,10 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,16 +116,7 @@ public final class JwtCredentials implements Credentials {
     this.claims = new Claims(config, rules);
     this.issuer = new IssuerKeys(config);
     this.checkedFor = times.token();
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_WAITING),
-            Daemon.threads("jwt"));
-    pool.allowCoreThreadTimeOut(true);
-    this.threads = pool;
+    this.threads = Daemon.pool("jwt", THREADS, MAX_WAITING);
     JWKSource<SecurityContext> keys =
         JWKSourceBuilder.create(issuer)
             .cache(times.keys().toMillis(), times.keys().minus(times.ahead()).toMillis() / 2)

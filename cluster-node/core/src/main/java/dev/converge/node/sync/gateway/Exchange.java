@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.pekko.memory.DecodedSize;
@@ -40,7 +40,7 @@ final class Exchange {
   /** The number of the message's frames that request states. */
   long stateRequests;
 
-  private final ByteLimit.Reservation whileReading;
+  private final CallerQuota.Holding whileReading;
   private int measuredFrames;
   private long measuredBytes;
   private long decodedSize;
@@ -50,10 +50,10 @@ final class Exchange {
    *
    * @param reading limits the messages that wait for states
    */
-  Exchange(Principal who, Consumer<OpenSession> onHello, ByteLimit reading) {
+  Exchange(Principal who, Consumer<OpenSession> onHello, CallerQuota reading) {
     this.who = who;
     this.onHello = onHello;
-    this.whileReading = reading.reservation(who.name());
+    this.whileReading = reading.holding(who.name());
     answered.thenRun(whileReading::release);
   }
 
@@ -61,8 +61,8 @@ final class Exchange {
   boolean mayWaitForStates() {
     // Its filters take several times the heap of other JSON. With several requests it must be
     // refusable, because they wait one after the other, even after their connection has closed.
-    boolean isSmall = size <= ByteLimit.SMALL && stateRequests <= 1;
-    long ofMessage = isSmall ? size : Math.max(ByteLimit.SMALL + 1, 4L * size);
+    boolean isSmall = size <= CallerQuota.SMALL_MESSAGE && stateRequests <= 1;
+    long ofMessage = isSmall ? size : Math.max(CallerQuota.SMALL_MESSAGE + 1, 4L * size);
     return whileReading.growTo(ofMessage + decodedSize);
   }
 

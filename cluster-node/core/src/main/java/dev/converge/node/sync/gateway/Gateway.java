@@ -10,7 +10,7 @@ import dev.converge.edge.protocol.Limits;
 import dev.converge.node.access.GroupChanges;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerTurns;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.recording.Exchanged;
@@ -67,8 +67,8 @@ public final class Gateway implements AutoCloseable {
   private final Rooms rooms;
   private final RoomAccess roomAccess;
   private final Sessions sessions;
-  private final ByteLimit queuedBytes;
-  private final ByteLimit readingBytes;
+  private final CallerQuota queuedBytes;
+  private final CallerQuota readingBytes;
   private final SyncMetrics metrics;
   private final SessionRelay relay;
   private volatile boolean isClosed;
@@ -88,8 +88,8 @@ public final class Gateway implements AutoCloseable {
     this.node = node;
     this.limits = limits;
     this.metrics = metrics;
-    this.queuedBytes = new ByteLimit(memory.writes());
-    this.readingBytes = new ByteLimit(memory.writes());
+    this.queuedBytes = new CallerQuota(memory.writes());
+    this.readingBytes = new CallerQuota(memory.writes());
     this.rooms = new Rooms(memory.presence());
     this.sessions =
         new Sessions(
@@ -411,8 +411,8 @@ public final class Gateway implements AutoCloseable {
   }
 
   /** Returns a reservation for messages that a transport has to queue. */
-  public ByteLimit.Reservation reservation() {
-    return queuedBytes.reservation();
+  public CallerQuota.Holding reservation() {
+    return queuedBytes.holding("");
   }
 
   public Sessions sessions() {

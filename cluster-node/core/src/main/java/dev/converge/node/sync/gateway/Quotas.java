@@ -4,16 +4,16 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.load.RateLimit;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The writes a minute and bytes a day of each device at this gateway, as two token buckets. They
+ * The writes a minute and bytes a day of each device at this gateway, as two rate limits. They
  * outlast sessions. Thread-safe.
  */
 final class Quotas {
-  private static final double MINUTE = 60_000;
-  private static final double DAY = 86_400_000;
-
   /**
    * The part of a batch that is within the quota.
    *
@@ -24,19 +24,24 @@ final class Quotas {
 
   /** The times at which the buckets are full again. */
   private static final class Buckets {
-    double writes;
-    double bytes;
+    long writes;
+    long bytes;
+
+    Buckets(long now) {
+      writes = now;
+      bytes = now;
+    }
   }
 
-  private final double millisPerWrite;
-  private final double millisPerByte;
+  private final RateLimit.Rate writes;
+  private final RateLimit.Rate bytes;
   private final Cache<String, Buckets> devices =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(200_000).build();
 
   /** Takes 0 for no limit. */
   Quotas(int writesPerMinute, long bytesPerDay) {
-    this.millisPerWrite = writesPerMinute == 0 ? 0 : MINUTE / writesPerMinute;
-    this.millisPerByte = bytesPerDay == 0 ? 0 : DAY / bytesPerDay;
+    this.writes = RateLimit.Rate.of(writesPerMinute, Duration.ofMinutes(1));
+    this.bytes = RateLimit.Rate.of(bytesPerDay, Duration.ofDays(1));
   }
 
   /**
@@ -45,24 +50,21 @@ final class Quotas {
    *
    * @param sender the device and its caller
    */
-  Grant take(String sender, List<WriteItem> items, long now) {
-    if (millisPerWrite == 0 && millisPerByte == 0) {
+  Grant take(String sender, List<WriteItem> items, long nowMillis) {
+    if (writes.each() == 0 && bytes.each() == 0) {
       return new Grant(items.size(), 0);
     }
-    Buckets full = devices.get(sender, first -> new Buckets());
+    long now = TimeUnit.MILLISECONDS.toNanos(nowMillis);
+    Buckets full = devices.get(sender, first -> new Buckets(now));
     synchronized (full) {
       for (int i = 0; i < items.size(); i++) {
-        long wait =
-            Math.round(
-                Math.max(full.writes + millisPerWrite - MINUTE, full.bytes + millisPerByte - DAY)
-                    - now);
+        long nanos = Math.max(writes.delay(full.writes, now), bytes.delay(full.bytes, now));
+        long wait = Math.round((double) nanos / 1e6);
         if (wait > 0) {
           return new Grant(i, wait);
         }
-        full.writes = Math.max(full.writes, (double) now) + millisPerWrite;
-        full.bytes =
-            Math.max(full.bytes, (double) now)
-                + millisPerByte * FrameCodec.bytes(items.get(i).command()).length;
+        full.writes = writes.charge(full.writes, 1, now);
+        full.bytes = bytes.charge(full.bytes, FrameCodec.bytes(items.get(i).command()).length, now);
       }
     }
     return new Grant(items.size(), 0);

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.PeerQuestions;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class SessionRelay {
 
   private final String self;
   private final PeerQuestions peers;
-  private final ByteLimit bytes;
+  private final CallerQuota bytes;
   private final Executor executor;
   private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
   private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
@@ -59,7 +59,7 @@ final class SessionRelay {
   /** Starts at random, so that a response from before a restart matches no request. */
   private final AtomicLong ids = new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 62));
 
-  SessionRelay(String self, PeerQuestions peers, Home home, ByteLimit bytes, Executor executor) {
+  SessionRelay(String self, PeerQuestions peers, Home home, CallerQuota bytes, Executor executor) {
     this.self = self;
     this.peers = peers;
     this.bytes = bytes;
@@ -104,7 +104,7 @@ final class SessionRelay {
 
   private byte[] serve(byte[] encoded, Home home) {
     RelayedMessage request = RelayedMessage.decode(encoded);
-    ByteLimit.Reservation reservation = bytes.reservation();
+    CallerQuota.Holding reservation = bytes.holding("");
     if (!reservation.growTo(encoded.length)) {
       throw new IllegalStateException("not enough memory for a forwarded sync request");
     }

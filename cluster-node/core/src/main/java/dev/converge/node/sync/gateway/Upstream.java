@@ -6,7 +6,7 @@ import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.changes.LogPositions;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
@@ -32,14 +32,14 @@ final class Upstream {
   private final Quotas quotas;
   private final SyncMetrics metrics;
   private final Throttle throttle;
-  private final ByteLimit bytes;
+  private final CallerQuota bytes;
 
   Upstream(
       GatewayNode node,
       WriteValidator validator,
       Quotas quotas,
       Throttle throttle,
-      ByteLimit bytes,
+      CallerQuota bytes,
       SyncMetrics metrics) {
     this.node = node;
     this.validator = validator;
@@ -90,7 +90,7 @@ final class Upstream {
   private CompletionStage<List<Verdict>> run(
       OpenSession open, Frame.Write write, int size, boolean isRepeat) {
     List<WriteItem> items = write.items();
-    ByteLimit.Reservation reservation = bytes.reservation(open.who().name());
+    CallerQuota.Holding reservation = bytes.holding(open.who().name());
     if (!reservation.growTo(size)) {
       return completedFuture(deferred(items, isRepeat));
     }

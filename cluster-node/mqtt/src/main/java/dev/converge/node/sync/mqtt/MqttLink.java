@@ -11,7 +11,7 @@ import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
-import dev.converge.node.load.ByteLimit;
+import dev.converge.node.load.CallerQuota;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.sync.gateway.SyncLink;
 import dev.converge.pekko.threads.Failures;
@@ -53,7 +53,7 @@ final class MqttLink {
   private final CompletableFuture<Admitted> admitted = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Deque<byte[]> waiting = new ArrayDeque<>();
-  private final ByteLimit.Reservation memory;
+  private final CallerQuota.Holding memory;
   private long waitingBytes;
   private volatile int incomingBytes;
   private int running;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.node.http.Allowance;
+import dev.converge.node.http.CallerLimits;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Router;
@@ -26,6 +26,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.memory.MemoryBudget;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -220,7 +221,7 @@ class FollowersTest {
             new HostedTypes(List.of()),
             RuleCheck.NONE,
             Principal.anybody(Role.READ),
-            Allowance.alone());
+            CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""));
     session.message("{\"subscribe\":\"s\",\"prefix\":\"p/\"}");
     session.message("{\"subscribe\":\"s/p/a\",\"key\":\"p/b\"}");
     session.message("{\"subscribe\":\"s/p/b\",\"prefix\":\"p/b\"}");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.CounterType;
-import dev.converge.node.http.Allowance;
+import dev.converge.node.http.CallerLimits;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.RuleCheck;
 import dev.converge.node.http.entity.FakeEntities;
@@ -19,6 +19,7 @@ import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.NodeClock;
+import dev.converge.pekko.memory.MemoryBudget;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,7 @@ class StreamSessionTest {
           new HostedTypes(List.of(new CounterType())),
           RuleCheck.NONE,
           Principal.anybody(Role.READ),
-          Allowance.alone());
+          CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""));
 
   @BeforeEach
   void state() {

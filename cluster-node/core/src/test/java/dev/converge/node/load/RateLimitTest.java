@@ -1,4 +1,4 @@
-package dev.converge.node.http;
+package dev.converge.node.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +25,16 @@ class RateLimitTest {
       assertThat(limit.take("shop", start + 60 * SECOND)).isZero();
     }
     assertThat(limit.take("shop", start + 60 * SECOND)).isPositive();
+  }
+
+  @Test
+  void anOverdraftIsRepaidAtTheRateAndCannotOverflow() {
+    RateLimit.Rate rate = RateLimit.Rate.of(10, Duration.ofSeconds(10));
+    assertThat(rate.delay(rate.charge(0, 9, 0), 0)).isZero();
+    assertThat(rate.delay(rate.charge(0, 25, 0), 0)).isEqualTo(16 * SECOND);
+
+    RateLimit.Rate tiny = RateLimit.Rate.of(2, Duration.ofDays(1));
+    assertThat(tiny.delay(tiny.charge(tiny.charge(0, 1, 0), 1 << 20, 0), 0)).isPositive();
   }
 
   @Test
