@@ -3,9 +3,11 @@ package dev.converge.node;
 import dev.converge.node.cluster.NodeMembership;
 import dev.converge.node.config.FileSettings;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.files.FilePlacement;
 import dev.converge.node.files.FileService;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.telemetry.ColdPlaces;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
@@ -27,9 +29,14 @@ final class FileWiring {
   static Optional<TelemetryService> startReadings(
       NodeSetup setup, Partitions partitions, List<HostedType<?, ?, ?>> hosted, Lifetime life)
       throws StartupException {
+    ColdPlaces cold =
+        partitions
+            .region()
+            .map(region -> ColdPlaces.inRegion(setup.config(), region))
+            .orElseGet(() -> ColdPlaces.local(setup.config()));
     Optional<TelemetryService> readings =
         TelemetryService.start(
-            setup.config(), hosted, partitions, setup.wallMillis(), life.ended());
+            setup.config(), hosted, partitions, cold, setup.wallMillis(), life.ended());
     readings.ifPresent(service -> life.add("telemetry", service::close));
     return readings;
   }
@@ -44,6 +51,7 @@ final class FileWiring {
     Optional<FileService> files =
         FileService.start(
             FileSettings.from(setup.raw()),
+            region.map(it -> FilePlacement.inRegion(it, partitions)).orElse(FilePlacement.LOCAL),
             setup.config().dataDir(),
             setup.config().name(),
             hosted,
@@ -59,7 +67,7 @@ final class FileWiring {
   private static Supplier<Set<String>> membersOf(Region region, Partitions partitions) {
     AtomicReference<Set<String>> known = new AtomicReference<>(Set.of());
     return () -> {
-      Set<String> names = NodeMembership.of(region.name(), partitions).members();
+      Set<String> names = NodeMembership.inRegion(region, partitions).members();
       return known.updateAndGet(last -> names.isEmpty() ? last : Set.copyOf(names));
     };
   }

@@ -18,6 +18,7 @@ import dev.converge.node.sync.DeviceServices;
 import dev.converge.node.sync.MqttProvider;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
+import dev.converge.pekko.region.Region;
 import io.opentelemetry.api.OpenTelemetry;
 import java.util.List;
 import java.util.Optional;
@@ -45,20 +46,25 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
     NodeBackup backup =
         new NodeBackup(
             config.name(), partitions, store::export, services.files(), setup.wallMillis());
+    Optional<Region> region = partitions.region();
+    AdminApi.Setup admin =
+        new AdminApi.Setup(
+            services.cluster(),
+            partitions,
+            entities.names(),
+            backup,
+            metrics,
+            services.health(),
+            leave);
     List<RouteGroup> routes =
         List.of(
             new EntityApi(entities, partitions, services.indexes()),
             new FileApi(services.files()),
             new StoreApi(store.data()),
             new StreamApi(entities, store.data()),
-            new AdminApi(
-                services.cluster(),
-                partitions,
-                entities.names(),
-                backup,
-                metrics,
-                services.health(),
-                leave),
+            region
+                .map(it -> AdminApi.inRegion(admin, it, services.region().orElseThrow()))
+                .orElseGet(() -> AdminApi.local(admin)),
             new EdgeApi(devices.edge(), replication.readings(), metrics.sync()));
     HttpApi api =
         HttpApi.start(
@@ -66,6 +72,7 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
             config,
             types.hosted(),
             entities,
+            region,
             devices.groups(),
             metrics.http(),
             telemetry,

@@ -4,6 +4,7 @@ import dev.converge.node.config.TimerSettings;
 import dev.converge.node.index.IndexService;
 import dev.converge.node.metrics.NodeMetrics;
 import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.timer.TimerPlacement;
 import dev.converge.node.timer.Timers;
 import dev.converge.pekko.Partitions;
 
@@ -37,6 +38,7 @@ final class IndexWiring {
           new Timers(
               types.timers(),
               indexes,
+              partitions.region().map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
               TimerSettings.from(setup.raw()),
               metrics.registerTimers(),
               setup.wallMillis(),

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.node.cluster.ClusterPlacement;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.ReplicaCalls;
 import dev.converge.node.config.NodeConfig;
@@ -64,7 +65,14 @@ record ServiceWiring(
     NodeStore store = StoreWiring.start(config, storage, replication, members, life);
     ClusterRuntime cluster =
         new ClusterRuntime(
-            config, setup.hasHttp(), replication.secret(), partitions, connections, life.ended());
+            config,
+            setup.hasHttp(),
+            replication.secret(),
+            worker
+                .map(it -> ClusterPlacement.inRegion(config, partitions, it.member()))
+                .orElseGet(() -> ClusterPlacement.local(config, partitions)),
+            connections,
+            life.ended());
     life.add("discovery", cluster::close);
     cluster.start();
 
@@ -78,7 +86,12 @@ record ServiceWiring(
             NodeStorage.folder(config),
             partitions,
             partitions::detail,
-            number -> worker.isPresent() && worker.get().member().isServedElsewhere(number),
+            worker
+                .map(
+                    it ->
+                        HealthMonitor.Placement.inRegion(
+                            partitions, it.member()::isServedElsewhere))
+                .orElseGet(() -> HealthMonitor.Placement.local(partitions.layout())),
             store.condition(),
             life.ended());
     life.add("health", monitor::close);
@@ -92,7 +105,8 @@ record ServiceWiring(
                             readiness.isReached()
                                 ? Optional.empty()
                                 : Optional.of(Cause.STARTING)));
-    states.complete(new NodeStates(config, partitions, cluster, health, store::size));
+    states.complete(
+        new NodeStates(config, partitions, worker.isPresent(), cluster, health, store::size));
     Optional<RegionStates> region = Optional.empty();
     if (worker.isPresent()) {
       RegionMember member = worker.get().member();

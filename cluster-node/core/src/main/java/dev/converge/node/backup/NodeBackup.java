@@ -5,18 +5,13 @@ import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.region.Region;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * Writes all that a running node has into a stream, as fast as that takes it: first the store as it
@@ -31,16 +26,6 @@ public final class NodeBackup {
   private final LongSupplier wallMillis;
   private final AtomicBoolean isUnderWay = new AtomicBoolean();
 
-  /**
-   * Creates the instance for a node.
-   *
-   * @param wallMillis milliseconds since 1970
-   */
-  public NodeBackup(
-      String node, Partitions partitions, Supplier<StoreExport> store, LongSupplier wallMillis) {
-    this(node, partitions, store, Optional.empty(), wallMillis);
-  }
-
   /** Creates the instance for a node that may have files, which follow the journals. */
   public NodeBackup(
       String node,
@@ -53,7 +38,6 @@ public final class NodeBackup {
     this.partitions = partitions;
     this.store = store;
     this.wallMillis = wallMillis;
-    partitions.region().ifPresent(region -> new BackupService(partitions).addTo(region));
   }
 
   /** Returns whether a backup is in progress. */
@@ -114,29 +98,7 @@ public final class NodeBackup {
     void write(OutputStream out) throws IOException;
   }
 
-  /** Returns whether this is a worker, which must use {@link #prepareRegion}. */
-  public boolean isOfRegion() {
-    return partitions.region().isPresent();
-  }
-
-  /**
-   * Prepares a backup of all partitions of the region, wherever they are hosted. Fails with a
-   * {@link PartitionUnavailableException} if one has no host or is still joining.
-   *
-   * @param isComplete whether to first get what reachable regions have, within {@code limit}
-   */
-  public CompletionStage<Prepared> prepareRegion(boolean isComplete, Duration limit) {
-    Region region = partitions.region().orElseThrow();
-    List<CompletableFuture<BackupSource>> sources =
-        IntStream.range(0, partitions.layout().count())
-            .mapToObj(number -> RemoteSource.open(region, number, isComplete, limit))
-            .toList();
-    return CompletableFuture.allOf(sources.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> sources.stream().map(CompletableFuture::join).toList())
-        .thenApply(all -> out -> export(all, isComplete, out));
-  }
-
-  private void export(List<? extends BackupSource> sources, boolean isComplete, OutputStream out)
+  void export(List<? extends BackupSource> sources, boolean isComplete, OutputStream out)
       throws IOException {
     BackupExport export =
         new BackupExport(

@@ -27,7 +27,7 @@ final class RemoteSource implements BackupSource {
     this.opened = opened;
   }
 
-  /** See {@link NodeBackup#prepareRegion}. */
+  /** See {@link RegionBackup#prepare}. */
   static CompletableFuture<BackupSource> open(
       Region region, int partition, boolean isComplete, Duration limit) {
     long millis = isComplete ? Math.max(1, limit.toMillis()) : 0;

@@ -8,7 +8,6 @@ import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.region.Region;
 import dev.converge.pekko.requests.NodeQuestions;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -29,12 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRuntime implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRuntime.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Duration FAULTS_PAUSE = Duration.ofMillis(100);
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(800);
 
   private final NodeConfig config;
-  private final Partitions partitions;
-  private final NodeQuestions questions;
+  private final ClusterPlacement placement;
   private final PeerConnections connections;
   private final Faults faults;
   private final PeerSearch search;
@@ -56,18 +53,18 @@ public final class ClusterRuntime implements AutoCloseable {
       NodeConfig config,
       boolean hasHttp,
       Secret secret,
-      Partitions partitions,
+      ClusterPlacement placement,
       PeerConnections connections,
       CompletableFuture<Throwable> ended) {
     this.config = config;
-    this.partitions = partitions;
-    this.questions = new NodeQuestions(partitions);
+    Partitions partitions = placement.partitions;
+    this.placement = placement;
     this.connections = connections;
-    this.faults = new Faults(config, this::peers);
+    this.faults = new Faults(config, placement::peers);
     Supplier<PeerHttp> http = PeerHttp.lazy(config, CONNECT_LIMIT);
     this.search = new PeerSearch(config, connections, http, faults);
-    this.directory = new PeerDirectory(config, hasHttp, questions, partitions.region());
-    this.introduction = new Introduction(config, partitions, secret, connections, http);
+    this.directory = new PeerDirectory(config, hasHttp, new NodeQuestions(partitions), placement);
+    this.introduction = new Introduction(config, partitions, placement, secret, connections, http);
     this.timer = new ThreadScheduler("converge-discovery", 1, ended);
   }
 
@@ -76,30 +73,13 @@ public final class ClusterRuntime implements AutoCloseable {
     connections.cutWhere(faults::isCut);
     connections.onNewWay(directory::renew);
     introduction.start();
-    partitions.region().ifPresent(this::shareWith);
+    placement.share(faults, directory::reachableAddresses, timer);
     // Peers that are running have usually connected by then, so no HTTP client is needed.
     timer.repeat(PAUSE.dividedBy(2), PAUSE, this::look);
   }
 
-  private void shareWith(Region region) {
-    NodeMembership.publish(region, partitions);
-    if (config.faultsEnabled()) {
-      timer.repeat(Duration.ZERO, FAULTS_PAUSE, faults.shareWith(region)::catchUp);
-    }
-  }
-
-  /** Returns the peers of any open partition, and on a worker also the configured ones. */
-  private Set<String> peers() {
-    if (partitions.region().isEmpty()) {
-      return questions.known();
-    }
-    Set<String> names = new TreeSet<>(membership().known());
-    config.peers().forEach(peer -> names.add(peer.name()));
-    return names;
-  }
-
   private void look() {
-    Set<String> peers = peers();
+    Set<String> peers = placement.peers();
     if (!peers.isEmpty()) {
       listen();
     }
@@ -122,7 +102,7 @@ public final class ClusterRuntime implements AutoCloseable {
 
   /** Returns the cluster as this node sees it. */
   public ClusterView view() {
-    NodeMembership membership = membership();
+    NodeMembership membership = placement.membership();
     Set<String> reachable = new TreeSet<>(membership.reachable());
     reachable.add(config.name());
     Set<String> names = new TreeSet<>(reachable);
@@ -146,25 +126,21 @@ public final class ClusterRuntime implements AutoCloseable {
     return new ClusterView(config.name(), membership.clusterId(), members, absent);
   }
 
-  private NodeMembership membership() {
-    return NodeMembership.of(config.name(), partitions);
-  }
-
   /** Returns the names of this node and of its peers in any open partition. */
   public Set<String> nodes() {
-    Set<String> names = new TreeSet<>(peers());
+    Set<String> names = new TreeSet<>(placement.peers());
     names.add(config.name());
     return names;
   }
 
   /** Returns whether any open partition has retired a node that has not joined it again. */
   public boolean isRetired(String name) {
-    return membership().isRetired(name);
+    return placement.membership().isRetired(name);
   }
 
   /** Returns the replica sets of several partitions as one set of nodes. */
   public ReplicasStatus summarize(List<PartitionStatus> statuses) {
-    return ReplicaSummary.of(config.name(), peers(), statuses);
+    return ReplicaSummary.of(config.name(), placement.peers(), statuses);
   }
 
   /**
@@ -191,7 +167,7 @@ public final class ClusterRuntime implements AutoCloseable {
     return connections.layoutMismatches().stream()
         .filter(it -> config.peers().stream().anyMatch(peer -> peer.name().equals(it.peer())))
         .findFirst()
-        .filter(it -> !membership().isEstablished());
+        .filter(it -> !placement.membership().isEstablished());
   }
 
   private String addressOf(String name) {

@@ -2,7 +2,6 @@ package dev.converge.node.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.config.NodeConfig;
@@ -12,11 +11,6 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.peer.PeerTransport;
-import dev.converge.pekko.region.Region;
-import dev.converge.pekko.region.Region.Delivery;
-import dev.converge.pekko.remote.Empty;
-import dev.converge.pekko.remote.Service;
-import dev.converge.pekko.remote.Wire;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -25,8 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,12 +34,9 @@ final class Introduction {
   private static final Pattern ANNOUNCEMENT =
       Pattern.compile("([A-Za-z0-9._-]{1,64}) ([^\\s/]{1,255}:[0-9]{1,5})");
 
-  /** Takes an object with the addresses by node. */
-  private static final Service<JsonNode, Empty> SERVICE =
-      Service.of("introduce/1", Delivery.REPEATABLE, ReplicaCalls.JSON, Wire.EMPTY);
-
   private final NodeConfig config;
   private final Partitions partitions;
+  private final ClusterPlacement placement;
   private final Secret secret;
   private final PeerConnections connections;
   private final PeerTransport channel;
@@ -64,11 +53,13 @@ final class Introduction {
   Introduction(
       NodeConfig config,
       Partitions partitions,
+      ClusterPlacement placement,
       Secret secret,
       PeerConnections connections,
       Supplier<PeerHttp> http) {
     this.config = config;
     this.partitions = partitions;
+    this.placement = placement;
     this.secret = secret;
     this.connections = connections;
     this.channel = connections.channel(Channels.INTRODUCTIONS);
@@ -77,7 +68,6 @@ final class Introduction {
 
   /** Begins to accept announcements, and to announce this node on each new connection. */
   void start() {
-    partitions.region().ifPresent(region -> SERVICE.serve(region, this::introduceHere));
     channel.onReceive(this::received);
     channel.onNewWay(this::overLink);
   }
@@ -111,26 +101,24 @@ final class Introduction {
         addresses.forEach((node, address) -> introduce(partition, node, address));
       }
     }
-    partitions
-        .region()
-        .ifPresent(region -> Map.copyOf(undelivered).forEach((n, all) -> toHost(region, n, all)));
+    Map.copyOf(undelivered).forEach(this::toHost);
   }
 
-  private static void introduce(Partition partition, String node, String address) {
+  static void introduce(Partition partition, String node, String address) {
     partition.replicas().introduce(partition.id().replicaName(node), address);
   }
 
   /** Sends addresses to a partition's host. After a failure they remain for the next round. */
-  private synchronized void toHost(Region region, int partition, Map<String, String> addresses) {
+  private synchronized void toHost(int partition, Map<String, String> addresses) {
     if (!delivering.add(partition)) {
       return;
     }
     Map<String, String> sent = Map.copyOf(addresses);
-    ObjectNode request = Json.object();
-    sent.forEach(request::put);
-    SERVICE
-        .call(region, partition, request)
-        .whenComplete((response, error) -> delivered(partition, error == null ? sent : Map.of()));
+    placement
+        .introduceAtHost(partition, sent)
+        .whenComplete(
+            (isDelivered, error) ->
+                delivered(partition, error == null && isDelivered ? sent : Map.of()));
   }
 
   private synchronized void delivered(int partition, Map<String, String> addresses) {
@@ -141,14 +129,6 @@ final class Introduction {
           addresses.forEach(waiting::remove);
           return waiting.isEmpty() ? null : waiting;
         });
-  }
-
-  private CompletionStage<Empty> introduceHere(Region.Request call, JsonNode addresses) {
-    Partition partition = partitions.get(call.partition());
-    addresses
-        .properties()
-        .forEach(entry -> introduce(partition, entry.getKey(), entry.getValue().asText()));
-    return CompletableFuture.completedFuture(Empty.VALUE);
   }
 
   private boolean needsIntroduction() {

@@ -44,7 +44,7 @@ public final class NodeMembership {
   private int partitions;
   private int sets;
 
-  private NodeMembership(String self, Partitions local) {
+  NodeMembership(String self, Partitions local) {
     this.self = self;
     this.open = local.open();
     this.partitions = open.size();
@@ -64,10 +64,10 @@ public final class NodeMembership {
     }
   }
 
-  /** Returns the present membership of a node, or of a worker's region. */
-  public static NodeMembership of(String self, Partitions partitions) {
-    NodeMembership membership = new NodeMembership(self, partitions);
-    partitions.region().ifPresent(membership::addOtherWorkers);
+  /** Returns the present membership of a worker's region. */
+  public static NodeMembership inRegion(Region region, Partitions partitions) {
+    NodeMembership membership = new NodeMembership(region.name(), partitions);
+    membership.addOtherWorkers(region);
     return membership;
   }
 

@@ -6,7 +6,6 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.pekko.PeerQuestions;
-import dev.converge.pekko.region.Region;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -24,22 +23,21 @@ import java.util.stream.Stream;
  */
 final class PeerDirectory {
   private static final String TOPIC = "node-addresses";
-  private static final String FACT = "peer-addresses";
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
   private static final String ADDRESS = "([\\w.:\\[\\]-]{1,255}):([0-9]{1,5})";
   private static final Pattern ANSWER = Pattern.compile(ADDRESS + " " + ADDRESS);
 
   private final NodeConfig config;
   private final PeerQuestions questions;
-  private final Optional<Region> region;
+  private final ClusterPlacement placement;
   private final Map<String, Peer> learned = new ConcurrentHashMap<>();
 
   /** The peers that have been asked since they last connected. */
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
 
   PeerDirectory(
-      NodeConfig config, boolean hasHttp, PeerQuestions questions, Optional<Region> region) {
-    this.region = region;
+      NodeConfig config, boolean hasHttp, PeerQuestions questions, ClusterPlacement placement) {
+    this.placement = placement;
     this.config = config;
     this.questions = questions;
     questions.answer(
@@ -48,21 +46,19 @@ final class PeerDirectory {
           Endpoint http = hasHttp ? httpForPeers(config) : config.remote();
           return CompletableFuture.completedFuture((config.remote() + " " + http).getBytes(UTF_8));
         });
-    region.ifPresent(it -> it.publish(FACT, this::reachableAddresses));
   }
 
   /** Returns a line for each reachable peer, for the workers that host no partition to ask over. */
-  private String reachableAddresses() {
+  String reachableAddresses() {
     return questions.peers().stream()
         .flatMap(name -> Stream.ofNullable(learned.get(name)))
         .map(peer -> peer.name() + " " + peer.remote() + " " + peer.http())
         .collect(Collectors.joining("\n"));
   }
 
-  private static Optional<Peer> publishedIn(Region region, String name) {
-    return region.workers().stream()
-        .filter(Region.WorkerState::isReachable)
-        .flatMap(worker -> worker.facts().getOrDefault(FACT, "").lines())
+  private Optional<Peer> shared(String name) {
+    return placement
+        .sharedAddresses()
         .filter(line -> line.startsWith(name + " "))
         .flatMap(line -> parse(name, line.substring(name.length() + 1)).stream())
         .findFirst();
@@ -116,7 +112,7 @@ final class PeerDirectory {
    * name a proxy, or the host in its certificate. A region has those of one of its workers.
    */
   Optional<Peer> find(String name) {
-    Peer reported = region.flatMap(it -> publishedIn(it, name)).orElse(learned.get(name));
+    Peer reported = shared(name).orElse(learned.get(name));
     return config.peers().stream()
         .filter(peer -> peer.name().equals(name))
         .filter(peer -> reported == null || isCurrent(peer, reported))
@@ -125,7 +121,6 @@ final class PeerDirectory {
   }
 
   private boolean isCurrent(Peer configured, Peer reported) {
-    boolean isContact = region.isPresent() && !PeerHttp.isServedBy(configured);
-    return !isContact && reported.remote().equals(configured.remote());
+    return !placement.isContact(configured) && reported.remote().equals(configured.remote());
   }
 }

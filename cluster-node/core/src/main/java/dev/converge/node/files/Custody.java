@@ -16,11 +16,8 @@ record Custody(PartitionLayout layout, Map<Integer, Object> openings) {
   static final Custody NONE = new Custody(PartitionLayout.SINGLE, Map.of());
   static final Custody ALL = new Custody(PartitionLayout.SINGLE, Map.of(0, "always"));
 
-  /** Returns a node's present custody. */
+  /** Returns a worker's present custody. */
   static Custody of(Partitions partitions) {
-    if (partitions.region().isEmpty()) {
-      return ALL;
-    }
     Map<Integer, Object> openings = new HashMap<>();
     partitions.open().forEach(partition -> openings.put(partition.id().number(), partition));
     return new Custody(partitions.layout(), openings);

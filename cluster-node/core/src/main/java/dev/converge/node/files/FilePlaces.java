@@ -1,7 +1,5 @@
 package dev.converge.node.files;
 
-import dev.converge.node.config.FileSettings;
-import dev.converge.pekko.region.Region;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,15 +21,11 @@ record FilePlaces(Path files, Path work, List<DirectoryStore> former) {
   /**
    * Creates the directory of the files. Blocks.
    *
+   * @param root the data directory, or the shared one of a region
    * @throws UncheckedIOException if that is not possible
    */
-  static FilePlaces prepare(FileSettings settings, Path dataDir, Optional<Region> region) {
-    Path root = region.map(Region::sharedDir).orElse(dataDir);
-    Path files =
-        settings
-            .directory()
-            .map(directory -> region.isPresent() ? root.resolve(directory) : directory)
-            .orElse(DirectoryStore.defaultDirectory(root));
+  static FilePlaces prepare(Path root, Optional<Path> configured, Path dataDir) {
+    Path files = configured.orElse(DirectoryStore.defaultDirectory(root));
     List<DirectoryStore> former = new ArrayList<>();
     try {
       if (!Files.isDirectory(files)) {

@@ -48,7 +48,7 @@ public final class FileService implements AutoCloseable {
   private final ThreadScheduler timer =
       new ThreadScheduler("files-upkeep", 2, new CompletableFuture<>());
   private final FileSettings settings;
-  private final Optional<RegionFiles> region;
+  private final FilePlacement placement;
   private final FileStore store;
   private final WorkDirectory work;
   private final EntityCatalog catalog;
@@ -72,6 +72,7 @@ public final class FileService implements AutoCloseable {
    */
   public static Optional<FileService> start(
       FileSettings settings,
+      FilePlacement placement,
       Path dataDir,
       String node,
       List<HostedType<?, ?, ?>> hosted,
@@ -82,15 +83,16 @@ public final class FileService implements AutoCloseable {
     if (!settings.isEnabled()) {
       return Optional.empty();
     }
-    FilePlaces places = FilePlaces.prepare(settings, dataDir, partitions.region());
+    FilePlaces places = placement.prepare(settings, dataDir);
     FileService service =
-        new FileService(settings, places, hosted, partitions, questions, node, members);
+        new FileService(settings, placement, places, hosted, partitions, questions, node, members);
     service.begin(places.former(), partitions, questions, wallMillis);
     return Optional.of(service);
   }
 
   private FileService(
       FileSettings settings,
+      FilePlacement placement,
       FilePlaces places,
       List<HostedType<?, ?, ?>> hosted,
       Partitions partitions,
@@ -98,7 +100,7 @@ public final class FileService implements AutoCloseable {
       String node,
       Supplier<Set<String>> members) {
     this.settings = settings;
-    this.region = partitions.region().map(it -> new RegionFiles(it, partitions.layout()));
+    this.placement = placement;
     this.store = new DirectoryStore(places.files());
     this.work = new WorkDirectory(places.work());
     this.catalog = new EntityCatalog(hosted, partitions);
@@ -115,15 +117,15 @@ public final class FileService implements AutoCloseable {
       LongSupplier wallMillis) {
     Duration keep = settings.keepUnused();
     Collector collector = new Collector(store, work, local, catalog, statistics, keep, wallMillis);
-    Supplier<Custody> custody = () -> Custody.of(partitions);
+    Supplier<Custody> custody = placement::custody;
     Upkeep upkeep =
         new Upkeep(store, former, custody, work, local, collector, statistics, keep, wallMillis);
     CatchUp catchUp = new CatchUp(store, custody, catalog, peers, replicator);
     partitions.onOpen(
         partition ->
             partition.database().addRowListener(rows -> committed(rows, collector, upkeep)));
-    region.ifPresent(it -> it.serve(questions, this::isErased, replicator::offered, statistics));
-    peers.serve(store, disk, region.isPresent() ? region.get()::offered : replicator::offered);
+    peers.serve(
+        store, disk, placement.start(questions, this::isErased, replicator::offered, statistics));
     timer.repeat(Duration.ZERO, Duration.ofSeconds(1), upkeep::run);
     timer.repeat(Duration.ZERO, Duration.ofSeconds(1), () -> catchUp.run(timer));
   }
@@ -150,7 +152,7 @@ public final class FileService implements AutoCloseable {
 
   /** Returns the files of the reachable peers. */
   public RemoteFiles remote() {
-    return region.map(RegionFiles::remote).orElseGet(() -> new RemoteFiles(peers, this::isErased));
+    return placement.remote(peers, this::isErased);
   }
 
   private boolean isErased(EntityKey entity) {

@@ -5,6 +5,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.CommitFailure;
 import dev.converge.pekko.membership.Replicas;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.io.File;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +45,7 @@ public final class HealthMonitor implements AutoCloseable {
   private final Optional<Path> folder;
   private final Partitions partitions;
   private final IntFunction<String> closedBecause;
-  private final IntPredicate isElsewhere;
+  private final Placement placement;
   private final StoreCondition store;
   private final CompletableFuture<Throwable> ended;
   private final ThreadScheduler worker;
@@ -55,21 +57,42 @@ public final class HealthMonitor implements AutoCloseable {
   private int startSamples;
 
   /**
+   * Which partitions a process must serve to be healthy.
+   *
+   * @param isElsewhere says whether another worker serves a partition
+   * @param isPlaced says whether a starting process with these open partitions waits for no others
+   * @param listsPartitions whether the health names the unavailable partitions
+   */
+  public record Placement(
+      IntPredicate isElsewhere, Predicate<List<Partition>> isPlaced, boolean listsPartitions) {
+    public static Placement local(PartitionLayout layout) {
+      return new Placement(number -> false, open -> !open.isEmpty(), layout.isPartitioned());
+    }
+
+    public static Placement inRegion(Partitions partitions, IntPredicate isElsewhere) {
+      IntPredicate isServed = isElsewhere.or(number -> partitions.find(number).isPresent());
+      return new Placement(
+          isElsewhere,
+          open -> IntStream.range(0, partitions.layout().count()).allMatch(isServed),
+          true);
+    }
+  }
+
+  /**
    * Takes a first sample and starts sampling.
    *
    * @param folder where the database files are; empty if the databases are on a server
    * @param closedBecause says why a partition is closed, with the details for an operator
-   * @param isElsewhere says whether another worker serves a partition
    * @param ended completes when the node cannot continue, as when another process has its database
    */
   public HealthMonitor(
       Optional<Path> folder,
       Partitions partitions,
       IntFunction<String> closedBecause,
-      IntPredicate isElsewhere,
+      Placement placement,
       StoreCondition store,
       CompletableFuture<Throwable> ended) {
-    this.isElsewhere = isElsewhere;
+    this.placement = placement;
     this.folder = folder;
     this.partitions = partitions;
     this.closedBecause = closedBecause;
@@ -138,8 +161,7 @@ public final class HealthMonitor implements AutoCloseable {
     if (isHeapFull) {
       causes.put(Cause.MEMORY_EXHAUSTED, Cause.MEMORY_EXHAUSTED.summary());
     }
-    boolean isListed = partitions.layout().isPartitioned() || partitions.region().isPresent();
-    return new Health(causes, space, isListed ? unavailable : Map.of());
+    return new Health(causes, space, placement.listsPartitions() ? unavailable : Map.of());
   }
 
   /** Adds the causes that make the whole node unready, and returns the unavailable partitions. */
@@ -152,7 +174,7 @@ public final class HealthMonitor implements AutoCloseable {
     Map<Integer, String> unavailable = new TreeMap<>();
     for (int number = 0; number < count; number++) {
       Optional<Partition> partition = partitions.find(number);
-      if (partition.isEmpty() && isElsewhere.test(number)) {
+      if (partition.isEmpty() && placement.isElsewhere().test(number)) {
         continue;
       }
       Map<Cause, String> own =
@@ -173,13 +195,8 @@ public final class HealthMonitor implements AutoCloseable {
 
   private boolean allOpenAcceptWrites() {
     List<Partition> open = partitions.open();
-    boolean isPlaced =
-        partitions.region().isEmpty()
-            ? !open.isEmpty()
-            : IntStream.range(0, partitions.layout().count())
-                .allMatch(
-                    number -> isElsewhere.test(number) || partitions.find(number).isPresent());
-    return isPlaced && open.stream().allMatch(partition -> causesOf(partition).isEmpty());
+    return placement.isPlaced().test(open)
+        && open.stream().allMatch(partition -> causesOf(partition).isEmpty());
   }
 
   private Map<Cause, String> causesOf(Partition partition) {

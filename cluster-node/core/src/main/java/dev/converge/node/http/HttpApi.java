@@ -9,7 +9,6 @@ import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.Entities;
-import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Daemon;
 import io.opentelemetry.api.OpenTelemetry;
@@ -48,6 +47,7 @@ public final class HttpApi {
    * Listens on the configured endpoint.
    *
    * @param system the node's own actor system
+   * @param region present on a worker, which forwards requests to the hosts of their partitions
    * @param userGroups the access rules, and the groups that documents grant
    * @param telemetry where spans of requests go
    * @param groups the routes, in the order in which they are matched
@@ -59,12 +59,12 @@ public final class HttpApi {
       NodeConfig config,
       Collection<HostedType<?, ?, ?>> types,
       Entities entities,
+      Optional<Region> region,
       UserGroups userGroups,
       HttpMetrics metrics,
       OpenTelemetry telemetry,
       List<RouteGroup> groups) {
     Config settings = system.settings().config();
-    Optional<Region> region = entities.partitions().flatMap(Partitions::region);
     // A worker's threads also wait for other workers, and for partitions that are moving.
     ExecutorService blocking =
         Executors.newFixedThreadPool(region.isPresent() ? 16 : 4, Daemon.threads("http-blocking"));

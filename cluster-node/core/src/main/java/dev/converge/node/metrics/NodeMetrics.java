@@ -17,7 +17,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,7 +31,6 @@ public final class NodeMetrics {
   private final SyncMetrics sync = new SyncMetrics(registry);
   private final StuckWork stuck = new StuckWork();
   private final Supplier<CompletionStage<NodeState>> states;
-  private volatile Optional<RegionStates> region = Optional.empty();
 
   /**
    * The response to a scrape.
@@ -75,12 +73,6 @@ public final class NodeMetrics {
   /** Adds the metrics of a worker's region. Call it at most once. */
   public void addRegion(RegionStates added) {
     new RegionMetrics(registry, added::view).register(added::openings, added::calls);
-    region = Optional.of(added);
-  }
-
-  /** Returns the state of the whole region; empty unless this node is a worker. */
-  public Optional<RegionStates> region() {
-    return region;
   }
 
   /** Returns the HTTP server's metrics. */

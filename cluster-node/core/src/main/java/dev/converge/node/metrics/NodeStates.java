@@ -21,25 +21,32 @@ import java.util.function.Supplier;
 public final class NodeStates {
   private final NodeConfig config;
   private final Partitions partitions;
+  private final boolean isWorker;
   private final ClusterRuntime cluster;
   private final Supplier<Health> health;
   private final IntSupplier storeKeys;
   private final NodeTotals totals;
 
-  /** Creates the collector. Keep one for each node, because it remembers counters. */
+  /**
+   * Creates the collector. Keep one for each node, because it remembers counters.
+   *
+   * @param isWorker whether the other partitions are accounted for by the workers that host them
+   */
   public NodeStates(
       NodeConfig config,
       Partitions partitions,
+      boolean isWorker,
       ClusterRuntime cluster,
       Supplier<Health> health,
       IntSupplier storeKeys) {
     this.config = config;
     this.partitions = partitions;
+    this.isWorker = isWorker;
     this.cluster = cluster;
     this.health = health;
     this.storeKeys = storeKeys;
     this.totals = new NodeTotals(config.name());
-    if (partitions.region().isPresent()) {
+    if (isWorker) {
       partitions.onOpen(this::opened);
     }
   }
@@ -55,7 +62,6 @@ public final class NodeStates {
 
   private NodeState state(List<PartitionStatus> all) {
     // A worker accounts only for its own partitions, so that series add up across the region.
-    boolean isWorker = partitions.region().isPresent();
     List<PartitionStatus> statuses =
         isWorker ? all.stream().filter(PartitionStatus::isOpen).toList() : all;
     // A single partition is shown as it is, with its incarnations.

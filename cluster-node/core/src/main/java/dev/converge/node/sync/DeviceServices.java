@@ -90,8 +90,7 @@ public final class DeviceServices implements AutoCloseable {
           executor);
     }
 
-    private Host host(long recentBytes, boolean keepsIndexes) {
-      Recorder recorder = new Recorder(partitions, types);
+    private Host host(Recorder recorder, long recentBytes, boolean keepsIndexes) {
       ThreadScheduler worker = new ThreadScheduler("edge", 2, ended);
       ScopeIndexes indexes = new ScopeIndexes(metrics, keepsIndexes, ended);
       boolean hasFiles = maxFileBytes.isPresent();
@@ -157,7 +156,8 @@ public final class DeviceServices implements AutoCloseable {
 
   /** Starts the services of a node that hosts all its partitions. */
   public static DeviceServices local(Setup setup) {
-    Host host = setup.host(new GatewayMemory(setup.budget()).recentChanges(), true);
+    Recorder recorder = Recorder.local(setup.partitions(), setup.types());
+    Host host = setup.host(recorder, new GatewayMemory(setup.budget()).recentChanges(), true);
     LocalNode node = host.node();
     String name = setup.config().name();
     PeerQuestions peers = setup.peers();
@@ -180,9 +180,10 @@ public final class DeviceServices implements AutoCloseable {
 
   /** Starts the services of a worker, and serves the gateways of the others. */
   public static DeviceServices inRegion(Setup setup, Region region, LongSupplier wallMillis) {
+    Recorder recorder = Recorder.inRegion(setup.partitions(), setup.types(), region);
     // A worker keeps the recent changes twice: as a host, and for its sessions. It keeps no scope
     // index, because another host may erase entities or find the database put back.
-    Host host = setup.host(new GatewayMemory(setup.budget()).recentChanges() / 2, false);
+    Host host = setup.host(recorder, new GatewayMemory(setup.budget()).recentChanges() / 2, false);
     LocalNode local = host.node();
     new PartitionServices(region, local, new DeviceTypes(setup.types()))
         .start(new EntityCommands(local, setup.conflicts()));

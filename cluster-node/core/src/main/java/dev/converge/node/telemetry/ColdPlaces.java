@@ -3,6 +3,8 @@ package dev.converge.node.telemetry;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
+import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.region.Region;
@@ -16,12 +18,37 @@ import java.util.stream.Stream;
  * Where the cold tier is. A node has a directory for each partition. A region has one for all
  * devices, so that neither a move nor a split of partitions has to copy a file.
  */
-final class ColdPlaces {
+public sealed class ColdPlaces {
   private static final String DEFAULT = "telemetry";
 
-  private ColdPlaces() {}
+  private final NodeConfig node;
 
-  static Path ofNode(NodeConfig node, PartitionId partition) {
+  private ColdPlaces(NodeConfig node) {
+    this.node = node;
+  }
+
+  /** Returns the directories of a node that hosts all its partitions. */
+  public static ColdPlaces local(NodeConfig node) {
+    return new ColdPlaces(node);
+  }
+
+  /** Returns the directory that the workers of a region share. */
+  public static ColdPlaces inRegion(NodeConfig node, Region region) {
+    return new Shared(node, region);
+  }
+
+  /** Checks that queries will find all cold files. */
+  void requireComplete(PartitionLayout layout) throws StartupException {}
+
+  /** Returns what keeps other processes from writing a partition's files. */
+  ColdLock lock(PartitionId partition) {
+    return ColdLock.NONE;
+  }
+
+  /** Checks that no other process can have archived and compacted rows that were just read. */
+  void requireCurrent(ReplicaLog log) {}
+
+  Path root(PartitionId partition) {
     return node.edge()
         .telemetry()
         .cold()
@@ -29,28 +56,51 @@ final class ColdPlaces {
         .orElseGet(() -> NodeStorage.localDir(node, partition).resolve(DEFAULT));
   }
 
-  static Path ofRegion(NodeConfig node, Region region) {
-    Optional<Path> cold = node.edge().telemetry().cold();
-    return region
-        .sharedDir()
-        .resolve(cold.map(it -> it.resolve(node.name())).orElse(Path.of(DEFAULT)));
-  }
+  private static final class Shared extends ColdPlaces {
+    private final Region region;
+    private final Path shared;
 
-  /** Refuses a worker that would answer queries without the files that it wrote as a node. */
-  static void requireNoneLeftBehind(NodeConfig node, Region region, PartitionLayout layout)
-      throws StartupException {
-    Path shared = ofRegion(node, region);
-    for (int number = 0; number < layout.count(); number++) {
-      Path former = ofNode(node, layout.id(number));
-      try {
-        if (hasFiles(former) && !(Files.exists(shared) && Files.isSameFile(former, shared))) {
+    Shared(NodeConfig node, Region region) {
+      super(node);
+      Optional<Path> cold = node.edge().telemetry().cold();
+      this.region = region;
+      this.shared =
+          region
+              .sharedDir()
+              .resolve(cold.map(it -> it.resolve(node.name())).orElse(Path.of(DEFAULT)));
+    }
+
+    @Override
+    Path root(PartitionId partition) {
+      return shared;
+    }
+
+    @Override
+    ColdLock lock(PartitionId partition) {
+      return ColdLock.in(shared, partition.number());
+    }
+
+    /** The next host knows nothing of open queries, and may have compacted their rows. */
+    @Override
+    void requireCurrent(ReplicaLog log) {
+      LocalRef.requireConfirmed(log);
+    }
+
+    /** Refuses a worker that would answer queries without the files that it wrote as a node. */
+    @Override
+    void requireComplete(PartitionLayout layout) throws StartupException {
+      for (int number = 0; number < layout.count(); number++) {
+        Path former = super.root(layout.id(number));
+        try {
+          if (hasFiles(former) && !(Files.exists(shared) && Files.isSameFile(former, shared))) {
+            throw new StartupException(
+                "%s cannot start: %s has cold telemetry that its region cannot read; move its contents to %s"
+                    .formatted(region.worker(), former, shared));
+          }
+        } catch (IOException e) {
           throw new StartupException(
-              "%s cannot start: %s has cold telemetry that its region cannot read; move its contents to %s"
-                  .formatted(region.worker(), former, shared));
+              region.worker() + " cannot start: " + former + " cannot be read: " + e, e);
         }
-      } catch (IOException e) {
-        throw new StartupException(
-            region.worker() + " cannot start: " + former + " cannot be read: " + e, e);
       }
     }
   }

@@ -9,10 +9,8 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.peer.Keys;
-import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.ThreadScheduler;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.telemetry.ReadingSchemas;
@@ -67,29 +65,24 @@ public final class TelemetryService implements AutoCloseable {
       NodeConfig node,
       List<HostedType<?, ?, ?>> served,
       Partitions partitions,
+      ColdPlaces cold,
       LongSupplier wallMillis,
       CompletableFuture<Throwable> ended)
       throws StartupException {
     TelemetryConfig config = node.edge().telemetry();
     for (HostedType<?, ?, ?> type : served) {
       if (type instanceof TelemetryType telemetry) {
-        Optional<Region> region = partitions.region();
-        if (region.isPresent()) {
-          ColdPlaces.requireNoneLeftBehind(node, region.get(), partitions.layout());
-        }
+        cold.requireComplete(partitions.layout());
         TelemetryService service =
             new TelemetryService(partitions, new ThreadScheduler("converge-telemetry", 1, ended));
         partitions.onOpen(
             partition -> {
-              Path root =
-                  region.isPresent()
-                      ? ColdPlaces.ofRegion(node, region.get())
-                      : ColdPlaces.ofNode(node, partition.id());
-              HotSegments.Journal journal = journalOf(partition.database(), region.isPresent());
+              Path root = cold.root(partition.id());
+              HotSegments.Journal journal = journalOf(partition.database(), cold);
               service.attach(
                   partition,
                   new TelemetryTiers(journal, root, config, telemetry.schemas(), wallMillis),
-                  region.isPresent() ? ColdLock.in(root, partition.id().number()) : ColdLock.NONE);
+                  cold.lock(partition.id()));
             });
         long pause =
             Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, config.hot().toMillis() / 10));
@@ -103,15 +96,12 @@ public final class TelemetryService implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static HotSegments.Journal journalOf(ReplicaLog log, boolean isWorker) {
+  private static HotSegments.Journal journalOf(ReplicaLog log, ColdPlaces cold) {
     return new HotSegments.Journal(
         log.self().toString(),
         (key, after, maxRows) -> {
           List<LogRow> rows = log.entityRows(key, after, maxRows);
-          if (isWorker) {
-            // The next host knows nothing of open queries, and may have compacted their rows.
-            LocalRef.requireConfirmed(log);
-          }
+          cold.requireCurrent(log);
           return rows;
         });
   }

@@ -43,6 +43,7 @@ public final class Timers implements AutoCloseable {
 
   private final TimerIndexes timers;
   private final IndexService indexes;
+  private final TimerPlacement placement;
   private final TimerSettings settings;
   private final TimerMetrics metrics;
   private final LongSupplier wallMillis;
@@ -51,9 +52,6 @@ public final class Timers implements AutoCloseable {
   private final TimerLog log = new TimerLog();
   private final FailingTimers failing = new FailingTimers();
   private final Map<Integer, PartitionTimers> open = new HashMap<>();
-
-  /** Set before the thread has a task that reads it. */
-  private Optional<Region> region = Optional.empty();
 
   /**
    * Creates the timers of a node.
@@ -64,12 +62,14 @@ public final class Timers implements AutoCloseable {
   public Timers(
       TimerIndexes timers,
       IndexService indexes,
+      TimerPlacement placement,
       TimerSettings settings,
       TimerMetrics metrics,
       LongSupplier wallMillis,
       CompletableFuture<Throwable> ended) {
     this.timers = timers;
     this.indexes = indexes;
+    this.placement = placement;
     this.settings = settings;
     this.metrics = metrics;
     this.wallMillis = wallMillis;
@@ -90,7 +90,6 @@ public final class Timers implements AutoCloseable {
           run(() -> opened(partition));
           partition.onClose(() -> run(() -> closed(partition)));
         });
-    region = partitions.region();
     int count = partitions.layout().count();
     thread.repeat(Duration.ZERO, READ_PAUSE, () -> readAll(count));
     thread.repeat(START_PAUSE, START_PAUSE, () -> queue.start(thread.millis()).forEach(this::fire));
@@ -136,7 +135,7 @@ public final class Timers implements AutoCloseable {
         read(one, Math.max(MIN_PARTITION_WINDOW, WINDOW / partitions));
       }
     }
-    int expected = region.isPresent() ? open.size() : partitions;
+    int expected = placement.expected(open.size(), partitions);
     report(expected - active, clockProblem);
   }
 
@@ -202,7 +201,9 @@ public final class Timers implements AutoCloseable {
     Instant now = now();
     // The clock may have jumped since the last read.
     Optional<Region.Hold> hold =
-        in == null || in.clockProblem(now) != null ? Optional.empty() : hold(due.partition());
+        in == null || in.clockProblem(now) != null
+            ? Optional.empty()
+            : placement.hold(due.partition());
     if (in == null || hold.isEmpty()) {
       queue.finished(due);
       return;
@@ -220,14 +221,6 @@ public final class Timers implements AutoCloseable {
               }
             },
             thread);
-  }
-
-  /**
-   * Makes a handover wait for an attempt, so that the next host's index has its outcome. Returns
-   * empty if the partition is leaving; the next host fires the timer then.
-   */
-  private Optional<Region.Hold> hold(int partition) {
-    return region.isPresent() ? region.get().hold(partition) : Optional.of(() -> {});
   }
 
   private CompletableFuture<Void> settle(DueTimer due, Firing.Result result) {

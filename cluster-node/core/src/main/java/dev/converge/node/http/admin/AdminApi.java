@@ -1,6 +1,7 @@
 package dev.converge.node.http.admin;
 
 import dev.converge.node.backup.NodeBackup;
+import dev.converge.node.backup.RegionBackup;
 import dev.converge.node.cluster.ClusterRuntime;
 import dev.converge.node.cluster.ReplicaCalls;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -19,96 +20,117 @@ import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.region.Region;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The routes for operators. Comes after the groups whose routes it relays to other nodes. */
 public final class AdminApi implements RouteGroup {
-  private final ClusterRuntime cluster;
-  private final Partitions partitions;
-  private final ReplicaNames names;
-  private final NodeBackup backup;
-  private final NodeMetrics metrics;
-  private final Supplier<Health> health;
-  private final Runnable drain;
-
   /**
-   * Creates the group.
+   * What the routes need on any node.
    *
    * @param health what the readiness check reports
    * @param drain begins to stop the node
    */
-  public AdminApi(
+  public record Setup(
       ClusterRuntime cluster,
       Partitions partitions,
       ReplicaNames names,
       NodeBackup backup,
       NodeMetrics metrics,
       Supplier<Health> health,
-      Runnable drain) {
-    this.cluster = cluster;
-    this.partitions = partitions;
-    this.names = names;
-    this.backup = backup;
-    this.metrics = metrics;
-    this.health = health;
-    this.drain = drain;
+      Runnable drain) {}
+
+  /**
+   * What differs between a node and a worker.
+   *
+   * @param state the state of the node, or of the whole region
+   * @param relayTarget finds the peer to which a request is relayed
+   */
+  private record Placement(
+      ReplicaHost replicas,
+      BackupRoutes backup,
+      Optional<String> worker,
+      Optional<RegionStates> region,
+      Supplier<CompletionStage<NodeState>> state,
+      Function<String, Optional<Peer>> relayTarget) {}
+
+  private final Setup setup;
+  private final Placement placement;
+
+  private AdminApi(Setup setup, Placement placement) {
+    this.setup = setup;
+    this.placement = placement;
+  }
+
+  /** Returns the routes of a node that hosts all its partitions, which must have started. */
+  public static AdminApi local(Setup setup) {
+    Partitions partitions = setup.partitions();
+    ReplicaHost replicas =
+        partitions.layout().isPartitioned()
+            ? new PartitionedReplicas(partitions, setup.cluster())
+            : ReplicaHost.of(partitions.get(0).replicas());
+    return new AdminApi(
+        setup,
+        new Placement(
+            replicas,
+            BackupRoutes.local(setup.backup(), replicas),
+            Optional.empty(),
+            Optional.empty(),
+            setup.metrics()::state,
+            setup.cluster()::httpPeer));
+  }
+
+  /** Returns the routes of a worker, which answer for its whole region. */
+  public static AdminApi inRegion(Setup setup, Region region, RegionStates states) {
+    ClusterRuntime cluster = setup.cluster();
+    Partitions partitions = setup.partitions();
+    return new AdminApi(
+        setup,
+        new Placement(
+            new RegionReplicas(
+                partitions.layout().count(), cluster, states, new ReplicaCalls(region)),
+            BackupRoutes.inRegion(
+                setup.backup(), new RegionBackup(setup.backup(), region, partitions)),
+            Optional.of(region.worker()),
+            Optional.of(states),
+            () -> states.collect(RegionStates.REPORT_LIMIT),
+            name ->
+                Optional.of(cluster.httpPeer(name).orElseThrow(() -> noRegion(cluster, name)))));
+  }
+
+  /** Explains a missing address on a worker, where {@code converge.peers} is no remedy. */
+  private static Problem noRegion(ClusterRuntime cluster, String name) {
+    return cluster.nodes().contains(name)
+        ? Problem.unavailable(
+            "the region " + name + " has not reported an HTTP address; check the link to it")
+        : Problem.notFound(
+            "region '"
+                + name
+                + "' not found; the relay addresses regions, not workers. GET /v1/region lists both");
   }
 
   @Override
   public void addTo(Router router, RouteContext context) {
-    Optional<RegionStates> region = metrics.region();
-    ReplicaHost host = replicaHost();
+    ClusterRuntime cluster = setup.cluster();
+    Optional<RegionStates> region = placement.region();
     AccessGuard access = context.access();
-    new ReplicaRoutes(host, names, Secret.of(context.system().settings().config())).addTo(router);
-    new BackupRoutes(backup, host).addTo(router);
-    Optional<String> worker = partitions.region().map(Region::worker);
-    new NodeRoutes(cluster, worker, context.types().names(), health, drain)
+    new ReplicaRoutes(
+            placement.replicas(), setup.names(), Secret.of(context.system().settings().config()))
+        .addTo(router);
+    placement.backup().addTo(router);
+    new NodeRoutes(
+            cluster, placement.worker(), context.types().names(), setup.health(), setup.drain())
         .addTo(router, context.config().faultsEnabled(), context.blocking());
-    new MetricsRoutes(metrics).addTo(router);
+    new MetricsRoutes(setup.metrics()).addTo(router);
     new RegionRoutes(() -> region.map(RegionStates::view)).addTo(router);
     String rulesHash = context.rules().rules().hash();
-    new StatusRoutes(this::state, cluster.faults()::cutOff, names, access::warnings, rulesHash)
+    new StatusRoutes(
+            placement.state(), cluster.faults()::cutOff, setup.names(), access::warnings, rulesHash)
         .addTo(
             router,
-            metrics.stuck()::alarms,
+            setup.metrics().stuck()::alarms,
             json -> region.ifPresent(it -> RegionRoutes.addToStatus(json, it.view())));
-    new RelayRoutes(context.system(), context.config(), access, this::httpPeer).addTo(router);
-  }
-
-  private ReplicaHost replicaHost() {
-    Optional<Region> region = partitions.region();
-    if (region.isPresent()) {
-      return new RegionReplicas(
-          partitions.layout().count(),
-          cluster,
-          metrics.region().orElseThrow(),
-          new ReplicaCalls(region.get()));
-    }
-    return partitions.layout().isPartitioned()
-        ? new PartitionedReplicas(partitions, cluster)
-        : ReplicaHost.of(partitions.get(0).replicas());
-  }
-
-  private CompletionStage<NodeState> state() {
-    return metrics
-        .region()
-        .map(region -> region.collect(RegionStates.REPORT_LIMIT))
-        .orElseGet(metrics::state);
-  }
-
-  /** Explains a missing address itself on a worker, where {@code converge.peers} is no remedy. */
-  private Optional<Peer> httpPeer(String name) {
-    Optional<Peer> peer = cluster.httpPeer(name);
-    if (peer.isPresent() || partitions.region().isEmpty()) {
-      return peer;
-    }
-    if (cluster.nodes().contains(name)) {
-      throw Problem.unavailable(
-          "the region " + name + " has not reported an HTTP address; check the link to it");
-    }
-    throw Problem.notFound(
-        "region '"
-            + name
-            + "' not found; the relay addresses regions, not workers. GET /v1/region lists both");
+    new RelayRoutes(context.system(), context.config(), access, placement.relayTarget())
+        .addTo(router);
   }
 }

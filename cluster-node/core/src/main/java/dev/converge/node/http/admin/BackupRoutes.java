@@ -1,6 +1,7 @@
 package dev.converge.node.http.admin;
 
 import dev.converge.node.backup.NodeBackup;
+import dev.converge.node.backup.RegionBackup;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
@@ -42,11 +43,24 @@ final class BackupRoutes {
   private static final int PIECE_BYTES = 256 << 10;
 
   private final NodeBackup backup;
-  private final ReplicaHost replicas;
+  private final Preparer preparer;
 
-  BackupRoutes(NodeBackup backup, ReplicaHost replicas) {
+  private interface Preparer {
+    CompletionStage<NodeBackup.Prepared> prepare(boolean isComplete, Duration limit);
+  }
+
+  private BackupRoutes(NodeBackup backup, Preparer preparer) {
     this.backup = backup;
-    this.replicas = replicas;
+    this.preparer = preparer;
+  }
+
+  static BackupRoutes local(NodeBackup backup, ReplicaHost replicas) {
+    return new BackupRoutes(
+        backup, (isComplete, limit) -> prepareNode(backup, replicas, isComplete, limit));
+  }
+
+  static BackupRoutes inRegion(NodeBackup backup, RegionBackup region) {
+    return new BackupRoutes(backup, region::prepare);
   }
 
   void addTo(Router router) {
@@ -60,9 +74,8 @@ final class BackupRoutes {
     if (backup.isUnderWay()) {
       throw Problem.tooMany("a backup of this node is already in progress");
     }
-    return (backup.isOfRegion()
-            ? backup.prepareRegion(isComplete, limit)
-            : prepareNode(isComplete, limit))
+    return preparer
+        .prepare(isComplete, limit)
         .thenApply(
             prepared ->
                 HttpResponse.create()
@@ -71,7 +84,8 @@ final class BackupRoutes {
                             ContentTypes.APPLICATION_OCTET_STREAM, written(prepared))));
   }
 
-  private CompletionStage<NodeBackup.Prepared> prepareNode(boolean isComplete, Duration limit) {
+  private static CompletionStage<NodeBackup.Prepared> prepareNode(
+      NodeBackup backup, ReplicaHost replicas, boolean isComplete, Duration limit) {
     // Selected first, so that the checks below are of these instances or fail.
     List<Partition> partitions = backup.select();
     return replicas
