@@ -40,15 +40,13 @@ final class AdmissionControl {
   final CallerLimits callers;
   final HttpMetrics metrics;
 
-  /** The heap of request bodies, which messages on WebSockets share. */
-  final CallerQuota bodies;
-
   /** The clients' requests that have no response yet. */
   final AtomicInteger inProgress = new AtomicInteger();
 
   /** The admitted requests for data, including forwarded ones. */
   final CallerCounts inFlight = new CallerCounts();
 
+  private final CallerQuota bodies;
   private final QueueLimit queue;
   private final boolean limitsQueueTime;
   private final long maxPending;
@@ -83,6 +81,11 @@ final class AdmissionControl {
     this.limitsQueueTime = !queueTime.isZero();
     this.maxPending = Math.max(MIN_REQUESTS * LARGEST_BATCH, heap / COMMAND_HEAP);
     metrics.admissionFrom(backlog::pending, bodies::used);
+  }
+
+  /** Returns the heap of request bodies, which messages on WebSockets share. */
+  CallerQuota bodies() {
+    return bodies;
   }
 
   /** Returns the ticket of a client's request, which counts as in progress from now on. */

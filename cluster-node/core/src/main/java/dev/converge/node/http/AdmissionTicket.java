@@ -82,7 +82,7 @@ final class AdmissionTicket {
   /** Takes one of the requests and connections for an authorized caller; returns its share. */
   Allowance identify(Router.Route route, String name) {
     Allowance allowance = limits.callers.allowance(name);
-    caller = new Caller(route, allowance, limits.bodies.holding(name));
+    caller = new Caller(route, allowance, limits.bodies().holding(name));
     if (!isForwarded) {
       limits.connections.used(name, 1);
       if (!route.workload().isNeverRefused()) {

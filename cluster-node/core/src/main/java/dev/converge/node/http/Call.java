@@ -58,7 +58,7 @@ public record Call(
     return new Call(request.addAttribute(key, value), path, query, body, who, allowance, known);
   }
 
-  /** Returns the partition for which {@link Forwarding} runs this request here, if it does. */
+  /** Returns the partition for which a worker runs this request as the host, if it does. */
   public OptionalInt partition() {
     return request.getAttribute(PARTITION).map(OptionalInt::of).orElseGet(OptionalInt::empty);
   }

@@ -105,7 +105,7 @@ public final class HttpApi {
                     spans,
                     config.entities().askTimeout()));
     Forwarding forwarding = worker.map(Forwarding::new).orElse(Forwarding.NONE);
-    Router router = new Router(forwarding);
+    Router router = new Router(forwarding::placed);
     RouteContext context =
         new RouteContext(
             system,
@@ -115,7 +115,7 @@ public final class HttpApi {
             check,
             connections,
             watch,
-            admission.bodies,
+            admission.bodies(),
             blocking,
             forwarding);
     groups.forEach(group -> group.addTo(router, context));

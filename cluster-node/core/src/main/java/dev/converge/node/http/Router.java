@@ -24,6 +24,12 @@ public final class Router {
     CompletionStage<HttpResponse> handle(Call call);
   }
 
+  /** Decides where routes run. */
+  interface Placement {
+    /** Returns a handler that runs that of a route here, or at the host that {@code at} selects. */
+    Handler placed(Route route, HostedAt at);
+  }
+
   /**
    * One route.
    *
@@ -104,15 +110,15 @@ public final class Router {
   }
 
   private final List<Parted> routes = new ArrayList<>();
-  private final Forwarding forwarding;
+  private final Placement placement;
 
   /** Creates a table whose routes all run on this node. */
   public Router() {
-    this(Forwarding.NONE);
+    this((route, at) -> route.handler());
   }
 
-  Router(Forwarding forwarding) {
-    this.forwarding = forwarding;
+  Router(Placement placement) {
+    this.placement = placement;
   }
 
   /**
@@ -125,16 +131,15 @@ public final class Router {
   }
 
   /**
-   * Adds a route whose handler runs at the host of a partition; see {@link Forwarding}. Its
-   * responses must end, because they do not follow a partition that moves.
+   * Adds a route whose handler runs at the host of a partition. Its responses must end, because
+   * they do not follow a partition that moves.
    */
   public Router add(String method, String pattern, Access access, HostedAt at, Handler handler) {
     boolean showsValues =
         ApiSpec.operation(method, pattern)
             .filter(operation -> operation.query().contains(NumbersAsText.PARAMETER))
             .isPresent();
-    Handler placed =
-        forwarding.placed(new Route(method, pattern, access, handler, showsValues), at);
+    Handler placed = placement.placed(new Route(method, pattern, access, handler, showsValues), at);
     routes.add(new Parted(new Route(method, pattern, access, placed, showsValues)));
     return this;
   }

@@ -1,7 +1,7 @@
 /**
- * The node's HTTP server: routing, access control, limits, and errors as problem documents. The
- * routes of each resource are a {@code RouteGroup} in a subpackage, which this package never uses.
- * For Converge's own modules; not part of the API.
+ * What every HTTP route is made of: the router, calls, responses and streams, and errors as problem
+ * documents. The server, its guards and the routes of each resource are in subpackages; of those,
+ * this package uses only {@code listener}. For Converge's own modules; not part of the API.
  */
 @NullMarked
 package dev.converge.node.http;
