@@ -7,7 +7,7 @@ import dev.converge.node.cluster.LinkAddresses;
 import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.http.HttpApi;
+import dev.converge.node.http.server.HttpApi;
 import dev.converge.node.security.RemotingTls;
 import java.util.List;
 import java.util.Map;

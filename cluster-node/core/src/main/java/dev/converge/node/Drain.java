@@ -1,6 +1,6 @@
 package dev.converge.node;
 
-import dev.converge.node.http.HttpApi;
+import dev.converge.node.http.server.HttpApi;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

@@ -2,12 +2,12 @@ package dev.converge.node;
 
 import dev.converge.node.backup.NodeBackup;
 import dev.converge.node.config.NodeConfig;
-import dev.converge.node.http.HttpApi;
-import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.admin.AdminApi;
 import dev.converge.node.http.edge.EdgeApi;
 import dev.converge.node.http.entity.EntityApi;
 import dev.converge.node.http.files.FileApi;
+import dev.converge.node.http.server.HttpApi;
+import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.http.store.StoreApi;
 import dev.converge.node.http.stream.StreamApi;
 import dev.converge.node.lifecycle.StartupException;

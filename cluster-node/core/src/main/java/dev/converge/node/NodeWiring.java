@@ -5,7 +5,7 @@ import dev.converge.node.config.NetworkConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.PartitionSettings;
 import dev.converge.node.config.RetirementSettings;
-import dev.converge.node.http.Exposure;
+import dev.converge.node.http.auth.Exposure;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;

@@ -11,7 +11,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.Described;
-import dev.converge.node.http.OpenApi;
+import dev.converge.node.http.server.OpenApi;
 import dev.converge.node.lifecycle.StartupException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -20,7 +20,7 @@ public final class Accept {
    *
    * @param header the header's value; empty if there is none
    */
-  static boolean prefers(String header, String media) {
+  public static boolean prefers(String header, String media) {
     Map<String, Double> weights = new HashMap<>();
     for (String range : header.toLowerCase(Locale.ROOT).split(",", -1)) {
       String[] parts = range.replace(" ", "").split(";", -1);

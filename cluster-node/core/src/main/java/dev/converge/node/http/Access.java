@@ -24,7 +24,7 @@ public enum Access {
   }
 
   /** Returns the required role; empty if none is required. */
-  Optional<Role> role() {
+  public Optional<Role> role() {
     return Optional.ofNullable(role);
   }
 }

@@ -36,7 +36,7 @@ public record Allowance(CallerLimits limits, String caller) {
    *
    * @param size the {@code DecodedSize} of the body
    */
-  CompletionStage<HttpResponse> serve(
+  public CompletionStage<HttpResponse> serve(
       Router.Route route, Call call, int size, Supplier<CompletionStage<HttpResponse>> handler) {
     return switch (route.workload()) {
       case VITAL, OPERATOR -> handler.get();

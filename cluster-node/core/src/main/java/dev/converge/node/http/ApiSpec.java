@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The OpenAPI file {@code openapi.json}. Routes take their supported parameters and headers from
- * it, and {@link OpenApi} serves it. Thread-safe.
+ * it, and {@code OpenApi} serves it. Thread-safe.
  */
 public final class ApiSpec {
   /**
@@ -25,7 +25,7 @@ public final class ApiSpec {
   public record Operation(
       List<String> query, List<String> headers, List<String> statuses, List<String> mediaTypes) {}
 
-  static final String FILE = "openapi.json";
+  public static final String FILE = "openapi.json";
 
   private static final String PARAMETERS = "parameters";
   private static final ObjectNode DOCUMENT = load();
@@ -50,12 +50,12 @@ public final class ApiSpec {
    * Returns a copy of the document in which each operation is self-contained: it lists the
    * parameters of its path too, and only schemas are references.
    */
-  static ObjectNode document() {
+  public static ObjectNode document() {
     return DOCUMENT.deepCopy();
   }
 
   /** Returns a copy of a named schema. */
-  static ObjectNode schema(String name) {
+  public static ObjectNode schema(String name) {
     return ((ObjectNode) DOCUMENT.requiredAt("/components/schemas/" + name)).deepCopy();
   }
 

@@ -15,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * and ask each time whether it is still that. Whoever names the document that he has gets a 304
  * without a body if there is no other.
  */
-final class Caching {
+public final class Caching {
   private static final HttpHeader KEPT_BY_ITS_READER =
       RawHeader.create("Cache-Control", "private, no-cache");
   private static final HttpHeader NEVER_KEPT = RawHeader.create("Cache-Control", "no-store");
@@ -30,7 +30,7 @@ final class Caching {
     return RawHeader.create(TAG, '"' + id + '"');
   }
 
-  static HttpResponse applied(HttpRequest request, HttpResponse response) {
+  public static HttpResponse applied(HttpRequest request, HttpResponse response) {
     if (!request.method().value().equals("GET")
         || response.status().intValue() < 200
         || response.getHeader("Cache-Control").isPresent()) {

@@ -50,11 +50,11 @@ public record Call(
   }
 
   /** Returns a copy that runs at the host of a partition. */
-  Call at(int partition) {
+  public Call at(int partition) {
     return with(PARTITION, partition);
   }
 
-  <T> Call with(AttributeKey<T> key, T value) {
+  public <T> Call with(AttributeKey<T> key, T value) {
     return new Call(request.addAttribute(key, value), path, query, body, who, allowance, known);
   }
 

@@ -42,7 +42,7 @@ public final class EventStream {
   private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
 
   /** The last event of a stream that a node ends: the client had better connect to another. */
-  static final ByteString MOVING = ByteString.fromString("event: moving\ndata: {}\n\n");
+  public static final ByteString MOVING = ByteString.fromString("event: moving\ndata: {}\n\n");
 
   private static final ByteString HEARTBEAT = ByteString.fromString(":\n\n");
   private static final Duration HEARTBEAT_EVERY = Duration.ofSeconds(10);
@@ -179,13 +179,13 @@ public final class EventStream {
   }
 
   /** Returns whether a piece of a stream is the last of an event, or a heartbeat. */
-  static boolean endsEvent(ByteString piece) {
+  public static boolean endsEvent(ByteString piece) {
     int size = piece.size();
     return size > 1 && piece.apply(size - 1) == '\n' && piece.apply(size - 2) == '\n';
   }
 
   /** Returns whether an answer is a stream. */
-  static boolean isOne(HttpResponse answer) {
+  public static boolean isOne(HttpResponse answer) {
     return answer.entity().getContentType().equals(CONTENT_TYPE);
   }
 
@@ -193,7 +193,8 @@ public final class EventStream {
    * Passes a streaming response through a flow, and ends it when the flow ends. Pekko's own method
    * waits for the input to end.
    */
-  static HttpResponse through(HttpResponse stream, Flow<ByteString, ByteString, NotUsed> flow) {
+  public static HttpResponse through(
+      HttpResponse stream, Flow<ByteString, ByteString, NotUsed> flow) {
     return stream.withEntity(
         HttpEntities.createChunked(CONTENT_TYPE, stream.entity().getDataBytes().via(flow)));
   }

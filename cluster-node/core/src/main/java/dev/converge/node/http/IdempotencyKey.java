@@ -14,7 +14,7 @@ public final class IdempotencyKey {
   private IdempotencyKey() {}
 
   /** Returns whether each caller has its own keys for an entity. */
-  static boolean isPerCaller(Config settings) {
+  public static boolean isPerCaller(Config settings) {
     return settings.hasPath(PER_CALLER) && settings.getBoolean(PER_CALLER);
   }
 

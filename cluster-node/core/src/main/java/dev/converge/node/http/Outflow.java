@@ -35,7 +35,7 @@ public final class Outflow {
   }
 
   /** Returns a response whose body, if it is large and in memory, counts until it is sent. */
-  HttpResponse response(HttpResponse response) {
+  public HttpResponse response(HttpResponse response) {
     if (!(response.entity() instanceof HttpEntity.Strict body) || body.getData().size() <= SMALL) {
       return response;
     }

@@ -93,11 +93,11 @@ public final class Problem extends RuntimeException {
     return this;
   }
 
-  boolean hasHeader(HttpHeader header) {
+  public boolean hasHeader(HttpHeader header) {
     return headers.contains(header);
   }
 
-  int status() {
+  public int status() {
     return status;
   }
 
@@ -151,7 +151,7 @@ public final class Problem extends RuntimeException {
   }
 
   /** Returns the problem for a request that admission control refused. */
-  static Problem overloaded(String cause, long retryAfterSeconds) {
+  public static Problem overloaded(String cause, long retryAfterSeconds) {
     return new Problem(
             ProblemType.OVERLOADED,
             cause

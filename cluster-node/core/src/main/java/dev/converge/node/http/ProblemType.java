@@ -37,7 +37,7 @@ public enum ProblemType {
    * A feed cursor's events have left the journal, or the history that a client saw was abandoned.
    */
   GONE(410, "Gone"),
-  /** The node has started again since the run that the request is for; see {@link NodeRun}. */
+  /** The node has started again since the run that the request is for; see {@code NodeRun}. */
   OTHER_RUN(412, "Node restarted"),
   /** {@code If-Match} or {@code If-None-Match} does not hold; see {@link Preconditions}. */
   PRECONDITION_FAILED(412, "Precondition failed"),
@@ -82,7 +82,7 @@ public enum ProblemType {
     this.title = title;
   }
 
-  int status() {
+  public int status() {
     return status;
   }
 
@@ -91,7 +91,7 @@ public enum ProblemType {
   }
 
   /** Returns the document's {@code type}. */
-  String uri() {
+  public String uri() {
     return "/problems/" + name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -42,7 +42,7 @@ public final class RequestBody {
   private final long max;
 
   /** Reads bodies of up to {@code max} bytes, before and after they are unpacked. */
-  RequestBody(ActorSystem<?> system, long max) {
+  public RequestBody(ActorSystem<?> system, long max) {
     this.max = max;
     this.materializer = HttpListener.materializer(system.classicSystem());
   }
@@ -52,7 +52,7 @@ public final class RequestBody {
    *
    * @param reserve is given the size so far, and returns whether there is memory for it
    */
-  CompletionStage<byte[]> read(HttpRequest request, LongPredicate reserve) {
+  public CompletionStage<byte[]> read(HttpRequest request, LongPredicate reserve) {
     return bytes(request, max, reserve)
         .thenApply(
             bytes -> {
@@ -65,7 +65,7 @@ public final class RequestBody {
   }
 
   /** Completes when the client has sent the body, or has had its time. */
-  CompletionStage<?> drop(HttpRequest request) {
+  public CompletionStage<?> drop(HttpRequest request) {
     return bytes(request, 0, size -> true).handle((none, error) -> true);
   }
 
@@ -111,7 +111,7 @@ public final class RequestBody {
     }
   }
 
-  static Problem noMemory() {
+  public static Problem noMemory() {
     return Problem.overloaded(
         "in-flight request bodies have exhausted their share of converge.memory.budget", 1);
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A span for each request, below the client's if it sends a {@code traceparent}. It is current
  * while the handler is called, so that what the handler begins is below it. Thread-safe.
  */
-final class RequestSpans {
+public final class RequestSpans {
   private static final AttributeKey<String> METHOD = AttributeKey.stringKey("http.request.method");
   private static final AttributeKey<String> ROUTE = AttributeKey.stringKey("http.route");
   private static final AttributeKey<String> PATH = AttributeKey.stringKey("url.path");
@@ -51,14 +51,14 @@ final class RequestSpans {
   private final boolean showsIds;
 
   /** Spans that go to {@code telemetry}. */
-  RequestSpans(OpenTelemetry telemetry, boolean showsIds) {
+  public RequestSpans(OpenTelemetry telemetry, boolean showsIds) {
     this.telemetry = telemetry;
     this.tracer = telemetry.getTracer("dev.converge.http");
     this.showsIds = showsIds;
   }
 
   /** Returns the current trace context, for {@link #within} on another worker. */
-  Map<String, String> current() {
+  public Map<String, String> current() {
     Map<String, String> fields = new HashMap<>();
     telemetry
         .getPropagators()
@@ -68,7 +68,7 @@ final class RequestSpans {
   }
 
   /** Runs a task in the trace context of another worker. */
-  <T> T within(Map<String, String> trace, Supplier<T> task) {
+  public <T> T within(Map<String, String> trace, Supplier<T> task) {
     return telemetry
         .getPropagators()
         .getTextMapPropagator()
@@ -78,7 +78,7 @@ final class RequestSpans {
   }
 
   /** Runs {@code answer} within a span. */
-  CompletionStage<HttpResponse> around(
+  public CompletionStage<HttpResponse> around(
       HttpRequest request, Router.Route route, Supplier<CompletionStage<HttpResponse>> answer) {
     if (telemetry == OpenTelemetry.noop()) {
       return answer.get();

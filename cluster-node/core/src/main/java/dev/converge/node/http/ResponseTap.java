@@ -5,7 +5,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Lets tests compare the responses of all nodes in their JVM with the OpenAPI file. */
-final class ResponseTap {
+public final class ResponseTap {
   /** Receives the response of each request that has a route; must not throw. */
   interface Listener {
     void responded(HttpRequest request, Router.Route route, HttpResponse response);
@@ -19,7 +19,7 @@ final class ResponseTap {
     listener = replacement;
   }
 
-  static HttpResponse pass(
+  public static HttpResponse pass(
       HttpRequest request, Router.@Nullable Match match, HttpResponse response) {
     Listener present = listener;
     if (present != null && match != null) {

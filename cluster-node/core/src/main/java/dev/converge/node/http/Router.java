@@ -25,7 +25,7 @@ public final class Router {
   }
 
   /** Decides where routes run. */
-  interface Placement {
+  public interface Placement {
     /** Returns a handler that runs that of a route here, or at the host that {@code at} selects. */
     Handler placed(Route route, HostedAt at);
   }
@@ -46,7 +46,8 @@ public final class Router {
       Handler handler,
       boolean showsValues,
       Workload workload) {
-    Route(String method, String pattern, Access access, Handler handler, boolean showsValues) {
+    public Route(
+        String method, String pattern, Access access, Handler handler, boolean showsValues) {
       this(method, pattern, access, handler, showsValues, Workload.of(method, pattern, access));
     }
   }
@@ -99,8 +100,8 @@ public final class Router {
    * @param route the route
    * @param path the values of its placeholders
    */
-  record Match(Route route, Map<String, String> path) {
-    Handler handler() {
+  public record Match(Route route, Map<String, String> path) {
+    public Handler handler() {
       Handler shown =
           route.showsValues()
               ? call -> NumbersAsText.answer(call, route.handler())
@@ -117,14 +118,14 @@ public final class Router {
     this((route, at) -> route.handler());
   }
 
-  Router(Placement placement) {
+  public Router(Placement placement) {
     this.placement = placement;
   }
 
   /**
    * Adds a route. What its pattern calls {@code {key}} is a key of the store, and {@code {type}}
    * with {@code {id}} an entity: whoever may not see it is kept off before the handler is called.
-   * One that has them from elsewhere, or lists some, asks {@link ScopeCheck} itself.
+   * One that has them from elsewhere, or lists some, asks {@code ScopeCheck} itself.
    */
   public Router add(String method, String pattern, Access access, Handler handler) {
     return add(method, pattern, access, call -> HostedAt.HERE, handler);
@@ -161,7 +162,7 @@ public final class Router {
    *
    * @throws Problem 404 if no pattern does, 405 if one does for another method
    */
-  Match find(String method, List<String> segments) {
+  public Match find(String method, List<String> segments) {
     Set<String> others = new TreeSet<>();
     String pattern = "";
     for (Parted parted : routes) {

@@ -14,7 +14,7 @@ public final class Subprotocols {
   private Subprotocols() {}
 
   /** Finds a token among the subprotocols, the only header that a browser's WebSocket can set. */
-  static Optional<String> token(HttpRequest request) {
+  public static Optional<String> token(HttpRequest request) {
     return request
         .getAttribute(AttributeKeys.webSocketUpgrade)
         .flatMap(upgrade -> of(upgrade).filter(one -> one.startsWith(BEARER)).findFirst())

@@ -1,7 +1,7 @@
 package dev.converge.node.http;
 
 /** The kind of work that a route causes, which decides the limits that apply to it. */
-enum Workload {
+public enum Workload {
   /** Health checks and the requests of other nodes; never refused or delayed. */
   VITAL,
   /** Scrapes; never refused, but expensive enough to wait behind the caller's other scrapes. */
@@ -59,16 +59,16 @@ enum Workload {
   }
 
   /** Returns whether the request is served however overloaded the node is. */
-  boolean isNeverRefused() {
+  public boolean isNeverRefused() {
     return this == VITAL || this == METRICS;
   }
 
   /** Returns whether the work queues at entities or the store. */
-  boolean isForData() {
+  public boolean isForData() {
     return isForEntities() || this == STORE || this == STORE_SCAN;
   }
 
-  boolean isForEntities() {
+  public boolean isForEntities() {
     return this == ENTITY || this == ENTITY_SCAN || this == ENTITY_LIST;
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.http.entity.EntityRoutes;
 import dev.converge.node.http.entity.FakeEntities;
+import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
 import dev.converge.node.store.ReplicatedStore;

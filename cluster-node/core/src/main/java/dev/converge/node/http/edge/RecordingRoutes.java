@@ -7,7 +7,7 @@ import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.StreamWatch;
+import dev.converge.node.http.auth.StreamWatch;
 import dev.converge.node.recording.Recorder;
 import dev.converge.pekko.threads.Daemon;
 import java.io.BufferedOutputStream;

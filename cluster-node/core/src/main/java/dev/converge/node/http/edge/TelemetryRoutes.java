@@ -8,7 +8,7 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.ScopeCheck;
+import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.json.Json;
 import dev.converge.node.telemetry.ReadingCursor;
 import dev.converge.node.telemetry.TelemetryQuery;

@@ -1,10 +1,10 @@
 package dev.converge.node.http.entity;
 
 import dev.converge.node.http.HostedTypes;
-import dev.converge.node.http.RouteContext;
-import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.RuleCheck;
+import dev.converge.node.http.rules.RuleCheck;
+import dev.converge.node.http.server.RouteContext;
+import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.index.IndexService;
 import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.pekko.Entities;

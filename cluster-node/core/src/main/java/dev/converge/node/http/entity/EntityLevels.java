@@ -10,7 +10,7 @@ import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ReadParameter;
-import dev.converge.node.http.RuleCheck;
+import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
-import dev.converge.node.http.RuleCheck;
+import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexBuildingException;
 import dev.converge.node.index.IndexCount;

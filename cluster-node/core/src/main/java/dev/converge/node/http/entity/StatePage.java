@@ -8,7 +8,7 @@ import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
-import dev.converge.node.http.ReadableEntities;
+import dev.converge.node.http.rules.ReadableEntities;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;

@@ -7,7 +7,7 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.TypeForms;
+import dev.converge.node.http.server.TypeForms;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;

@@ -2,7 +2,7 @@ package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.http.ReadableEntities;
+import dev.converge.node.http.rules.ReadableEntities;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;

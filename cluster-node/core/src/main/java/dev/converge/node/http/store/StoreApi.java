@@ -1,8 +1,8 @@
 package dev.converge.node.http.store;
 
-import dev.converge.node.http.RouteContext;
-import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.server.RouteContext;
+import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.store.DistributedData;
 
 /** The routes of the store. */

@@ -16,7 +16,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.ReadParameter;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.ScopeCheck;
+import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.store.Consistency;

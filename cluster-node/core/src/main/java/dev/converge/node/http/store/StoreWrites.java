@@ -13,7 +13,7 @@ import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
-import dev.converge.node.http.ScopeCheck;
+import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;

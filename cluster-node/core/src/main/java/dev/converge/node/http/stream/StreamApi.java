@@ -1,9 +1,9 @@
 package dev.converge.node.http.stream;
 
-import dev.converge.node.http.RouteContext;
-import dev.converge.node.http.RouteGroup;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.entity.EntityHost;
+import dev.converge.node.http.server.RouteContext;
+import dev.converge.node.http.server.RouteGroup;
 import dev.converge.node.store.DistributedData;
 import dev.converge.pekko.Entities;
 import org.apache.pekko.stream.Materializer;

@@ -6,7 +6,7 @@ import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.SealedFields;
-import dev.converge.node.http.TypeForms;
+import dev.converge.node.http.server.TypeForms;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -7,7 +7,7 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.RuleCheck;
+import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.IndexBuildingException;
 import dev.converge.node.index.IndexPage;
 import dev.converge.node.json.Json;

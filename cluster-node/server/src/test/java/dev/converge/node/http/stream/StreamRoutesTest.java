@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.http.HostedTypes;
-import dev.converge.node.http.Listening;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.RuleCheck;
+import dev.converge.node.http.auth.Listening;
 import dev.converge.node.http.entity.FakeEntities;
+import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.store.RequestMemory;
 import dev.converge.node.http.store.StoreRoutes;
 import dev.converge.node.store.ReplicatedStore;

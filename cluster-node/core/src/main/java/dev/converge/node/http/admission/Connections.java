@@ -1,0 +1,346 @@
+package dev.converge.node.http.admission;
+
+import dev.converge.node.http.Call;
+import dev.converge.node.http.EventStream;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.Router;
+import dev.converge.node.http.StreamEnd;
+import dev.converge.node.http.Workload;
+import dev.converge.node.http.auth.StreamWatch;
+import dev.converge.node.metrics.HttpMetrics;
+import dev.converge.node.security.access.Principal;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The open connections of a node, and the streams of changes among them. A stream keeps its
+ * connection, so without a limit of their own streams would leave none to other requests.
+ * Thread-safe.
+ *
+ * <p>A stream counts from when it begins, so some more than allowed may begin at the same moment.
+ */
+public final class Connections {
+  /** The notice that tells a WebSocket client to move; event streams have their own. */
+  private static final Message MOVING = TextMessage.create("{\"moving\":true}");
+
+  private static final Duration WRITING = Duration.ofMillis(200);
+
+  /** A caller with more connections in use does not get the last ones. */
+  private static final int FEW = 16;
+
+  private final Limits limits;
+  private final int fitting;
+  private final HttpMetrics metrics;
+  private final StreamWatch watch;
+  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger streams = new AtomicInteger();
+
+  /** Devices have a limit of their own: these count towards no other. */
+  private final AtomicInteger deviceStreams = new AtomicInteger();
+
+  private final AtomicInteger deviceRequests = new AtomicInteger();
+
+  /** The streams by caller name; anonymous callers are not included. */
+  private final CallerCounts byName = new CallerCounts();
+
+  /** The requests in progress, streams and sockets; the connections that are not idle. */
+  private final CallerCounts inUse = new CallerCounts();
+
+  private final LastWord.Open openStreams = new LastWord.Open();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** The time at which a stream last ended; 0 if none has. */
+  private volatile long lastEnd;
+
+  private volatile boolean isLeaving;
+  private volatile boolean isEnding;
+
+  /**
+   * Creates the connection tracker.
+   *
+   * @param fitting how many connections fit the heap
+   * @param watch ends streams whose followers may not any more
+   */
+  public Connections(Limits limits, int fitting, HttpMetrics metrics, StreamWatch watch) {
+    this.limits = limits;
+    this.fitting = fitting;
+    this.metrics = metrics;
+    this.watch = watch;
+  }
+
+  /**
+   * Tracks a WebSocket's flow.
+   *
+   * @param call by which it begins
+   * @param reason is told why it ends, if that is because who follows it may not any more
+   * @throws Problem 429 if too many streams are open
+   */
+  public Flow<Message, Message, NotUsed> webSocket(
+      Flow<Message, Message, NotUsed> flow, Call call, Consumer<String> reason) {
+    checkStreams(call.who(), call.allowance().caller());
+    return counted(
+        watch.whileAllowed(
+            flow.via(new LastWord<>(openStreams, MOVING, message -> true)),
+            call.request(),
+            call.who(),
+            reason),
+        more -> {
+          opened(more);
+          streamed(call.who(), more);
+          used(call.allowance().caller(), more);
+        });
+  }
+
+  /**
+   * Passes a device's WebSocket on until the node stops, with {@code lastWord}, or its token ends.
+   */
+  public Flow<Message, Message, NotUsed> deviceSocket(
+      Flow<Message, Message, NotUsed> flow, Message lastWord, Call call) {
+    return counted(
+        watch.whileAllowed(
+            flow.via(new LastWord<>(openStreams, lastWord, message -> true)),
+            call.request(),
+            call.who(),
+            whyIsToldToTheNextRequest -> {}),
+        more -> {
+          opened(more);
+          deviceStreamed(more);
+          used(call.allowance().caller(), more);
+        });
+  }
+
+  int maxRequests() {
+    return limits.underWay();
+  }
+
+  /** Counts a caller's connections that are in use, or no longer if {@code more} is negative. */
+  void used(String caller, int more) {
+    inUse.add(caller, more);
+  }
+
+  /** Returns the part of a limit that a caller may fill: the last twentieth is kept for others. */
+  public int limitFor(String caller, int limit) {
+    return inUse.of(caller) > FEW ? limit - limit / 20 : limit;
+  }
+
+  /**
+   * Keeps connections free for probes and for other callers. A caller with few in use is served:
+   * refusing its request would free nothing, as its connection is open already.
+   *
+   * @throws Problem 429 if the caller may not use another
+   */
+  void checkHeap(String caller) {
+    if (inUse.of(caller) > FEW) {
+      checkRoom(caller);
+    }
+  }
+
+  /** Works like {@link #checkHeap} for any caller, before a request that keeps its connection. */
+  public void checkRoom(String caller) {
+    int limit = limitFor(caller, fitting - FEW);
+    if (inUse.total() > limit) {
+      throw Problem.tooMany(
+          limit
+              + " connections are in use, the maximum for this node's heap; use another"
+              + " node or increase the heap size");
+    }
+  }
+
+  /** Returns whether the heap has no room for another connection. */
+  public boolean isFull() {
+    return open.get() >= fitting;
+  }
+
+  /** Counts a device's request, which may be a long poll, until it is answered. */
+  public <T> CompletionStage<T> deviceRequest(CompletionStage<T> answer) {
+    deviceRequests.incrementAndGet();
+    return answer.whenComplete((done, error) -> deviceRequests.decrementAndGet());
+  }
+
+  int deviceRequests() {
+    return deviceRequests.get();
+  }
+
+  /** Returns how many connections devices are holding. */
+  public int devices() {
+    return deviceStreams.get() + deviceRequests.get();
+  }
+
+  private void deviceStreamed(int more) {
+    deviceStreams.addAndGet(more);
+    countStream(more);
+  }
+
+  /**
+   * Tracks a response, which may be an event stream.
+   *
+   * @throws Problem 429 if it is a stream and too many are open
+   */
+  public HttpResponse answer(
+      HttpRequest request,
+      Router.Route route,
+      Principal who,
+      String caller,
+      HttpResponse response) {
+    if (EventStream.isOne(response)) {
+      boolean isDevice = route.workload() == Workload.SYNC;
+      if (!isDevice) {
+        checkStreams(who, caller);
+      }
+      Flow<ByteString, ByteString, NotUsed> untilTheEnd =
+          watch.whileAllowed(
+              Flow.<ByteString>create()
+                  .via(new LastWord<>(openStreams, EventStream.MOVING, EventStream::endsEvent)),
+              request,
+              who,
+              whyIsToldToTheNextRequest -> {});
+      return EventStream.through(
+          response,
+          counted(
+              untilTheEnd,
+              more -> {
+                used(caller, more);
+                if (isDevice) {
+                  deviceStreamed(more);
+                } else {
+                  streamed(who, more);
+                }
+              }));
+    }
+    return response;
+  }
+
+  /**
+   * Asks the client to give its connection back if few are left for others, or if it had better go
+   * elsewhere.
+   */
+  public HttpResponse released(HttpResponse response) {
+    return isLeaving || open.get() - streams.get() - deviceRequests.get() > limits.underWay()
+        ? response.addHeader(Connection.create("close"))
+        : response;
+  }
+
+  /** Makes clients close their connections after the next response; the node keeps serving. */
+  public void leave() {
+    isLeaving = true;
+  }
+
+  /**
+   * Ends the streams that are open now, one after the other, so that their clients do not all come
+   * to another node at once. Blocks.
+   *
+   * @param time until the last
+   */
+  public void moveStreams(Duration time) throws InterruptedException {
+    Set<AsyncCallback<NotUsed>> all = openStreams.each();
+    long begin = System.nanoTime();
+    int moved = 0;
+    for (AsyncCallback<NotUsed> end : all) {
+      long due = begin + time.toNanos() * ++moved / all.size();
+      TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+      end.invoke(NotUsed.getInstance());
+    }
+  }
+
+  /**
+   * Ends all streams, and those that begin later, in the order of their protocols: so whoever
+   * follows goes on at another node at once.
+   *
+   * @return when none is open, and their clients have been told
+   */
+  public CompletableFuture<Void> endStreams() {
+    isLeaving = true;
+    isEnding = true;
+    openStreams.endAll();
+    end(streams.get());
+    return ended.thenCompose(done -> written());
+  }
+
+  /**
+   * Completes once the ends of streams have had time to go out. Pekko gives no signal for that, and
+   * cuts off pending data when the server stops.
+   */
+  private CompletableFuture<Void> written() {
+    long left = lastEnd == 0 ? 0 : WRITING.toNanos() - (System.nanoTime() - lastEnd);
+    return left <= 0
+        ? CompletableFuture.completedFuture(null)
+        : new CompletableFuture<Void>().completeOnTimeout(null, left, TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns whether a stream that ends does so because the node stops. */
+  public boolean isLeaving() {
+    return isLeaving;
+  }
+
+  private void checkStreams(Principal who, String caller) {
+    if (byName.of(who.name()) >= limits.each()) {
+      throw Problem.tooMany(
+          "'"
+              + who.name()
+              + "' has "
+              + limits.each()
+              + " streams open on this node, the limit per caller; subscribe to several"
+              + " keys over one WebSocket at /v1/stream, or raise"
+              + " converge.http.max-streams-each");
+    }
+    if (streams.get() - deviceStreams.get() >= limits.streams()) {
+      throw Problem.tooMany(
+          limits.streams()
+              + " streams are already open on this node; use another node, subscribe to"
+              + " several keys over one WebSocket at /v1/stream, or raise"
+              + " converge.http.max-streams");
+    }
+    checkRoom(caller);
+  }
+
+  /** Counts connections that have opened, or closed if {@code more} is negative. */
+  public void opened(int more) {
+    open.addAndGet(more);
+    metrics.connections(more);
+  }
+
+  private void streamed(Principal who, int more) {
+    if (!who.isAnybody()) {
+      byName.add(who.name(), more);
+    }
+    metrics.streams(more);
+    countStream(more);
+  }
+
+  private void countStream(int more) {
+    if (more < 0) {
+      lastEnd = System.nanoTime() | 1;
+    }
+    end(streams.addAndGet(more));
+  }
+
+  private void end(int stillOpen) {
+    if (isEnding && stillOpen == 0) {
+      ended.complete(null);
+    }
+  }
+
+  private static <I, O> Flow<I, O, NotUsed> counted(Flow<I, O, NotUsed> flow, IntConsumer more) {
+    return flow.watchTermination(
+        (none, ended) -> {
+          more.accept(1);
+          StreamEnd.then(ended, () -> more.accept(-1));
+          return none;
+        });
+  }
+}

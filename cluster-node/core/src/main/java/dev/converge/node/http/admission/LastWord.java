@@ -1,0 +1,131 @@
+package dev.converge.node.http.admission;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+
+/**
+ * A stage that passes a stream through until the node ends it, then emits a final message and
+ * completes. The message is omitted if another is half sent or there is no demand.
+ *
+ * @param <T> messages, or pieces of them
+ */
+final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
+  private final Inlet<T> in = Inlet.create("in");
+  private final Outlet<T> out = Outlet.create("out");
+  private final FlowShape<T, T> shape = FlowShape.of(in, out);
+  private final Open open;
+  private final T word;
+  private final Predicate<T> endsMessage;
+
+  /** The streams that can be ended. Thread-safe. */
+  static final class Open {
+    private final Set<AsyncCallback<NotUsed>> ends = ConcurrentHashMap.newKeySet();
+    private volatile boolean isOver;
+
+    /** Returns the callbacks that end the open streams. */
+    Set<AsyncCallback<NotUsed>> each() {
+      return Set.copyOf(ends);
+    }
+
+    /** Ends all, and those that begin later. */
+    void endAll() {
+      isOver = true;
+      ends.forEach(end -> end.invoke(NotUsed.getInstance()));
+    }
+  }
+
+  /**
+   * Streams that are among {@code open} as long as they last.
+   *
+   * @param endsMessage whether a piece is the last of its message
+   */
+  LastWord(Open open, T word, Predicate<T> endsMessage) {
+    this.open = open;
+    this.word = word;
+    this.endsMessage = endsMessage;
+  }
+
+  @Override
+  public FlowShape<T, T> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  private final class Logic extends GraphStageLogic {
+    private final AsyncCallback<NotUsed> end = createAsyncCallback(none -> end());
+    private boolean isBetweenMessages = true;
+    private boolean isLastWordSaid;
+
+    Logic() {
+      super(shape);
+      setHandler(
+          in,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              T piece = grab(in);
+              if (!isLastWordSaid) {
+                isBetweenMessages = endsMessage.test(piece);
+                push(out, piece);
+              }
+            }
+          });
+      setHandler(
+          out,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              if (isLastWordSaid) {
+                completeStage();
+              } else {
+                pull(in);
+              }
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      open.ends.add(end);
+      if (open.isOver) {
+        completeStage();
+      }
+    }
+
+    @Override
+    public void postStop() {
+      open.ends.remove(end);
+    }
+
+    /**
+     * Ends the stream only after the final message is consumed, because connections are closed once
+     * all streams end, which would cut it off.
+     */
+    private void end() {
+      if (isLastWordSaid) {
+        return;
+      }
+      if (isBetweenMessages && isAvailable(out)) {
+        isLastWordSaid = true;
+        push(out, word);
+      } else {
+        completeStage();
+      }
+    }
+  }
+}

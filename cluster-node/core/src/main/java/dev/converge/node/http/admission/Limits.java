@@ -1,0 +1,48 @@
+package dev.converge.node.http.admission;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.HttpAccess;
+
+/**
+ * The allocation of a node's connections. A connection carries one request at a time, and beyond
+ * their number nobody gets an answer, not even a 429: so all else ends below it.
+ *
+ * @param streams how many may follow changes
+ * @param each how many streams one token may have
+ * @param underWay how many requests may wait for their answer, streams that have begun not counted
+ */
+public record Limits(int streams, int each, int underWay) {
+  /** Connections for what is no stream. */
+  private static final int ORDINARY = 4_096;
+
+  /** The heap of a connection in Pekko HTTP. */
+  private static final long CONNECTION_BYTES = 52 << 10;
+
+  /** The heap that connections leave to everything else. */
+  private static final long OTHER_BYTES = 220 << 20;
+
+  private static final int MIN_CONNECTIONS = 500;
+
+  /** Returns how many connections of all kinds fit a heap of so many bytes. */
+  public static int connectionsFitting(long heap) {
+    long fit = (heap - OTHER_BYTES) / CONNECTION_BYTES;
+    return (int) Math.min(Integer.MAX_VALUE, Math.max(MIN_CONNECTIONS, fit));
+  }
+
+  /** Returns the connection limit of a node that serves {@code maxStreams} streams. */
+  public static int connections(int maxStreams) {
+    return maxStreams + ORDINARY;
+  }
+
+  /** Those of a node with these settings, less the connections that were added for devices. */
+  public static Limits of(Config settings, HttpAccess access, int devices) {
+    int all = settings.getInt("pekko.http.server.max-connections");
+    return of(Math.max(all - devices, Math.min(all, connections(access.maxStreams()))), access);
+  }
+
+  /** Streams get half of the connections at most, and requests three quarters of the others. */
+  static Limits of(int connections, HttpAccess access) {
+    int streams = Math.min(access.maxStreams(), connections / 2);
+    return new Limits(streams, access.rates().maxStreams(), (connections - streams) * 3 / 4);
+  }
+}

@@ -1,0 +1,399 @@
+package dev.converge.node.http.auth;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.AccessConfig;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RateConfig;
+import dev.converge.node.http.Access;
+import dev.converge.node.http.ClientContext;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.RoutePaths;
+import dev.converge.node.http.Router;
+import dev.converge.node.http.Subprotocols;
+import dev.converge.node.security.NodeTls;
+import dev.converge.node.security.access.Credentials;
+import dev.converge.node.security.access.Credentials.RefusedException;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import dev.converge.node.sync.registry.DeviceRegistry;
+import dev.converge.pekko.threads.Failures;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.Authorization;
+import org.apache.pekko.http.javadsl.model.headers.OAuth2BearerToken;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Encrypts connections, finds out who asks, and holds him to what a route takes: its role, and his
+ * scopes where the path names a key or an entity. Routes that name them elsewhere ask {@link
+ * ScopeCheck}. Thread-safe.
+ */
+public final class AccessGuard {
+  /** Lets everybody do everything, as a node does that was told nothing of tokens. */
+  public static final AccessGuard NONE =
+      new AccessGuard(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.of(Role.OPERATE),
+          new Rates(RateConfig.DEFAULT),
+          new SignIns(0));
+
+  private static final HttpHeader EXPIRED =
+      RawHeader.create(
+          "WWW-Authenticate",
+          "Bearer error=\"invalid_token\", error_description=\"The access token expired\"");
+
+  private static final Principal NODE = Principal.anybody(Role.OPERATE);
+
+  /** The principal for open routes, which has access to no data. */
+  private static final CompletableFuture<Principal> STRANGER =
+      CompletableFuture.completedFuture(
+          new Principal("", Role.READ, new Scopes(List.of(), List.of()), Optional.empty()));
+
+  private final Optional<NodeTls> tls;
+  private final Optional<Callers> callers;
+  private final Optional<Credentials> credentials;
+  private final Optional<CompletableFuture<Principal>> anybody;
+  private final Optional<Credentials> devices;
+  private final Rates rates;
+  private final SignIns signIns;
+
+  /**
+   * Creates a guard.
+   *
+   * @param credentials who is known; empty if nobody is asked who he is
+   * @param withoutToken what those may do who show nothing; empty for nothing
+   */
+  AccessGuard(
+      Optional<NodeTls> tls,
+      Optional<Credentials> credentials,
+      Optional<Role> withoutToken,
+      Rates rates,
+      SignIns signIns) {
+    this(tls, Optional.empty(), credentials, Optional.empty(), withoutToken, rates, signIns);
+  }
+
+  private AccessGuard(
+      Optional<NodeTls> tls,
+      Optional<Callers> callers,
+      Optional<Credentials> credentials,
+      Optional<Credentials> devices,
+      Optional<Role> withoutToken,
+      Rates rates,
+      SignIns signIns) {
+    this.callers = callers;
+    this.devices = devices;
+    this.rates = rates;
+    this.signIns = signIns;
+    this.tls = tls;
+    this.credentials = credentials;
+    this.anybody =
+        withoutToken.map(role -> CompletableFuture.completedFuture(Principal.anybody(role)));
+  }
+
+  /**
+   * The guard of a node.
+   *
+   * @param devices knows the tokens of enrolled devices, also where the node asks for no others
+   * @throws IllegalStateException if the file of tokens is not whole
+   */
+  public static AccessGuard of(NodeConfig node, Config settings, Optional<Credentials> devices) {
+    AccessConfig config = node.access();
+    Callers callers = new Callers(node, settings);
+    return new AccessGuard(
+        node.tls().map(NodeTls::of),
+        Optional.of(callers),
+        callers.credentials(),
+        devices,
+        withoutToken(config),
+        new Rates(node.httpAccess().rates()),
+        new SignIns(node.http().port()));
+  }
+
+  /** Returns the role of callers without credentials; empty if they may do nothing. */
+  static Optional<Role> withoutToken(AccessConfig config) {
+    return switch (config.withoutToken()) {
+      case AUTO -> config.hasTokens() ? Optional.empty() : Optional.of(Role.OPERATE);
+      case NONE -> Optional.empty();
+      case READ -> Optional.of(Role.READ);
+      case WRITE -> Optional.of(Role.WRITE);
+      case OPERATE -> Optional.of(Role.OPERATE);
+    };
+  }
+
+  public Optional<Supplier<SSLEngine>> tlsEngines() {
+    return tls.map(it -> it::serverForAll);
+  }
+
+  public boolean isEncrypted() {
+    return tls.isPresent();
+  }
+
+  /** Returns whether credentials are configured, so that a caller's access can be revoked. */
+  boolean knowsSome() {
+    return credentials.isPresent();
+  }
+
+  /**
+   * Authenticates and authorizes a request.
+   *
+   * @param known is told who it is, also if he may not
+   * @return fails with a {@link Problem} if he may not: 401 if nobody knows him, 403 otherwise
+   */
+  public CompletionStage<Principal> admit(
+      HttpRequest request, Router.Match match, Consumer<Principal> known) {
+    Router.Route route = match.route();
+    if (route.access() == Access.OPEN) {
+      return STRANGER;
+    }
+    if (route.access() == Access.NODE) {
+      checkNode(request);
+      return CompletableFuture.completedFuture(NODE);
+    }
+    return who(request)
+        .handle(
+            (who, error) -> {
+              if (error != null) {
+                throw shown(request).isPresent() ? wrong(request, error) : Problem.of(error);
+              }
+              known.accept(who);
+              check(who, route);
+              UserRoutes.check(who, route);
+              checkScopes(who, match);
+              rates.count(request, who);
+              return who;
+            });
+  }
+
+  private Problem wrong(HttpRequest request, Throwable error) {
+    Problem problem = Problem.of(error);
+    // An expired token is no guess, and its client renews it on a 401.
+    return problem.is(ProblemType.UNAUTHORIZED) && !problem.hasHeader(EXPIRED)
+        ? rates.wrongToken(request, problem)
+        : problem;
+  }
+
+  /** Returns the node's configuration warnings. */
+  public List<String> warnings() {
+    return callers.map(Callers::warnings).orElse(List.of());
+  }
+
+  /**
+   * Returns when the token of a device expires that this request enrols; empty for never. A JWT
+   * lasts minutes, so its devices can be given a lifetime of their own.
+   */
+  public Optional<Instant> deviceExpiry(HttpRequest request, Principal who) {
+    return callers
+        .flatMap(known -> shown(request).flatMap(known::deviceLifetime))
+        .map(lifetime -> Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(lifetime))
+        .or(who::until);
+  }
+
+  public SignIns signIns() {
+    return signIns;
+  }
+
+  /** Returns the principal of a token presented for sign-in. Fails as {@link #admit}. */
+  public CompletionStage<Principal> whose(HttpRequest request, String token) {
+    if (credentials.isEmpty()) {
+      throw Problem.badRequest("cannot sign in: token authentication is not enabled on this node");
+    }
+    return whose(credentials.get(), token)
+        .handle(
+            (who, error) -> {
+              if (error != null) {
+                throw wrong(request, error);
+              }
+              return who;
+            });
+  }
+
+  private static CompletionStage<Principal> whose(Credentials known, String token) {
+    return found(
+        known.principalOf(token),
+        () -> {
+          throw unknown("unknown token; create one with ./converge token create");
+        });
+  }
+
+  private void checkNode(HttpRequest request) {
+    if (tls.isPresent()
+        && request
+            .getAttribute(AttributeKeys.sslSession)
+            .filter(session -> tls.get().isNode(session.getSession()))
+            .isEmpty()) {
+      throw new Problem(
+          ProblemType.NODES_ONLY,
+          "this route is for cluster nodes and requires a node certificate");
+    }
+  }
+
+  private static void check(Principal who, Router.Route route) {
+    if (who.device().isPresent() && !route.pattern().equals(RoutePaths.SYNC)) {
+      throw new Problem(
+          ProblemType.FORBIDDEN, "a device token is valid only for " + RoutePaths.SYNC);
+    }
+    route
+        .access()
+        .role()
+        .filter(role -> !who.role().includes(role))
+        .ifPresent(
+            role -> {
+              String what = route.method() + " " + route.pattern() + " requires the role " + role;
+              throw who.isAnybody()
+                  ? unknown("anonymous callers have the role " + who.role() + "; " + what, "")
+                  : new Problem(
+                      ProblemType.FORBIDDEN,
+                      "'" + who.name() + "' has the role " + who.role() + "; " + what);
+            });
+  }
+
+  /**
+   * Checks the caller's scopes against the path's parameters, which are named alike on all routes
+   * so that none can omit the check. An operator action that names no data, such as a backup,
+   * concerns all data.
+   */
+  private static void checkScopes(Principal who, Router.Match match) {
+    if (who.scopes().isAll()) {
+      return;
+    }
+    Map<String, String> path = match.path();
+    String key = path.get("key");
+    String type = path.get("type");
+    String id = path.get("id");
+    if (key != null) {
+      ScopeCheck.key(who, key);
+    } else if (type != null && id != null) {
+      if (!mayBeMerge(who, match.route(), type, id)) {
+        ScopeCheck.entity(who, type, id);
+      }
+    } else if (match.route().access() == Access.OPERATE) {
+      ScopeCheck.all(who, match.route().method() + " " + match.route().pattern());
+    }
+  }
+
+  /** Access rules narrow a user's scopes, which must not stop sessions; the route checks itself. */
+  private static boolean mayBeMerge(Principal who, Router.Route route, String type, String id) {
+    return who.user().isPresent()
+        && ClientContext.isMergeTarget(type, id)
+        && route.method().equals("GET")
+        && route.pattern().equals("/v1/entities/{type}/{id}");
+  }
+
+  /**
+   * Authenticates the caller, regardless of the route. Fails with a 401 {@link Problem} if the
+   * credentials are unknown or no longer valid.
+   */
+  CompletionStage<Principal> who(HttpRequest request) {
+    return signIns.isShared() && bearer(request).isEmpty()
+        ? signIns.refresh(request).thenCompose(known -> identified(request))
+        : identified(request);
+  }
+
+  private CompletionStage<Principal> identified(HttpRequest request) {
+    Optional<String> token = shown(request);
+    if (token.isPresent() || credentials.isEmpty()) {
+      return who(token);
+    }
+    Credentials known = credentials.get();
+    Optional<String> program =
+        tls.flatMap(
+            it ->
+                request
+                    .getAttribute(AttributeKeys.sslSession)
+                    .flatMap(session -> it.program(session.getSession())));
+    return program.isEmpty()
+        ? nobody()
+        : found(
+            known.principalNamed(program.get()),
+            () ->
+                anybody.isPresent()
+                    ? nobody()
+                    : CompletableFuture.failedFuture(
+                        unknown(
+                            "unknown client certificate name '"
+                                + program.get()
+                                + "'; register it with ./converge token create")));
+  }
+
+  /** Authenticates a caller by a token alone. Fails as {@link #who(HttpRequest)}. */
+  public CompletionStage<Principal> who(Optional<String> token) {
+    if (devices.isPresent() && token.isPresent() && DeviceRegistry.isDeviceToken(token.get())) {
+      return whose(devices.get(), token.get());
+    }
+    return token.isPresent() && credentials.isPresent()
+        ? whose(credentials.get(), token.get())
+        : nobody();
+  }
+
+  /** Returns the token of a request, from a header or by its cookie. */
+  public Optional<String> shown(HttpRequest request) {
+    return bearer(request).or(() -> Subprotocols.token(request)).or(() -> signIns.token(request));
+  }
+
+  private static Optional<String> bearer(HttpRequest request) {
+    return request
+        .getHeader(Authorization.class)
+        .map(Authorization::credentials)
+        .filter(OAuth2BearerToken.class::isInstance)
+        .map(credentials -> ((OAuth2BearerToken) credentials).token());
+  }
+
+  private static CompletionStage<Principal> found(
+      CompletionStage<Optional<Principal>> asked, Supplier<CompletionStage<Principal>> ifNot) {
+    return asked
+        .exceptionally(
+            error -> {
+              Throwable cause = Failures.cause(error);
+              throw cause instanceof RefusedException refusal
+                  ? refused(refusal)
+                  : Problem.of(cause);
+            })
+        .thenCompose(
+            who ->
+                who.<CompletionStage<Principal>>map(CompletableFuture::completedFuture)
+                    .orElseGet(ifNot));
+  }
+
+  private CompletionStage<Principal> nobody() {
+    return anybody
+        .<CompletionStage<Principal>>map(it -> it)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    unknown(
+                        "authentication required: send 'authorization: Bearer TOKEN'; create a"
+                            + " token with ./converge token create",
+                        "")));
+  }
+
+  private static Problem refused(RefusedException refusal) {
+    String detail = String.valueOf(refusal.getMessage());
+    return refusal.isExpired()
+        ? new Problem(ProblemType.UNAUTHORIZED, detail).withHeader(EXPIRED)
+        : unknown(detail);
+  }
+
+  private static Problem unknown(String detail) {
+    return unknown(detail, " error=\"invalid_token\"");
+  }
+
+  /** Builds a 401 problem with the challenge of RFC 6750. */
+  private static Problem unknown(String detail, String error) {
+    return new Problem(ProblemType.UNAUTHORIZED, detail)
+        .withHeader(RawHeader.create("WWW-Authenticate", "Bearer" + error));
+  }
+}

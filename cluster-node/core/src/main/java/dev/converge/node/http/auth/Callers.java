@@ -1,0 +1,106 @@
+package dev.converge.node.http.auth;
+
+import com.typesafe.config.Config;
+import dev.converge.node.config.AccessConfig;
+import dev.converge.node.config.ConfigLoader;
+import dev.converge.node.config.NodeConfig;
+import dev.converge.node.security.access.Credentials;
+import dev.converge.node.security.access.ProviderUsers;
+import dev.converge.node.security.access.TokensFile;
+import dev.converge.node.security.jwt.JwtCredentials;
+import dev.converge.node.security.jwt.JwtRules;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The callers that a node's configuration names, and the warnings about it. Thread-safe. */
+final class Callers {
+  private static final Logger LOG = LoggerFactory.getLogger(Callers.class);
+
+  private final NodeConfig node;
+  private final JwtRules rules;
+  private final Optional<TokensFile> file;
+  private final List<String> configWarnings;
+
+  /**
+   * Reads the tokens file and the settings.
+   *
+   * @throws IllegalStateException if the tokens file is invalid
+   */
+  Callers(NodeConfig node, Config settings) {
+    this.node = node;
+    this.rules = JwtRules.of(settings);
+    this.file = node.access().tokensFile().map(TokensFile::new);
+    this.configWarnings =
+        ConfigLoader.warnings(node, settings).stream()
+            .map(warning -> warning.key() + " " + warning.what())
+            .toList();
+    // The loader has logged those of a configuration that it has read.
+    if (!settings.hasPath("converge.node.name")) {
+      configWarnings.forEach(warning -> LOG.warn("{}", warning));
+    }
+    enrollerWarnings().forEach(warning -> LOG.warn("{}", warning));
+  }
+
+  /** Creates the credentials of all callers but devices; empty if the node asks for none. */
+  Optional<Credentials> credentials() {
+    Optional<Credentials> users =
+        node.access()
+            .jwt()
+            .map(jwt -> new ProviderUsers(new JwtCredentials(jwt, rules), this::needsPrefix));
+    return file.map(tokens -> users.map(tokens::or).orElse(tokens)).or(() -> users);
+  }
+
+  private boolean needsPrefix(String user) {
+    return isInFile(user) || node.edge().enrollers().contains(ProviderUsers.PREFIX + user);
+  }
+
+  private boolean isInFile(String name) {
+    return file.isPresent() && file.get().has(name);
+  }
+
+  /** Returns the lifetime of the devices that a token enrols, if it is the identity provider's. */
+  Optional<Duration> deviceLifetime(String token) {
+    if (node.access().jwt().isEmpty() || !JwtCredentials.isJwt(token)) {
+      return Optional.empty();
+    }
+    if (rules.deviceLifetime().isEmpty()) {
+      LOG.warn(
+          "A device enrolled with a JWT expires when that JWT expires; set"
+              + " converge.security.jwt.device-lifetime, for example to 365d");
+    }
+    return rules.deviceLifetime();
+  }
+
+  /** Returns the settings that are valid but unsafe or probably unintended, a sentence each. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>(configWarnings);
+    AccessConfig access = node.access();
+    if (Exposure.isOpen(node)) {
+      warnings.add(
+          "converge.http.host is reachable from other machines, and the node accepts writes"
+              + " without a token; set converge.security.tokens-file");
+    }
+    if (access.jwt().filter(jwt -> jwt.issuer().getScheme().equals("http")).isPresent()) {
+      warnings.add(
+          "converge.security.jwt.issuer does not use TLS, so an on-path attacker"
+              + " could replace the signing keys and forge tokens; use https");
+    }
+    warnings.addAll(enrollerWarnings());
+    return warnings;
+  }
+
+  private List<String> enrollerWarnings() {
+    return node.edge().enrollers().stream()
+        .filter(name -> node.access().jwt().isPresent())
+        .filter(name -> !name.startsWith(ProviderUsers.PREFIX) && !isInFile(name))
+        .map(
+            name ->
+                "converge.edge.enrollers lists '%s', which is not in the tokens file, so a JWT with that sub may enroll devices; remove it, or write \"jwt:%s\""
+                    .formatted(name, name))
+        .toList();
+  }
+}

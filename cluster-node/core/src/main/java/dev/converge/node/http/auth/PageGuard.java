@@ -1,0 +1,168 @@
+package dev.converge.node.http.auth;
+
+import dev.converge.node.config.HttpAccess;
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.json.Json;
+import dev.converge.node.load.RateLimit;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps pages of others, which an operator's browser shows, from writing to the node and from
+ * reading it. A browser says whose page asks; programs say nothing, and are let through.
+ *
+ * <p>After RFC 6454 ({@code Origin}) and W3C Fetch Metadata ({@code Sec-Fetch-Site}). Against DNS
+ * rebinding, where a page calls this node by a name of its own, the names are checked; on loopback
+ * alone, as in a network names with dots are normal.
+ */
+public final class PageGuard {
+  private static final Set<String> SAFE = Set.of("GET", "HEAD");
+  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
+
+  /** The CORS headers for configured origins: everything is allowed, without cookies. */
+  private static final List<HttpHeader> SHARED =
+      List.of(
+          RawHeader.create("Access-Control-Allow-Methods", "*"),
+          // The star does not stand for this one.
+          RawHeader.create("Access-Control-Allow-Headers", "*, Authorization"),
+          RawHeader.create("Access-Control-Expose-Headers", "*"),
+          RawHeader.create("Access-Control-Max-Age", "7200"));
+
+  private static final Logger LOG = LoggerFactory.getLogger(PageGuard.class);
+  private static final int LONGEST_ORIGIN = 200;
+
+  /** Bounds the log: a refused client retries, and anybody can send any origin. */
+  private final RateLimit refusals = new RateLimit(Duration.ofSeconds(10), 5);
+
+  private final Set<String> origins;
+  private final Set<String> names;
+  private final boolean checksNames;
+
+  public PageGuard(HttpAccess access, Endpoint endpoint) {
+    this.origins = access.origins();
+    this.names = new HashSet<>(access.names());
+    names.add(endpoint.host().toLowerCase(Locale.ROOT));
+    this.checksNames = endpoint.isLoopback();
+  }
+
+  /**
+   * Lets the request through.
+   *
+   * @throws Problem 403 if a page of others makes it, or may be making it
+   */
+  public void check(HttpRequest request) {
+    String name = name(header(request, "Host").orElse(""));
+    if (checksNames && !isOwnName(name)) {
+      throw new Problem(
+          ProblemType.UNKNOWN_HOST,
+          "the host name " + name + " is not allowed; add it to converge.http.names");
+    }
+    boolean onlyAsks =
+        SAFE.contains(request.method().value())
+            && request.getAttribute(AttributeKeys.webSocketUpgrade).isEmpty();
+    Optional<String> origin = header(request, "Origin");
+    if (origin.isPresent()) {
+      // An answer to a question of others is one that their page cannot read.
+      if (!onlyAsks && !isOwn(request, origin.get()) && !origins.contains(origin.get())) {
+        logRefusal(origin.get());
+        throw foreign("the origin " + origin.get() + " is not allowed; if you trust it, add it to");
+      }
+    } else if (isFromElsewhere(request) && !(onlyAsks && isVisit(request))) {
+      throw foreign("cross-site requests require CORS; use fetch() from an origin listed in");
+    }
+  }
+
+  /** Tells the operator, since a browser hides the response from the page that it refuses. */
+  private void logRefusal(String origin) {
+    if (refusals.take("", System.nanoTime()).isZero()) {
+      LOG.warn(
+          "Rejected a request from the origin {}. If you trust this origin, add it to"
+              + " converge.http.origins",
+          Json.text(origin.substring(0, Math.min(origin.length(), LONGEST_ORIGIN))));
+    }
+  }
+
+  private static Problem foreign(String detail) {
+    return new Problem(ProblemType.FOREIGN_ORIGIN, detail + " converge.http.origins");
+  }
+
+  /** Lets a page of a configured origin read the response. */
+  public HttpResponse share(HttpRequest request, HttpResponse response) {
+    if (origins.isEmpty()) {
+      return response;
+    }
+    HttpResponse varying = response.addHeader(RawHeader.create("Vary", "Origin"));
+    return header(request, "Origin")
+        .filter(origins::contains)
+        .map(
+            origin ->
+                varying
+                    .addHeader(RawHeader.create("Access-Control-Allow-Origin", origin))
+                    .addHeaders(SHARED))
+        .orElse(varying);
+  }
+
+  private static boolean isFromElsewhere(HttpRequest request) {
+    return header(request, "Sec-Fetch-Site")
+        .filter(site -> site.equals("cross-site") || site.equals("same-site"))
+        .isPresent();
+  }
+
+  /** Returns whether the request is a browser navigation. */
+  private static boolean isVisit(HttpRequest request) {
+    return header(request, "Sec-Fetch-Dest").filter("document"::equals).isPresent();
+  }
+
+  /** Returns whether {@code origin} is this node's own, directly or through a proxy. */
+  private static boolean isOwn(HttpRequest request, String origin) {
+    int authority = origin.indexOf("://") + 3;
+    String port = origin.startsWith("https:") ? ":443" : ":80";
+    return authority > 2
+        && List.of("Host", "X-Forwarded-Host").stream()
+            .flatMap(name -> header(request, name).stream())
+            .anyMatch(
+                host ->
+                    withPort(host.toLowerCase(Locale.ROOT), port)
+                        .equals(withPort(origin.substring(authority), port)));
+  }
+
+  private static String withPort(String host, String port) {
+    return name(host).length() == host.length() ? host + port : host;
+  }
+
+  /**
+   * Returns whether no outsider can own the name: it is an address, has no dot, or is reserved for
+   * private use.
+   */
+  private boolean isOwnName(String name) {
+    return name.indexOf('.') < 0
+        || ADDRESS.matcher(name).matches()
+        || name.endsWith(".localhost")
+        || name.endsWith(".internal")
+        || names.contains(name);
+  }
+
+  /** Returns the host without its port, in lower case. */
+  private static String name(String host) {
+    int port = host.indexOf(':', host.indexOf(']') + 1);
+    return (port < 0 ? host : host.substring(0, port)).toLowerCase(Locale.ROOT);
+  }
+
+  private static Optional<String> header(HttpRequest request, String name) {
+    return request.getHeader(name).map(HttpHeader::value);
+  }
+}

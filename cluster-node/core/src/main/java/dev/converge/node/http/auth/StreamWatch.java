@@ -1,0 +1,95 @@
+package dev.converge.node.http.auth;
+
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.StreamEnd;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.TokensFile;
+import dev.converge.pekko.threads.Failures;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.UniqueKillSwitch;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Keep;
+
+/**
+ * Ends a stream soon after who follows it may not any more: his token has ended, was taken out, or
+ * is for something else now. Who connects anew is told why. Thread-safe.
+ */
+public final class StreamWatch {
+  private final AccessGuard access;
+  private final Set<Watched> open = ConcurrentHashMap.newKeySet();
+
+  /** One stream; equal to no other. */
+  private static final class Watched {
+    private final HttpRequest request;
+    private final Principal who;
+    private final Consumer<String> reason;
+    private final UniqueKillSwitch end;
+
+    Watched(HttpRequest request, Principal who, Consumer<String> reason, UniqueKillSwitch end) {
+      this.request = request;
+      this.who = who;
+      this.reason = reason;
+      this.end = end;
+    }
+  }
+
+  public StreamWatch(AccessGuard access, ActorSystem<?> system) {
+    this.access = access;
+    if (access.knowsSome()) {
+      system
+          .scheduler()
+          .scheduleAtFixedRate(
+              TokensFile.RELOAD, TokensFile.RELOAD, this::look, system.executionContext());
+    }
+  }
+
+  /**
+   * Wraps a flow so that it ends when {@code who} loses access.
+   *
+   * @param request by which it began
+   * @param reason is told why it ends, before it does
+   */
+  public <I, O> Flow<I, O, NotUsed> whileAllowed(
+      Flow<I, O, NotUsed> flow, HttpRequest request, Principal who, Consumer<String> reason) {
+    if (!access.knowsSome()) {
+      return flow;
+    }
+    return flow.viaMat(KillSwitches.<O>single(), Keep.right())
+        .watchTermination(
+            (end, ended) -> {
+              Watched watched = new Watched(request, who, reason, end);
+              open.add(watched);
+              StreamEnd.then(ended, () -> open.remove(watched));
+              return NotUsed.getInstance();
+            });
+  }
+
+  private void look() {
+    for (Watched watched : open) {
+      access
+          .who(watched.request)
+          .whenComplete(
+              (who, error) -> {
+                if (error == null && !who.equals(watched.who)) {
+                  end(watched, "the token's permissions have changed; reconnect");
+                } else if (error != null
+                    && Failures.cause(error) instanceof Problem problem
+                    && problem.is(ProblemType.UNAUTHORIZED)) {
+                  end(watched, String.valueOf(problem.getMessage()));
+                }
+              });
+    }
+  }
+
+  private static void end(Watched watched, String why) {
+    watched.reason.accept(why);
+    watched.end.shutdown();
+  }
+}

@@ -1,0 +1,91 @@
+package dev.converge.node.http.forwarding;
+
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Router;
+import dev.converge.node.json.Json;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.PrincipalJson;
+import dev.converge.pekko.remote.Wire;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * An authorized request on its way to the host of its partition. The deadline travels with the call
+ * between the workers.
+ *
+ * @param pattern with {@code method}, identifies the route
+ * @param caller the name under which the caller's limits are kept
+ * @param headers without credentials; a repeated header is one list
+ * @param trace the context of the receiving worker's span
+ * @param body already decompressed
+ */
+@SuppressWarnings("ArrayRecordComponent") // lives for one request and is never compared
+record RequestEnvelope(
+    String method,
+    String pattern,
+    String uri,
+    Map<String, String> path,
+    Map<String, String> query,
+    Map<String, String> headers,
+    String contentType,
+    Principal who,
+    String caller,
+    Map<String, String> trace,
+    byte[] body) {
+  private static final Wire<Principal> WHO =
+      Wire.BYTES.as(
+          bytes -> PrincipalJson.read(Json.read(bytes)),
+          principal -> Json.write(PrincipalJson.write(principal)));
+
+  static final Wire<RequestEnvelope> WIRE = Wire.of(RequestEnvelope.class, WHO.at("who"));
+
+  /** Credentials, and what describes the connection or the body as it arrived. */
+  private static final Set<String> OMITTED =
+      Set.of(
+          "authorization",
+          "proxy-authorization",
+          "cookie",
+          "sec-websocket-protocol",
+          "content-encoding",
+          "timeout-access",
+          "tls-session-info",
+          "remote-address");
+
+  static RequestEnvelope of(Call call, Router.Route route, Map<String, String> trace, byte[] body) {
+    Map<String, String> headers = new HashMap<>();
+    for (HttpHeader header : call.request().getHeaders()) {
+      if (!OMITTED.contains(header.lowercaseName())) {
+        headers.merge(header.lowercaseName(), header.value(), (one, two) -> one + ", " + two);
+      }
+    }
+    return new RequestEnvelope(
+        route.method(),
+        route.pattern(),
+        call.request().getUri().toRelative().toString(),
+        call.path(),
+        call.query(),
+        headers,
+        call.request().entity().getContentType().toString(),
+        call.who(),
+        call.allowance().caller(),
+        trace,
+        body);
+  }
+
+  HttpRequest request() {
+    List<HttpHeader> all = new ArrayList<>();
+    headers.forEach((name, value) -> all.add(RawHeader.create(name, value)));
+    return HttpRequest.create(uri)
+        .withMethod(HttpMethods.lookup(method).orElseThrow())
+        .addHeaders(all)
+        .withEntity(ResponseEnvelope.contentType(contentType), ByteString.fromArrayUnsafe(body));
+  }
+}

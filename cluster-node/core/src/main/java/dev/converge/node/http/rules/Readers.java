@@ -1,0 +1,196 @@
+package dev.converge.node.http.rules;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.node.access.UserGroups;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.ClientContext;
+import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ReadParameter;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityDamagedException;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.threads.Failures;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Finds out whether a user is among the readers of an entity. The user's groups are looked up after
+ * the entity is read, so that a slow read cannot outlast a membership. Thread-safe; nothing blocks.
+ */
+public final class Readers {
+  private final AccessRules rules;
+  private final UserGroups groups;
+  private final GroupWatch watch;
+  private final Entities entities;
+  private final HostedTypes types;
+  private final Executor blocking;
+
+  public Readers(
+      UserGroups groups,
+      GroupWatch watch,
+      Entities entities,
+      HostedTypes types,
+      Executor blocking) {
+    this.rules = groups.rules();
+    this.groups = groups;
+    this.watch = watch;
+    this.entities = entities;
+    this.types = types;
+    this.blocking = blocking;
+  }
+
+  /** Returns the problem for an entity that a user cannot read, whether or not it exists. */
+  static Problem notFound(EntityType<?, ?, ?> type, String id) {
+    return Problem.notFound(
+        "%s '%s' not found: it does not exist, or the access rules do not let you read it"
+            .formatted(type.name(), id));
+  }
+
+  /** Completes once this node has the memberships that the request's session has seen. */
+  CompletionStage<Void> awaitSession(Call call) {
+    Optional<ClientContext> context = ClientContext.of(call);
+    return context.isEmpty() || ReadParameter.of(call).filter("local"::equals).isPresent()
+        ? CompletableFuture.allOf()
+        : entities.awaitSession(
+            context.get().entities(), "", call.duration("timeout").orElse(null));
+  }
+
+  /** Returns a user with all present groups; fails with 503 beyond {@code max-lag}. */
+  public CompletionStage<User> user(Principal who) {
+    return groups.of(who.user().orElseThrow());
+  }
+
+  /** Returns whether a user may read the present state of an entity. */
+  public CompletionStage<Boolean> mayRead(Principal who, EntityType<?, ?, ?> type, String id) {
+    return entities
+        .isErasedAsync(type, id)
+        .thenCompose(
+            isErased -> isErased ? user(who).thenApply(user -> false) : isReader(who, type, id));
+  }
+
+  private CompletionStage<Boolean> isReader(Principal who, EntityType<?, ?, ?> type, String id) {
+    return rules
+        .readersOf(type.name(), id, entities::get)
+        .exceptionallyCompose(
+            error ->
+                isHidden(who, type, id, error)
+                    .thenApply(
+                        hidden -> {
+                          if (hidden) {
+                            return Set.<String>of();
+                          }
+                          throw new CompletionException(Failures.cause(error));
+                        }))
+        .thenCompose(readers -> user(who).thenApply(user -> user.isInAny(readers)));
+  }
+
+  /** Returns the groups that may read one state of an entity. */
+  public CompletionStage<Set<String>> of(EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
+    if (!rules.decidingType(type.name()).equals(type.name())) {
+      return rules.readersOf(type.name(), answer.id(), entities::get);
+    }
+    Set<String> readers =
+        answer.version().isEmpty()
+            ? Set.of()
+            : rules.readers(type.name(), answer.id(), answer.state());
+    return completedFuture(readers);
+  }
+
+  /** Fails with 404 unless a user may read one state of an entity. */
+  CompletionStage<Void> require(Principal who, EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
+    return of(type, answer)
+        .exceptionallyCompose(error -> this.<Set<String>>fail(who, type, answer.id(), error))
+        .thenCompose(
+            readers ->
+                user(who)
+                    .thenAccept(
+                        user -> {
+                          if (!user.isInAny(readers)) {
+                            throw notFound(type, answer.id());
+                          }
+                        }));
+  }
+
+  /** Fails with what a user may learn of the failure to read an entity. */
+  <T> CompletionStage<T> fail(Principal who, EntityType<?, ?, ?> type, String id, Throwable error) {
+    return isHidden(who, type, id, error)
+        .thenCompose(
+            hidden -> CompletableFuture.<T>failedFuture(hidden ? notFound(type, id) : error));
+  }
+
+  /**
+   * Returns whether a failure would reveal an entity to a stranger. The rules cannot be applied to
+   * an entity that cannot be read, so its last indexed readers count.
+   */
+  private CompletionStage<Boolean> isHidden(
+      Principal who, EntityType<?, ?, ?> type, String id, Throwable error) {
+    Throwable cause = Failures.cause(error);
+    if (cause instanceof EntityErasedException) {
+      return user(who).thenApply(user -> true);
+    }
+    if (!concernsOneEntity(cause)) {
+      return completedFuture(false);
+    }
+    return user(who)
+        .thenCompose(user -> groups.ids(user.groups(), rules.decidingType(type.name()), id, "", 1))
+        .thenApply(ids -> !ids.contains(id));
+  }
+
+  /** Tells a damaged or incompatible entity from a failure that any entity can meet. */
+  public static boolean concernsOneEntity(Throwable failure) {
+    return failure instanceof IncompatibleDataException
+        || failure instanceof EntityDamagedException
+        || failure instanceof FoldException
+        || failure instanceof UserCodeException;
+  }
+
+  /**
+   * Returns the entities of a type that a user may read.
+   *
+   * @param prefixes those of the ids that the user requests and has in scope
+   */
+  public ReadableEntities readable(User user, EntityType<?, ?, ?> type, List<String> prefixes) {
+    return new ReadableEntities(rules, groups, entities, user, type, deciding(type), prefixes);
+  }
+
+  /** Returns the executor for the methods of {@link ReadableEntities}. */
+  public Executor blocking() {
+    return blocking;
+  }
+
+  private EntityType<?, ?, ?> deciding(EntityType<?, ?, ?> type) {
+    String name = rules.decidingType(type.name());
+    return name.equals(type.name()) ? type : types.named(name).type();
+  }
+
+  /** Returns the entity whose readers an entity shares, if its type has the rule {@code like}. */
+  Optional<EntityRef<?, ?, ?>> decider(EntityType<?, ?, ?> type, String id) {
+    EntityType<?, ?, ?> deciding = deciding(type);
+    if (deciding == type) {
+      return Optional.empty();
+    }
+    EntityRef<?, ?, ?> ref = entities.get(deciding, id);
+    return Optional.of(ref);
+  }
+
+  /** Calls a listener when a user's groups may have changed; returns what cancels that. */
+  Runnable watch(Principal who, Runnable listener) {
+    return watch.add(who.user().orElseThrow(), listener);
+  }
+}

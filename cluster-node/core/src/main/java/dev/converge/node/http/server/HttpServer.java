@@ -1,0 +1,278 @@
+package dev.converge.node.http.server;
+
+import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.http.Allowance;
+import dev.converge.node.http.Caching;
+import dev.converge.node.http.Call;
+import dev.converge.node.http.Problem;
+import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.RequestBody;
+import dev.converge.node.http.RequestSpans;
+import dev.converge.node.http.ResponseTap;
+import dev.converge.node.http.Router;
+import dev.converge.node.http.admission.AdmissionControl;
+import dev.converge.node.http.admission.AdmissionTicket;
+import dev.converge.node.http.admission.Connections;
+import dev.converge.node.http.auth.AccessGuard;
+import dev.converge.node.http.auth.Audit;
+import dev.converge.node.http.auth.PageGuard;
+import dev.converge.node.http.auth.Rates;
+import dev.converge.node.http.listener.HttpListener;
+import dev.converge.node.load.CallerQuota;
+import dev.converge.node.metrics.HttpMetrics;
+import dev.converge.node.security.access.Principal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.TimeoutAccess;
+import org.apache.pekko.http.scaladsl.model.IllegalUriException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP server: keeps off pages of others, reads a request whole, finds its route, and turns
+ * every failure into a problem document.
+ */
+public final class HttpServer {
+  private final NodeRun run = new NodeRun();
+
+  private final ActorSystem<?> system;
+  private final Router router;
+  private final HttpMetrics metrics;
+  private final PageGuard guard;
+  private final AccessGuard access;
+  private final Audit audit;
+  private final Connections connections;
+  private final RequestSpans spans;
+  private final AdmissionControl admission;
+  private final RequestBody bodies;
+  private final HttpListener listener;
+
+  /**
+   * Listens.
+   *
+   * @param system whose settings include {@code converge-http.conf}
+   * @throws UncheckedIOException if the port is taken
+   */
+  public HttpServer(
+      ActorSystem<?> system,
+      Endpoint endpoint,
+      Router router,
+      HttpMetrics metrics,
+      PageGuard guard,
+      AccessGuard access,
+      Audit audit,
+      Connections connections,
+      RequestSpans spans,
+      AdmissionControl admission) {
+    this.system = system;
+    this.router = router;
+    this.metrics = metrics;
+    this.guard = guard;
+    this.access = access;
+    this.audit = audit;
+    this.connections = connections;
+    this.spans = spans;
+    this.admission = admission;
+    this.bodies =
+        new RequestBody(
+            system,
+            system.settings().config().getBytes("pekko.http.server.parsing.max-content-length"));
+    try {
+      this.listener =
+          new HttpListener(
+              system.classicSystem(),
+              endpoint.host(),
+              endpoint.port(),
+              access.tlsEngines(),
+              this::handle,
+              connections::opened,
+              connections::isFull);
+    } catch (CompletionException e) {
+      throw new UncheckedIOException(
+          "cannot listen for HTTP on "
+              + endpoint
+              + "; is another process using the port? Set converge.http.port to a free port",
+          e.getCause() instanceof IOException io
+              ? io
+              : new IOException(String.valueOf(e.getCause()), e));
+    }
+  }
+
+  /** The facts gathered about a request so far; used by one thread at a time. */
+  private static final class Visit {
+    private volatile Router.@Nullable Match match;
+    private volatile @Nullable Principal who;
+  }
+
+  private CompletionStage<HttpResponse> handle(HttpRequest request) {
+    long start = System.nanoTime();
+    metrics.began();
+    request
+        .getHeader(TimeoutAccess.class)
+        .ifPresent(
+            limit ->
+                limit
+                    .timeoutAccess()
+                    .updateHandler(late -> guard.share(late, noAnswer().response())));
+    AdmissionTicket ticket = admission.open();
+    Visit visit = new Visit();
+    CompletionStage<HttpResponse> answer;
+    try {
+      guard.check(request);
+      Router.Match match = router.find(request.method().value(), segments(request));
+      visit.match = match;
+      answer =
+          access
+              .admit(request, match, who -> visit.who = who)
+              .handle(
+                  (who, error) ->
+                      error == null ? answer(request, match, who, ticket) : refused(request, error))
+              .thenCompose(Function.identity());
+    } catch (RuntimeException e) {
+      answer = refused(request, e);
+    }
+    return answer
+        .exceptionally(error -> Problem.of(error).response())
+        .thenApply(response -> ResponseTap.pass(request, visit.match, response))
+        .thenApply(response -> ticket.send(request, Caching.applied(request, response)))
+        .thenApply(response -> guard.share(request, run.signed(response)))
+        .thenApply(connections::released)
+        .whenComplete(
+            (response, error) -> {
+              ticket.close();
+              int status = error == null ? response.status().intValue() : 500;
+              long nanos = System.nanoTime() - start;
+              Router.Match match = visit.match;
+              if (match == null) {
+                metrics.refused(status, nanos);
+              } else {
+                metrics.answered(match.route().method(), match.route().pattern(), status, nanos);
+              }
+              audit.answered(request, match, visit.who, status);
+            });
+  }
+
+  private CompletionStage<HttpResponse> refused(HttpRequest request, Throwable why) {
+    return bodies.drop(request).thenCompose(done -> CompletableFuture.failedFuture(why));
+  }
+
+  private CompletionStage<HttpResponse> answer(
+      HttpRequest request, Router.Match match, Principal who, AdmissionTicket ticket) {
+    Allowance allowance;
+    Map<String, String> query;
+    try {
+      allowance = ticket.identify(match.route(), Rates.caller(request, who));
+      query = query(request);
+      checkContentType(request);
+      run.check(request);
+      ticket.admit(request, query);
+    } catch (RuntimeException e) {
+      return refused(request, e);
+    }
+    CompletableFuture<byte[]> body = bodies.read(request, ticket::reserve).toCompletableFuture();
+    boolean isHere = body.isDone();
+    return body.thenCompose(
+            bytes -> {
+              Call call = new Call(request, match.path(), query, bytes, who, allowance, Set.of());
+              if (isHere && bytes.length <= CallerQuota.SMALL_MESSAGE) {
+                return serve(match, call, ticket);
+              }
+              // Parsing a batch would hold up the probes and refusals of other connections.
+              ticket.queued(bytes.length);
+              return CompletableFuture.supplyAsync(
+                      () -> serve(match, call, ticket), system.executionContext())
+                  .thenCompose(Function.identity());
+            })
+        .thenApply(
+            response ->
+                connections.answer(request, match.route(), who, allowance.caller(), response));
+  }
+
+  private CompletionStage<HttpResponse> serve(
+      Router.Match match, Call call, AdmissionTicket ticket) {
+    return ticket.run(
+        call,
+        () -> spans.around(call.request(), match.route(), () -> match.handler().handle(call)));
+  }
+
+  private static Problem noAnswer() {
+    return new Problem(
+        ProblemType.NO_ANSWER,
+        "the request timed out but may still complete; check its outcome before you retry");
+  }
+
+  private static List<String> segments(HttpRequest request) {
+    try {
+      List<String> segments = new ArrayList<>();
+      request.getUri().pathSegments().forEach(segments::add);
+      return segments;
+    } catch (IllegalUriException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static Map<String, String> query(HttpRequest request) {
+    if (request.getUri().rawQueryString().isEmpty()) {
+      return Map.of();
+    }
+    try {
+      Map<String, String> values = new HashMap<>();
+      request
+          .getUri()
+          .query()
+          .toMultiMap()
+          .forEach(
+              (name, all) -> {
+                if (all.stream().distinct().count() > 1) {
+                  throw Problem.badParameter(
+                      name,
+                      "query parameter '"
+                          + name
+                          + "' must be given once, but appears "
+                          + all.size()
+                          + " times");
+                }
+                values.put(name, all.get(0));
+              });
+      return values;
+    } catch (IllegalUriException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static Problem unreadable(IllegalUriException e) {
+    return Problem.badRequest("invalid URI: " + e.getMessage());
+  }
+
+  private static void checkContentType(HttpRequest request) {
+    HttpEntity entity = request.entity();
+    ContentType type = entity.getContentType();
+    String media = type.mediaType().toString();
+    boolean json = media.equals("application/json") || media.endsWith("+json");
+    boolean unnamed = media.equals("none/none") || media.equals("application/octet-stream");
+    if (request.method().value().equals("POST") && !entity.isKnownEmpty() && !json && !unnamed) {
+      throw new Problem(
+          ProblemType.UNSUPPORTED_MEDIA_TYPE,
+          "send the header 'content-type: application/json', not " + media);
+    }
+  }
+
+  /** Stops taking connections, lets running requests end within {@code limit}. */
+  public CompletionStage<?> stop(Duration limit) {
+    return listener.stop(limit);
+  }
+}

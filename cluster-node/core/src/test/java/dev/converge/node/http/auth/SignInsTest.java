@@ -1,0 +1,32 @@
+package dev.converge.node.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.Role;
+import dev.converge.node.security.access.Scopes;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.Cookie;
+import org.junit.jupiter.api.Test;
+
+class SignInsTest {
+  private final SignIns signIns = new SignIns(1);
+
+  private HttpRequest signIn(String name) {
+    Principal who = new Principal(name, Role.READ, Scopes.ALL, Optional.empty());
+    String[] cookie = signIns.begin(who, "token-of-" + name, false).value().split("[=;]", -1);
+    return HttpRequest.GET("/").addHeader(Cookie.create(cookie[0], cookie[1]));
+  }
+
+  @Test
+  void aCallerThatSignsInOftenEvictsOnlyItsOwnSessions() {
+    HttpRequest operator = signIn("operator");
+    HttpRequest first = signIn("greedy");
+    for (int i = 0; i < 1_000; i++) {
+      signIn("greedy");
+    }
+    assertThat(signIns.token(operator)).hasValue("token-of-operator");
+    assertThat(signIns.token(first)).isEmpty();
+  }
+}

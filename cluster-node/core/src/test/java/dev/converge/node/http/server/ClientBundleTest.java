@@ -1,0 +1,39 @@
+package dev.converge.node.http.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.edge.protocol.Compression;
+import org.junit.jupiter.api.Test;
+
+class ClientBundleTest {
+  @Test
+  void theEntryContainsItsStaticImportsAndLoadsRecoveryOnDemand() {
+    assertThat(served("index.js"))
+        .contains("EdgeClient", "import(`./recovery.js`)")
+        .doesNotContain("from\"./");
+  }
+
+  @Test
+  void optionalModulesImportSharedCodeFromTheEntry() {
+    assertThat(served("sealed.js"))
+        .contains("from\"./index.js\"", "from\"./keyring.js\"")
+        .doesNotContain("json.js");
+  }
+
+  @Test
+  void theEntryIsAtMost30KilobytesCompressed() {
+    assertThat(Compression.pack(served("index.js").getBytes(UTF_8)).length)
+        .isLessThanOrEqualTo(30_000);
+  }
+
+  @Test
+  void aPartOfTheEntryIsServedFromItsSourceAndAnUnknownModuleIsNotFound() {
+    assertThat(served("machine.js")).contains("export class Machine");
+    assertThat(NotesRoutes.clientModule("missing.js")).isEmpty();
+  }
+
+  private static String served(String name) {
+    return new String(NotesRoutes.clientModule(name).orElseThrow(), UTF_8);
+  }
+}
