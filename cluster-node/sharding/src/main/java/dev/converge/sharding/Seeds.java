@@ -23,8 +23,8 @@ final class Seeds {
    * Returns the members to contact, the worker's own address if it may found a cluster, or nothing
    * if it must wait.
    *
-   * @param members the addresses in the roster's live rows
-   * @param hasExpired whether the roster has expired rows of members
+   * @param members the addresses in the registry's live rows
+   * @param hasExpired whether the registry has expired rows of members
    */
   List<String> choose(String own, List<String> members, boolean hasExpired, long now) {
     if (members.isEmpty()) {

@@ -48,7 +48,7 @@ final class ShardedRegion implements RegionMember {
   private final Calls calls;
   private final ThreadScheduler timer;
   private final Map<String, Supplier<String>> suppliers = new ConcurrentHashMap<>();
-  private volatile @Nullable Attendance attendance;
+  private volatile @Nullable RegionJoiner joiner;
 
   // Confined to the timer.
   private final Map<String, String> facts = new HashMap<>();
@@ -70,10 +70,10 @@ final class ShardedRegion implements RegionMember {
         new Calls(
             worker,
             services,
-            () -> seat().filter(it -> !lacksDatabase()).map(it -> it.exchange),
+            () -> workerSystem().filter(it -> !lacksDatabase()).map(it -> it.exchange),
             parts.scheduler(),
             Runtime.getRuntime().maxMemory() / 8);
-    suppliers.put(Attendance.SERVERS, () -> String.join(" ", parts.otherServers().get()));
+    suppliers.put(RegionJoiner.SERVERS, () -> String.join(" ", parts.otherServers().get()));
     timer = new ThreadScheduler("converge-region-reports", 1, parts.ended());
   }
 
@@ -91,9 +91,9 @@ final class ShardedRegion implements RegionMember {
     // The name keeps a worker out of another region's cluster.
     String system = "converge-" + name().replace('.', '_');
     try {
-      attendance =
-          new Attendance(
-              parts, services::hasUnserved, () -> ClusterSeat.start(system, setup, ends, program));
+      joiner =
+          new RegionJoiner(
+              parts, services::hasUnserved, () -> WorkerSystem.start(system, setup, ends, program));
     } catch (StartupException e) {
       throw e;
     } catch (Exception e) { // Scala throws checked exceptions without declaring them
@@ -108,28 +108,30 @@ final class ShardedRegion implements RegionMember {
   }
 
   /** Returns the present actor system if it is a member of the cluster. */
-  private Optional<ClusterSeat> seat() {
-    return Optional.ofNullable(attendance).map(Attendance::seat).filter(ClusterSeat::isMember);
+  private Optional<WorkerSystem> workerSystem() {
+    return Optional.ofNullable(joiner)
+        .map(RegionJoiner::workerSystem)
+        .filter(WorkerSystem::isMember);
   }
 
   private void tick() {
-    ClusterSeat seat = seat().orElse(null);
-    if (seat == null) {
+    WorkerSystem workerSystem = workerSystem().orElse(null);
+    if (workerSystem == null) {
       return;
     }
     // Once a second even with shorter ticks, because reports cost processor time in every worker.
     boolean isDue = ticks++ % (TICKS_PER_SECOND * parts.time().intervals()) == 0;
     if (isDue || IntStream.range(0, ends.partitions()).anyMatch(this::isMissing)) {
-      seat.exchange.locateAll();
+      workerSystem.exchange.locateAll();
     }
     if (isDue) {
       suppliers.forEach(this::collect);
     }
     List<Integer> served =
         IntStream.range(0, ends.partitions()).filter(services::isServing).boxed().toList();
-    seat.directory.publish(
+    workerSystem.directory.publish(
         new Directory.Report(
-            served, Map.copyOf(facts), Objects.requireNonNull(attendance).hasDatabase()));
+            served, Map.copyOf(facts), Objects.requireNonNull(joiner).hasDatabase()));
   }
 
   private boolean isMissing(int partition) {
@@ -183,12 +185,13 @@ final class ShardedRegion implements RegionMember {
     if (worker.equals(worker())) {
       return services.run(service, new Request(-1, worker, timeout, request), false);
     }
-    return seat()
+    return workerSystem()
         .flatMap(
-            seat ->
-                seat.directory
+            workerSystem ->
+                workerSystem
+                    .directory
                     .addressOf(worker)
-                    .map(it -> seat.exchange.call(it, service, request, timeout)))
+                    .map(it -> workerSystem.exchange.call(it, service, request, timeout)))
         .orElseGet(
             () ->
                 CompletableFuture.completedFuture(
@@ -207,7 +210,7 @@ final class ShardedRegion implements RegionMember {
 
   @Override
   public List<WorkerState> workers() {
-    return seat().map(it -> it.directory.workers()).orElse(List.of());
+    return workerSystem().map(it -> it.directory.workers()).orElse(List.of());
   }
 
   @Override
@@ -220,11 +223,11 @@ final class ShardedRegion implements RegionMember {
     if (lacksDatabase()) {
       return Optional.of(Absence.DATABASE);
     }
-    return seat().isPresent() ? Optional.empty() : Optional.of(Absence.CLUSTER);
+    return workerSystem().isPresent() ? Optional.empty() : Optional.of(Absence.CLUSTER);
   }
 
   private boolean lacksDatabase() {
-    Attendance joined = attendance;
+    RegionJoiner joined = joiner;
     // With several servers, the partitions on the others outlast the first.
     return joined != null
         && !joined.hasDatabase()
@@ -233,7 +236,7 @@ final class ShardedRegion implements RegionMember {
 
   @Override
   public boolean isServedElsewhere(int partition) {
-    return seat().filter(it -> it.exchange.isServedElsewhere(partition)).isPresent();
+    return workerSystem().filter(it -> it.exchange.isServedElsewhere(partition)).isPresent();
   }
 
   @Override
@@ -243,13 +246,13 @@ final class ShardedRegion implements RegionMember {
 
   @Override
   public void handOver() {
-    Optional.ofNullable(attendance).ifPresent(Attendance::handOver);
+    Optional.ofNullable(joiner).ifPresent(RegionJoiner::handOver);
   }
 
   @Override
   public void close() {
     calls.close();
     timer.shutdown();
-    Optional.ofNullable(attendance).ifPresent(Attendance::close);
+    Optional.ofNullable(joiner).ifPresent(RegionJoiner::close);
   }
 }

@@ -12,7 +12,7 @@ class SeedsTest {
 
   private final Seeds seeds = new Seeds(TimeFactor.NONE);
 
-  /** Chooses at a given second, while the roster also has expired rows. */
+  /** Chooses at a given second, while the registry also has expired rows. */
   private List<String> afterOutage(int second, String... members) {
     return seeds.choose(OWN, List.of(members), true, Duration.ofSeconds(second).toNanos());
   }

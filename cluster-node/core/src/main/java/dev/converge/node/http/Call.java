@@ -29,7 +29,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * @param query the query's parameters
  * @param body the body; empty for none
  * @param who makes it
- * @param allowance the caller's share of the node
+ * @param share the caller's share of the node
  * @param known query parameters that are not the route's business, and may be there
  */
 @SuppressWarnings("ArrayRecordComponent") // lives for one request and is never compared
@@ -39,14 +39,14 @@ public record Call(
     Map<String, String> query,
     byte[] body,
     Principal who,
-    Allowance allowance,
+    CallerShare share,
     Set<String> known) {
   private static final AttributeKey<Integer> PARTITION =
       AttributeKey.create("converge-partition", Integer.class);
 
   /** Returns a copy that accepts a query parameter which is read elsewhere. */
   Call knowing(String parameter) {
-    return new Call(request, path, query, body, who, allowance, Set.of(parameter));
+    return new Call(request, path, query, body, who, share, Set.of(parameter));
   }
 
   /** Returns a copy that runs at the host of a partition. */
@@ -55,7 +55,7 @@ public record Call(
   }
 
   public <T> Call with(AttributeKey<T> key, T value) {
-    return new Call(request.addAttribute(key, value), path, query, body, who, allowance, known);
+    return new Call(request.addAttribute(key, value), path, query, body, who, share, known);
   }
 
   /** Returns the partition for which a worker runs this request as the host, if it does. */

@@ -1,7 +1,7 @@
 package dev.converge.node.http;
 
 import dev.converge.node.load.CallerQuota;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.pekko.memory.MemoryBudget;
 import java.util.concurrent.Executor;
 
@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
  * @param backlog the changed keys that wait for slow subscribers
  */
 public record CallerLimits(
-    CallerTurns turns, CallerQuota unsent, CallerQuota subscriptions, CallerQuota backlog) {
+    CallerScheduler turns, CallerQuota unsent, CallerQuota subscriptions, CallerQuota backlog) {
   private static final long MIN_BYTES = 8 << 20;
 
   /**
@@ -24,14 +24,14 @@ public record CallerLimits(
   public static CallerLimits of(MemoryBudget budget, Executor executor) {
     long unread = Math.max(MIN_BYTES, budget.bytes() / 16);
     return new CallerLimits(
-        new CallerTurns(executor),
+        new CallerScheduler(executor),
         new CallerQuota(unread),
         new CallerQuota(Math.max(MIN_BYTES, budget.bytes() / 8)),
         new CallerQuota(unread));
   }
 
   /** Returns a caller's access to these limits. */
-  public Allowance allowance(String caller) {
-    return new Allowance(this, caller);
+  public CallerShare share(String caller) {
+    return new CallerShare(this, caller);
   }
 }

@@ -22,14 +22,14 @@ public record ClientContext(SessionToken entities, StoreSession store) {
 
   /** Returns whether the request carries as many tokens as a client can send at once. */
   public static boolean isFull(Call call) {
-    String header = call.header(Answers.CONTEXT_HEADER).orElse("");
+    String header = call.header(Responses.CONTEXT_HEADER).orElse("");
     long tokens = header.chars().filter(c -> c == ',').count() + 1;
     return tokens >= MAX_TOKENS || (tokens > 1 && header.length() >= FULL_LENGTH);
   }
 
   /** Parses the request's context; empty if it has none. */
   public static Optional<ClientContext> of(Call call) {
-    return call.header(Answers.CONTEXT_HEADER).map(ClientContext::parse);
+    return call.header(Responses.CONTEXT_HEADER).map(ClientContext::parse);
   }
 
   private static ClientContext parse(String header) {
@@ -46,7 +46,7 @@ public record ClientContext(SessionToken entities, StoreSession store) {
       }
       return new ClientContext(entities, store);
     } catch (IllegalArgumentException e) {
-      throw Problem.badRequest("header '" + Answers.CONTEXT_HEADER + "': " + e.getMessage());
+      throw Problem.badRequest("header '" + Responses.CONTEXT_HEADER + "': " + e.getMessage());
     }
   }
 

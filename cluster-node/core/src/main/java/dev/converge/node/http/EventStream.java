@@ -75,18 +75,18 @@ public final class EventStream {
     }
 
     /** Encodes the event, in chunks if it is large. */
-    private Source<ByteString, NotUsed> bytes(Outflow outflow, boolean isNumbersAsText) {
+    private Source<ByteString, NotUsed> bytes(UnsentData unsent, boolean isNumbersAsText) {
       String head = (name.isEmpty() ? "" : "event: " + name + "\n") + "id: " + id + "\n";
       if (data == null) {
         return Source.single(ByteString.fromString(head + "\n"));
       }
-      if (data.fits(LargeAnswers.WHOLE)) {
+      if (data.fits(LargeResponses.WHOLE)) {
         byte[] shown = Json.show(data.tree());
         String json = new String(isNumbersAsText ? NumbersAsText.converted(shown) : shown, UTF_8);
-        return outflow.bytes(ByteString.fromString(head + "data: " + json + "\n\n"));
+        return unsent.bytes(ByteString.fromString(head + "data: " + json + "\n\n"));
       }
       return Source.single(ByteString.fromString(head + "data: "))
-          .concat(outflow.bytes(data, isNumbersAsText))
+          .concat(unsent.bytes(data, isNumbersAsText))
           .concat(Source.single(ByteString.fromString("\n\n")));
     }
   }
@@ -128,9 +128,9 @@ public final class EventStream {
     return encoded(
         call,
         events,
-        (next, outflow) -> {
+        (next, unsent) -> {
           Event event = next.get();
-          return isSent.test(event) ? event.bytes(outflow, isNumbersAsText) : Source.empty();
+          return isSent.test(event) ? event.bytes(unsent, isNumbersAsText) : Source.empty();
         });
   }
 
@@ -138,18 +138,18 @@ public final class EventStream {
   public static <T> HttpResponse encoded(
       Call call,
       Source<T, NotUsed> elements,
-      BiFunction<T, Outflow, Source<ByteString, NotUsed>> encode) {
-    Allowance allowance = call.allowance();
-    Outflow outflow = allowance.outflow();
+      BiFunction<T, UnsentData, Source<ByteString, NotUsed>> encode) {
+    CallerShare share = call.share();
+    UnsentData unsent = share.unsent();
     return bytes(
         elements
             // A failure would otherwise overtake the element that is being encoded.
-            .<Supplier<Source<ByteString, NotUsed>>>map(one -> () -> encode.apply(one, outflow))
+            .<Supplier<Source<ByteString, NotUsed>>>map(one -> () -> encode.apply(one, unsent))
             .recover(
                 new PFBuilder<Throwable, Supplier<Source<ByteString, NotUsed>>>()
                     .matchAny(error -> () -> Source.single(problem(Problem.of(error))))
                     .build())
-            .mapAsync(1, allowance::compute)
+            .mapAsync(1, share::compute)
             // Nor may a failure to encode interrupt the element that is being sent.
             .recover(
                 new PFBuilder<Throwable, Source<ByteString, NotUsed>>()
@@ -158,7 +158,7 @@ public final class EventStream {
             .flatMapConcat(pieces -> pieces)
             .watchTermination(
                 (none, ended) -> {
-                  StreamEnd.then(ended, outflow::close);
+                  StreamEnd.then(ended, unsent::close);
                   return none;
                 }));
   }

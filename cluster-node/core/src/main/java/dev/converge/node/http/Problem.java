@@ -9,7 +9,7 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.Credentials;
 import dev.converge.node.security.access.InvalidDocumentException;
@@ -196,7 +196,7 @@ public final class Problem extends RuntimeException {
       String field = bad.field();
       return field == null ? problem : problem.with("field", TextNode.valueOf(field));
     }
-    if (e instanceof CallerTurns.NoTurnException) {
+    if (e instanceof CallerScheduler.NoTurnException) {
       return overloaded(String.valueOf(e.getMessage()), 1);
     }
     if (e instanceof StaleContextException) {
@@ -221,7 +221,7 @@ public final class Problem extends RuntimeException {
       Problem problem = new Problem(ProblemType.ERASED, String.valueOf(e.getMessage()));
       return erased
           .erasure()
-          .map(erasure -> problem.with("erased", Answers.erased(erasure, erased.node())))
+          .map(erasure -> problem.with("erased", Responses.erased(erasure, erased.node())))
           .orElse(problem);
     }
     if (e instanceof EntityUnavailableException
@@ -231,7 +231,7 @@ public final class Problem extends RuntimeException {
     }
     if (e instanceof WriteLevelNotReachedException late) {
       return levelNotReached(String.valueOf(late.getMessage()))
-          .withHeader(Answers.context(late.answer().token()));
+          .withHeader(Responses.context(late.answer().token()));
     }
     if (e instanceof MembershipException) {
       return conflict(String.valueOf(e.getMessage()));

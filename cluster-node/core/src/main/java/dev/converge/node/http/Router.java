@@ -179,7 +179,7 @@ public final class Router {
       throw Problem.notFound("no route matches /" + String.join("/", segments));
     }
     if (method.equals("OPTIONS")) {
-      HttpResponse answer = Answers.noContent().addHeader(allow(others));
+      HttpResponse answer = Responses.noContent().addHeader(allow(others));
       Handler handler = call -> CompletableFuture.completedFuture(answer);
       return new Match(new Route(method, pattern, Access.OPEN, handler, false), Map.of());
     }

@@ -28,7 +28,7 @@ class CallTest {
             Map.of(),
             new byte[0],
             Principal.anybody(Role.READ),
-            CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""),
+            CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).share(""),
             Set.of());
     assertThat(call.header("Prefer")).hasValue("respond-async, return=minimal");
     assertThat(call.wantsMinimal()).isTrue();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class OutboxTest {
   private final Outbox<String, String> outbox =
-      new Outbox<>(CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance("").backlog());
+      new Outbox<>(CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).share("").backlog());
 
   private String next() {
     return outbox.next().toCompletableFuture().join().orElse("end");

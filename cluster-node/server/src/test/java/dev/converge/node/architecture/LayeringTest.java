@@ -130,7 +130,7 @@ class LayeringTest {
     "io.opentelemetry.sdk.., node.tracing.SdkExport",
     "org.apache.pekko.cluster.., (node.(actors.ActorCluster|extension.Members|store.sync.StoreActor)"
         + "|projection.JdbcProjections"
-        + "|sharding.(ClusterSeat|Directory|Exchange|PartitionActor))",
+        + "|sharding.(Directory|Exchange|PartitionActor|WorkerSystem))",
     "org.apache.pekko.remote.., node.security.RemotingTls"
   })
   void an_optional_library_is_used_only_by_the_classes_of_its_feature(
@@ -148,7 +148,12 @@ class LayeringTest {
   void decisions_are_taken_without_actors_and_http() {
     noClasses()
         .that()
-        .resideInAnyPackage("dev.converge.node.access..", "dev.converge.node.changes..", "dev.converge.node.derived..", "dev.converge.node.entity..", "dev.converge.node.sync..")
+        .resideInAnyPackage(
+            "dev.converge.node.access..",
+            "dev.converge.node.changes..",
+            "dev.converge.node.derived..",
+            "dev.converge.node.entity..",
+            "dev.converge.node.sync..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.pekko..", "java.net.http..")
@@ -191,10 +196,10 @@ class LayeringTest {
             "CommitPace",
             "Connections",
             "DrainCommand",
-            "Attendance",
             "FeedCommand",
             "LastRows",
             "ProbeCommand",
+            "RegionJoiner",
             "Retries",
             "StartupWait");
     noClasses()

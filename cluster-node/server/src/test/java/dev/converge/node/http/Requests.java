@@ -112,7 +112,7 @@ public final class Requests implements AutoCloseable {
               query,
               body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
               who,
-              CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""),
+              CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).share(""),
               Set.of());
       HttpResponse response = match.handler().handle(call).toCompletableFuture().join();
       return ResponseTap.pass(call.request(), match, response);

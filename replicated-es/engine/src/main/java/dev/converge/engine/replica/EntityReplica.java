@@ -74,7 +74,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
 
   private final InFlight<E> inFlight = new InFlight<>();
   private final Minting<S, E> minting;
-  private final Intake<S, E> intake;
+  private final IncomingEvents<S, E> incoming;
 
   /**
    * Creates an entity without events.
@@ -141,7 +141,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
     this.held = new Held<>(model, options, start);
     this.buffer = newBuffer.apply(this::known);
     this.minting = new Minting<>(self, model, held, buffer, inFlight);
-    this.intake = new Intake<>(held, buffer, inFlight, batchLimits);
+    this.incoming = new IncomingEvents<>(held, buffer, inFlight, batchLimits);
   }
 
   private @Nullable ReplicatedEvent<E> known(Dot dot) {
@@ -161,7 +161,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    *     snapshot
    */
   public void load(Collection<ReplicatedEvent<E>> stored) {
-    intake.load(stored);
+    incoming.load(stored);
   }
 
   /**
@@ -169,7 +169,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * that an event needed had already been removed when it arrived; see {@link #admitWithoutTail}.
    */
   public void loadWithoutTail(Collection<ReplicatedEvent<E>> stored) {
-    intake.loadWithoutTail(stored);
+    incoming.loadWithoutTail(stored);
   }
 
   /**
@@ -243,7 +243,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * @param origins selects the accepted replicas: current and former members
    */
   public AdmitResult<E> admit(List<ReplicatedEvent<E>> batch, Predicate<ReplicaId> origins) {
-    return intake.admit(batch, origins);
+    return incoming.admit(batch, origins);
   }
 
   /**
@@ -254,7 +254,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * replicas may resolve the event differently.
    */
   public AdmitResult<E> admitWithoutTail(List<ReplicatedEvent<E>> batch) {
-    return intake.admitAnyway(batch, origin -> true);
+    return incoming.admitAnyway(batch, origin -> true);
   }
 
   /**
@@ -264,7 +264,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * @throws IllegalArgumentException if an event was not returned by {@code mint} or {@code admit}
    */
   public void applied(List<ReplicatedEvent<E>> stored) {
-    intake.applied(stored);
+    incoming.applied(stored);
   }
 
   /**
@@ -275,7 +275,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * @return the number of events applied; pass the rest to {@link #admit} and {@link #applied}
    */
   public int takeStored(List<ReplicatedEvent<E>> stored) {
-    return intake.takeStored(stored);
+    return incoming.takeStored(stored);
   }
 
   /**
@@ -350,7 +350,7 @@ public final class EntityReplica<S, E> implements EntityView<S, E> {
    * {@link #admitWithoutTail}.
    */
   public List<Dot> ignorant() {
-    return held.ignorant();
+    return held.withoutTail();
   }
 
   /** Returns this replica's id. */

@@ -27,7 +27,7 @@ final class Held<S, E> {
   /** The vector that every future event counts as seen, wherever it is made. */
   private VersionVector floor = VersionVector.empty();
 
-  private final List<Dot> ignorant = new ArrayList<>();
+  private final List<Dot> withoutTail = new ArrayList<>();
 
   Held(EntityModel<S, E> model, FoldOptions options, FoldCheckpoint<S, E> start) {
     this.log = new EventLog<>(start.vector(), start.time());
@@ -42,8 +42,8 @@ final class Held<S, E> {
     return fold;
   }
 
-  List<Dot> ignorant() {
-    return List.copyOf(ignorant);
+  List<Dot> withoutTail() {
+    return List.copyOf(withoutTail);
   }
 
   /** Takes note of how far all replicas are, and gives what became final by it. */
@@ -83,16 +83,16 @@ final class Held<S, E> {
     }
   }
 
-  void noteIfIgnorant(ReplicatedEvent<E> event) {
+  void noteIfTailMissing(ReplicatedEvent<E> event) {
     if (fold.needsTail(event, VersionVector.empty())) {
-      ignorant.add(event.dot());
+      withoutTail.add(event.dot());
     }
   }
 
   void restore(FoldCheckpoint<S, E> older, Collection<ReplicatedEvent<E>> rows) {
     EventLog<E> longer = log.from(older.vector(), older.time(), rows);
     for (ReplicatedEvent<E> event : fold.unservedBy(older, longer.events())) {
-      if (!ignorant.contains(event.dot())) {
+      if (!withoutTail.contains(event.dot())) {
         throw new TailNeededException(neededByStored(event));
       }
     }

@@ -9,9 +9,9 @@ import dev.converge.node.cluster.TopologyEndpoint;
 import dev.converge.node.health.Cause;
 import dev.converge.node.health.Health;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
@@ -115,7 +115,7 @@ final class NodeRoutes {
         .filter(route -> !route.pattern().startsWith("/v1/internal"))
         .forEach(route -> routes.add(route.method() + " " + route.pattern()));
     node.set("types", Json.tree(types));
-    return done(Answers.json(node).addHeader(RawHeader.create("Vary", "Accept")));
+    return done(Responses.json(node).addHeader(RawHeader.create("Vary", "Accept")));
   }
 
   private CompletionStage<HttpResponse> view(Call call) {
@@ -126,7 +126,7 @@ final class NodeRoutes {
     node.put("leader", view.leader().orElse(null));
     node.set("absent", Json.tree(view.absent()));
     return done(
-        Answers.json(
+        Responses.json(
             node.put("clusterId", view.clusterId() == null ? null : view.clusterId().toString())));
   }
 
@@ -151,7 +151,7 @@ final class NodeRoutes {
       List<Integer> numbers = List.copyOf(now.unavailablePartitions().keySet());
       ready.set("unavailablePartitions", Json.tree(numbers));
     }
-    return done(Answers.json(ready));
+    return done(Responses.json(ready));
   }
 
   /** Answers at once; the health check says no from now on, and the node ends by itself. */
@@ -161,11 +161,11 @@ final class NodeRoutes {
     }
     drain.run();
     return done(
-        Answers.json(Json.object().put("status", "draining")).withStatus(StatusCodes.ACCEPTED));
+        Responses.json(Json.object().put("status", "draining")).withStatus(StatusCodes.ACCEPTED));
   }
 
   private static CompletionStage<HttpResponse> status(String status) {
-    return done(Answers.json(Json.object().put("status", status)));
+    return done(Responses.json(Json.object().put("status", status)));
   }
 
   private CompletionStage<HttpResponse> topology(Call call) {
@@ -204,12 +204,12 @@ final class NodeRoutes {
     } catch (IllegalArgumentException e) {
       throw new BadInputException(String.valueOf(e.getMessage()));
     }
-    return done(Answers.noContent());
+    return done(Responses.noContent());
   }
 
   private CompletionStage<HttpResponse> heal() {
     cluster.faults().heal();
-    return done(Answers.noContent());
+    return done(Responses.noContent());
   }
 
   private CompletionStage<HttpResponse> healLink(Call call) {
@@ -220,7 +220,7 @@ final class NodeRoutes {
   private static CompletionStage<HttpResponse> cut(Faults faults) {
     ObjectNode node = Json.object();
     node.set("from", Json.tree(new TreeSet<>(faults.cutOff())));
-    return done(Answers.json(node));
+    return done(Responses.json(node));
   }
 
   private static CompletionStage<HttpResponse> done(HttpResponse response) {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.json.Json;
 import dev.converge.node.metrics.RegionView;
@@ -40,7 +40,7 @@ public final class RegionRoutes {
           call.onlyQuery();
           RegionView view = views.get().orElseThrow(RegionRoutes::notAWorker);
           return CompletableFuture.completedFuture(
-              Answers.json(shown(view, call.who().scopes().isAll())));
+              Responses.json(shown(view, call.who().scopes().isAll())));
         });
   }
 

@@ -3,11 +3,11 @@ package dev.converge.node.http.admin;
 import dev.converge.node.cluster.PeerHttp;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Peer;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.ApiSpec;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.pekko.threads.Failures;
@@ -52,7 +52,7 @@ final class RelayRoutes {
 
   /** Refused, as dropping them would break what they promise. */
   private static final List<String> NOT_RELAYED =
-      List.of("Idempotency-Key", Answers.CONTEXT_HEADER);
+      List.of("Idempotency-Key", Responses.CONTEXT_HEADER);
 
   private final ActorSystem<?> system;
   private final NodeConfig config;

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.cluster.PeerHttp;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -59,7 +59,7 @@ final class ReplicaRoutes {
         .report()
         .thenApply(
             report ->
-                Answers.json(
+                Responses.json(
                     PartitionJson.addTo(shown(report.status(), names), report.partitions())));
   }
 
@@ -151,7 +151,7 @@ final class ReplicaRoutes {
         .restored()
         .thenApply(
             begun ->
-                Answers.json(
+                Responses.json(
                         Json.object()
                             .put(
                                 "detail",

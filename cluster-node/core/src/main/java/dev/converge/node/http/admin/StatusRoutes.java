@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.health.Health;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.json.Json;
 import dev.converge.node.metrics.NodeState;
@@ -87,7 +87,7 @@ final class StatusRoutes {
                       status.withArrayProperty("alarms").addAll(stuck.get());
                     }
                     amend.accept(status);
-                    return Answers.json(status);
+                    return Responses.json(status);
                   });
         });
   }

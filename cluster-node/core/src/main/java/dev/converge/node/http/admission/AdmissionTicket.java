@@ -1,16 +1,16 @@
 package dev.converge.node.http.admission;
 
 import dev.converge.node.http.Accept;
-import dev.converge.node.http.Allowance;
 import dev.converge.node.http.Caching;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RequestBody;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.Workload;
 import dev.converge.node.load.CallerQuota;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.threads.Failures;
 import java.util.Map;
@@ -68,9 +68,9 @@ public final class AdmissionTicket {
     }
   }
 
-  private record Caller(Router.Route route, Allowance allowance, CallerQuota.Holding body) {
+  private record Caller(Router.Route route, CallerShare share, CallerQuota.Holding body) {
     String name() {
-      return allowance.caller();
+      return share.caller();
     }
   }
 
@@ -89,16 +89,16 @@ public final class AdmissionTicket {
   }
 
   /** Takes one of the requests and connections for an authorized caller; returns its share. */
-  public Allowance identify(Router.Route route, String name) {
-    Allowance allowance = limits.callers.allowance(name);
-    caller = new Caller(route, allowance, limits.bodies().holding(name));
+  public CallerShare identify(Router.Route route, String name) {
+    CallerShare share = limits.callers.share(name);
+    caller = new Caller(route, share, limits.bodies().holding(name));
     if (!isForwarded) {
       limits.connections.used(name, 1);
       if (!route.workload().isNeverRefused()) {
         limits.checkRequests(name, others);
       }
     }
-    return allowance;
+    return share;
   }
 
   /** Admits a request for data to the backlog, before its body is read. */
@@ -152,11 +152,11 @@ public final class AdmissionTicket {
             handled();
           }
         };
-    return call.allowance()
+    return call.share()
         .serve(caller().route(), call, size, handling)
         .exceptionallyCompose(
             error -> {
-              if (Failures.cause(error) instanceof CallerTurns.NoTurnException) {
+              if (Failures.cause(error) instanceof CallerScheduler.NoTurnException) {
                 limits.metrics.overloaded("caller");
                 throw Problem.of(error);
               }
@@ -182,7 +182,7 @@ public final class AdmissionTicket {
       return response;
     }
     try {
-      return known.allowance().outflow().response(response);
+      return known.share().unsent().response(response);
     } catch (Problem noRoom) {
       limits.metrics.overloaded("memory");
       Problem problem =

@@ -43,7 +43,7 @@ public final class Connections {
   /** A caller with more connections in use does not get the last ones. */
   private static final int FEW = 16;
 
-  private final Limits limits;
+  private final ConnectionLimits limits;
   private final int fitting;
   private final HttpMetrics metrics;
   private final StreamWatch watch;
@@ -61,7 +61,7 @@ public final class Connections {
   /** The requests in progress, streams and sockets; the connections that are not idle. */
   private final CallerCounts inUse = new CallerCounts();
 
-  private final LastWord.Open openStreams = new LastWord.Open();
+  private final ClosingMessage.Open openStreams = new ClosingMessage.Open();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** The time at which a stream last ended; 0 if none has. */
@@ -76,7 +76,7 @@ public final class Connections {
    * @param fitting how many connections fit the heap
    * @param watch ends streams whose followers may not any more
    */
-  public Connections(Limits limits, int fitting, HttpMetrics metrics, StreamWatch watch) {
+  public Connections(ConnectionLimits limits, int fitting, HttpMetrics metrics, StreamWatch watch) {
     this.limits = limits;
     this.fitting = fitting;
     this.metrics = metrics;
@@ -92,40 +92,40 @@ public final class Connections {
    */
   public Flow<Message, Message, NotUsed> webSocket(
       Flow<Message, Message, NotUsed> flow, Call call, Consumer<String> reason) {
-    checkStreams(call.who(), call.allowance().caller());
+    checkStreams(call.who(), call.share().caller());
     return counted(
         watch.whileAllowed(
-            flow.via(new LastWord<>(openStreams, MOVING, message -> true)),
+            flow.via(new ClosingMessage<>(openStreams, MOVING, message -> true)),
             call.request(),
             call.who(),
             reason),
         more -> {
           opened(more);
           streamed(call.who(), more);
-          used(call.allowance().caller(), more);
+          used(call.share().caller(), more);
         });
   }
 
   /**
-   * Passes a device's WebSocket on until the node stops, with {@code lastWord}, or its token ends.
+   * Passes a device's WebSocket on until the node stops, with {@code closing}, or its token ends.
    */
   public Flow<Message, Message, NotUsed> deviceSocket(
-      Flow<Message, Message, NotUsed> flow, Message lastWord, Call call) {
+      Flow<Message, Message, NotUsed> flow, Message closing, Call call) {
     return counted(
         watch.whileAllowed(
-            flow.via(new LastWord<>(openStreams, lastWord, message -> true)),
+            flow.via(new ClosingMessage<>(openStreams, closing, message -> true)),
             call.request(),
             call.who(),
             whyIsToldToTheNextRequest -> {}),
         more -> {
           opened(more);
           deviceStreamed(more);
-          used(call.allowance().caller(), more);
+          used(call.share().caller(), more);
         });
   }
 
   int maxRequests() {
-    return limits.underWay();
+    return limits.inProgress();
   }
 
   /** Counts a caller's connections that are in use, or no longer if {@code more} is negative. */
@@ -205,7 +205,9 @@ public final class Connections {
       Flow<ByteString, ByteString, NotUsed> untilTheEnd =
           watch.whileAllowed(
               Flow.<ByteString>create()
-                  .via(new LastWord<>(openStreams, EventStream.MOVING, EventStream::endsEvent)),
+                  .via(
+                      new ClosingMessage<>(
+                          openStreams, EventStream.MOVING, EventStream::endsEvent)),
               request,
               who,
               whyIsToldToTheNextRequest -> {});
@@ -230,7 +232,7 @@ public final class Connections {
    * elsewhere.
    */
   public HttpResponse released(HttpResponse response) {
-    return isLeaving || open.get() - streams.get() - deviceRequests.get() > limits.underWay()
+    return isLeaving || open.get() - streams.get() - deviceRequests.get() > limits.inProgress()
         ? response.addHeader(Connection.create("close"))
         : response;
   }

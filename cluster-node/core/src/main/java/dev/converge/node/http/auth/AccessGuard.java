@@ -48,8 +48,8 @@ public final class AccessGuard {
           Optional.empty(),
           Optional.empty(),
           Optional.of(Role.OPERATE),
-          new Rates(RateConfig.DEFAULT),
-          new SignIns(0));
+          new RequestRates(RateConfig.DEFAULT),
+          new BrowserSessions(0));
 
   private static final HttpHeader EXPIRED =
       RawHeader.create(
@@ -64,12 +64,12 @@ public final class AccessGuard {
           new Principal("", Role.READ, new Scopes(List.of(), List.of()), Optional.empty()));
 
   private final Optional<NodeTls> tls;
-  private final Optional<Callers> callers;
+  private final Optional<ConfiguredCallers> callers;
   private final Optional<Credentials> credentials;
   private final Optional<CompletableFuture<Principal>> anybody;
   private final Optional<Credentials> devices;
-  private final Rates rates;
-  private final SignIns signIns;
+  private final RequestRates rates;
+  private final BrowserSessions sessions;
 
   /**
    * Creates a guard.
@@ -81,23 +81,23 @@ public final class AccessGuard {
       Optional<NodeTls> tls,
       Optional<Credentials> credentials,
       Optional<Role> withoutToken,
-      Rates rates,
-      SignIns signIns) {
-    this(tls, Optional.empty(), credentials, Optional.empty(), withoutToken, rates, signIns);
+      RequestRates rates,
+      BrowserSessions sessions) {
+    this(tls, Optional.empty(), credentials, Optional.empty(), withoutToken, rates, sessions);
   }
 
   private AccessGuard(
       Optional<NodeTls> tls,
-      Optional<Callers> callers,
+      Optional<ConfiguredCallers> callers,
       Optional<Credentials> credentials,
       Optional<Credentials> devices,
       Optional<Role> withoutToken,
-      Rates rates,
-      SignIns signIns) {
+      RequestRates rates,
+      BrowserSessions sessions) {
     this.callers = callers;
     this.devices = devices;
     this.rates = rates;
-    this.signIns = signIns;
+    this.sessions = sessions;
     this.tls = tls;
     this.credentials = credentials;
     this.anybody =
@@ -112,15 +112,15 @@ public final class AccessGuard {
    */
   public static AccessGuard of(NodeConfig node, Config settings, Optional<Credentials> devices) {
     AccessConfig config = node.access();
-    Callers callers = new Callers(node, settings);
+    ConfiguredCallers callers = new ConfiguredCallers(node, settings);
     return new AccessGuard(
         node.tls().map(NodeTls::of),
         Optional.of(callers),
         callers.credentials(),
         devices,
         withoutToken(config),
-        new Rates(node.httpAccess().rates()),
-        new SignIns(node.http().port()));
+        new RequestRates(node.httpAccess().rates()),
+        new BrowserSessions(node.http().port()));
   }
 
   /** Returns the role of callers without credentials; empty if they may do nothing. */
@@ -188,7 +188,7 @@ public final class AccessGuard {
 
   /** Returns the node's configuration warnings. */
   public List<String> warnings() {
-    return callers.map(Callers::warnings).orElse(List.of());
+    return callers.map(ConfiguredCallers::warnings).orElse(List.of());
   }
 
   /**
@@ -202,8 +202,8 @@ public final class AccessGuard {
         .or(who::until);
   }
 
-  public SignIns signIns() {
-    return signIns;
+  public BrowserSessions sessions() {
+    return sessions;
   }
 
   /** Returns the principal of a token presented for sign-in. Fails as {@link #admit}. */
@@ -298,8 +298,8 @@ public final class AccessGuard {
    * credentials are unknown or no longer valid.
    */
   CompletionStage<Principal> who(HttpRequest request) {
-    return signIns.isShared() && bearer(request).isEmpty()
-        ? signIns.refresh(request).thenCompose(known -> identified(request))
+    return sessions.isShared() && bearer(request).isEmpty()
+        ? sessions.refresh(request).thenCompose(known -> identified(request))
         : identified(request);
   }
 
@@ -341,7 +341,7 @@ public final class AccessGuard {
 
   /** Returns the token of a request, from a header or by its cookie. */
   public Optional<String> shown(HttpRequest request) {
-    return bearer(request).or(() -> Subprotocols.token(request)).or(() -> signIns.token(request));
+    return bearer(request).or(() -> Subprotocols.token(request)).or(() -> sessions.token(request));
   }
 
   private static Optional<String> bearer(HttpRequest request) {

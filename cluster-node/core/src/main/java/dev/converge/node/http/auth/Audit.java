@@ -64,7 +64,7 @@ public final class Audit {
       HttpRequest request, Router.@Nullable Match match, @Nullable Principal who, int status) {
     boolean isRefusal = isOn && REFUSALS.contains(status);
     if (isRefusal
-        ? refusals.take(Rates.caller(request, who), System.nanoTime()).isZero()
+        ? refusals.take(RequestRates.caller(request, who), System.nanoTime()).isZero()
         : match != null && counts(match.route())) {
       log.accept(line(request, match, who, status));
     }
@@ -86,7 +86,7 @@ public final class Audit {
     if (who != null) {
       line.put("role", who.role().toString());
     }
-    line.put("address", Rates.address(request)).put("method", request.method().value());
+    line.put("address", RequestRates.address(request)).put("method", request.method().value());
     if (match != null) {
       line.put("route", match.route().pattern());
       for (String name : List.of("key", "type", "id")) {

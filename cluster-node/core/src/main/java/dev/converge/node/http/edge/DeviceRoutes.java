@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.node.http.auth.ScopeCheck;
@@ -73,7 +73,7 @@ final class DeviceRoutes {
             !online.equals("false"),
             call.number("limit", 100, 1, DeviceDirectory.MAX_PAGE),
             Optional.ofNullable(call.query().get("user")))
-        .thenApply(Answers::json);
+        .thenApply(Responses::json);
   }
 
   private CompletionStage<HttpResponse> show(Call call) {
@@ -91,7 +91,7 @@ final class DeviceRoutes {
                         + device
                         + "' not found: it is not enrolled and has not synced recently");
               }
-              return Answers.json(first);
+              return Responses.json(first);
             });
   }
 
@@ -123,7 +123,7 @@ final class DeviceRoutes {
               }
               ObjectNode body = Json.object().put("device", device).put("token", token);
               until.ifPresent(end -> body.put("until", end.toString()));
-              return Answers.json(body).withStatus(StatusCodes.CREATED);
+              return Responses.json(body).withStatus(StatusCodes.CREATED);
             });
   }
 
@@ -180,7 +180,7 @@ final class DeviceRoutes {
     call.onlyQuery();
     return registry
         .revoke(name(call.key("device")), call.who())
-        .thenApply(done -> Answers.noContent());
+        .thenApply(done -> Responses.noContent());
   }
 
   private static String name(String device) {

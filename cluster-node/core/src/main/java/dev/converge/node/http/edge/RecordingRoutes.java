@@ -3,9 +3,9 @@ package dev.converge.node.http.edge;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.StreamWatch;
 import dev.converge.node.recording.Recorder;
@@ -35,7 +35,7 @@ final class RecordingRoutes {
 
   private final Recorder recorder;
   private final StreamWatch watch;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inProgress = new AtomicInteger();
 
   RecordingRoutes(Recorder recorder, StreamWatch watch) {
     this.recorder = recorder;
@@ -55,14 +55,14 @@ final class RecordingRoutes {
     Duration time = Duration.ofSeconds(call.number("seconds", 1, 1, MOST_SECONDS));
     int writes = call.number("limit", MOST_WRITES, 1, MOST_WRITES);
     String prefix = call.query("prefix", "");
-    if (underWay.get() >= AT_ONCE) {
+    if (inProgress.get() >= AT_ONCE) {
       throw Problem.tooMany(AT_ONCE + " recordings of this node are already in progress");
     }
     Source<ByteString, ?> lines =
         StreamConverters.asOutputStream(SLOWEST)
             .mapMaterializedValue(
                 out -> {
-                  underWay.incrementAndGet();
+                  inProgress.incrementAndGet();
                   Daemon.thread("recording", () -> write(prefix, time, writes, out)).start();
                   return out;
                 })
@@ -73,7 +73,7 @@ final class RecordingRoutes {
                     call.who(),
                     whyIsToldToTheNextRequest -> {}));
     return completedFuture(
-        HttpResponse.create().withEntity(HttpEntities.createChunked(Answers.NDJSON, lines)));
+        HttpResponse.create().withEntity(HttpEntities.createChunked(Responses.NDJSON, lines)));
   }
 
   private void write(String prefix, Duration time, int writes, OutputStream out) {
@@ -84,7 +84,7 @@ final class RecordingRoutes {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      underWay.decrementAndGet();
+      inProgress.decrementAndGet();
     }
   }
 }

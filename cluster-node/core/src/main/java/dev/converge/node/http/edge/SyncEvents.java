@@ -68,7 +68,7 @@ final class SyncEvents {
                 EventStream.encoded(
                     call,
                     messages(link, checked(first)),
-                    (message, outflow) -> outflow.bytes(event(message))))
+                    (message, unsent) -> unsent.bytes(event(message))))
         .whenComplete(
             (response, error) -> {
               if (error != null) {

@@ -81,7 +81,7 @@ final class SyncRoutes {
 
   private CompletionStage<HttpResponse> follow(Call call) {
     admit(call);
-    connections.checkRoom(call.allowance().caller());
+    connections.checkRoom(call.share().caller());
     return call.request()
         .getAttribute(AttributeKeys.webSocketUpgrade)
         .<CompletionStage<HttpResponse>>map(
@@ -95,7 +95,7 @@ final class SyncRoutes {
           ProblemType.LOCAL_ONLY,
           "syncing from another machine requires a token; create one with ./converge token create");
     }
-    int limit = connections.limitFor(call.allowance().caller(), maxConnections);
+    int limit = connections.limitFor(call.share().caller(), maxConnections);
     if (connections.devices() >= limit) {
       throw Problem.tooMany(
           limit

@@ -9,13 +9,13 @@ import dev.converge.edge.protocol.Deltas;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
-import dev.converge.node.http.Allowance;
 import dev.converge.node.http.Call;
-import dev.converge.node.http.Outflow;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.RequestBody;
 import dev.converge.node.http.StreamEnd;
 import dev.converge.node.http.Subprotocols;
+import dev.converge.node.http.UnsentData;
 import dev.converge.node.http.admission.Connections;
 import dev.converge.node.http.listener.HttpListener;
 import dev.converge.node.load.CallerQuota;
@@ -104,22 +104,20 @@ final class SyncSocket {
     }
     SyncLink link =
         gateway.link(Optional.ofNullable(call.query().get("session")), call.who(), "websocket");
-    Allowance allowance = call.allowance();
-    Outflow outflow = allowance.outflow();
+    CallerShare share = call.share();
+    UnsentData unsent = share.unsent();
     Deltas received = new Deltas();
     Deltas sent = new Deltas();
     Pause pause = new Pause();
     Source<Outgoing, NotUsed> pushed =
         pushes(link)
             .mapAsync(
-                1,
-                frames -> allowance.compute(() -> encode(FrameCodec.write(frames), link, outflow)));
+                1, frames -> share.compute(() -> encode(FrameCodec.write(frames), link, unsent)));
     Flow<Message, Message, NotUsed> flow =
         Flow.<Message>create()
             .mapAsync(
                 1,
-                message ->
-                    pause.then(() -> submit(link, allowance, outflow, message, received, pause)))
+                message -> pause.then(() -> submit(link, share, unsent, message, received, pause)))
             .watchTermination(
                 (none, ended) -> {
                   StreamEnd.then(ended, link::close);
@@ -130,7 +128,7 @@ final class SyncSocket {
             .map(outgoing -> outgoing.message(sent))
             .watchTermination(
                 (none, ended) -> {
-                  StreamEnd.then(ended, outflow::close);
+                  StreamEnd.then(ended, unsent::close);
                   return none;
                 });
     return upgrade.handleMessagesWith(
@@ -151,12 +149,12 @@ final class SyncSocket {
    */
   private CompletionStage<CompletionStage<Outgoing>> submit(
       SyncLink link,
-      Allowance allowance,
-      Outflow outflow,
+      CallerShare share,
+      UnsentData unsent,
       Message message,
       Deltas deltas,
       Pause pause) {
-    CallerQuota.Holding reservation = bytes.holding(allowance.caller());
+    CallerQuota.Holding reservation = bytes.holding(share.caller());
     AtomicBoolean isAwaited = new AtomicBoolean(true);
     signalProgress(link, isAwaited, MOST_SIGNALS);
     return whole(message, reservation)
@@ -166,15 +164,15 @@ final class SyncSocket {
               if (content == null || !reserveUnpacked(content, reservation)) {
                 metrics.problem(Frame.Problem.OVERLOADED);
                 pause.begin();
-                return completedFuture(completedFuture(encode(NO_MEMORY, link, outflow)));
+                return completedFuture(completedFuture(encode(NO_MEMORY, link, unsent)));
               }
               metrics.bytes("up", "sent", content.length);
-              return allowance.decode(
+              return share.decode(
                   content,
                   null,
                   () ->
                       answer(link, content, message.isText(), deltas, isAwaited)
-                          .thenApply(answer -> encode(answer, link, outflow)));
+                          .thenApply(answer -> encode(answer, link, unsent)));
             },
             workers)
         .thenApply(answer -> answer.whenComplete((done, error) -> isAwaited.set(false)))
@@ -269,25 +267,25 @@ final class SyncSocket {
     Message message(Deltas deltas);
   }
 
-  private Outgoing encode(byte[] answer, SyncLink link, Outflow outflow) {
+  private Outgoing encode(byte[] answer, SyncLink link, UnsentData unsent) {
     if (answer.length <= Deltas.LARGEST && link.can(Capabilities.DELTA)) {
       return deltas -> {
         byte[] delta = deltas.encode(answer);
         metrics.sent(answer.length, delta.length);
-        return outflow.binaryMessage(delta);
+        return unsent.binaryMessage(delta);
       };
     }
     byte[] sent = link.takesGzip() ? Compression.pack(answer) : answer;
     try {
       Message message =
           Compression.isPacked(sent)
-              ? outflow.binaryMessage(sent)
-              : outflow.textMessage(new String(sent, UTF_8));
+              ? unsent.binaryMessage(sent)
+              : unsent.textMessage(new String(sent, UTF_8));
       metrics.sent(answer.length, sent.length);
       return deltas -> message;
     } catch (Problem noRoom) {
       metrics.problem(Frame.Problem.OVERLOADED);
-      return encode(NO_MEMORY, link, outflow);
+      return encode(NO_MEMORY, link, unsent);
     }
   }
 }

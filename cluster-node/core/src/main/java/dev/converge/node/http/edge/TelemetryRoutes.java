@@ -3,10 +3,10 @@ package dev.converge.node.http.edge;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.json.Json;
@@ -130,7 +130,7 @@ final class TelemetryRoutes {
       throw Problem.badParameter("fields", "'fields' requires format=csv");
     }
     return new Format(
-        Answers.NDJSON,
+        Responses.NDJSON,
         "",
         reading -> new String(Json.show(reading), StandardCharsets.UTF_8) + "\n");
   }

@@ -6,15 +6,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.IdempotencyKey;
-import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
@@ -126,7 +126,8 @@ public final class ConflictRoutes {
         .thenApply(
             count -> {
               boolean isLast = count == page.size() && count < limit;
-              return Answers.json(body.put("next", isLast ? null : page.get(count - 1).toString()));
+              return Responses.json(
+                  body.put("next", isLast ? null : page.get(count - 1).toString()));
             });
   }
 
@@ -169,7 +170,7 @@ public final class ConflictRoutes {
     String id = call.key("id");
     return rules
         .<ArrayNode>reading(call, type.type(), id, () -> of(type, id))
-        .thenApply(open -> Answers.json(Json.object().putNull("next").set("conflicts", open)));
+        .thenApply(open -> Responses.json(Json.object().putNull("next").set("conflicts", open)));
   }
 
   private <C, E, S> CompletionStage<ArrayNode> of(HostedType<C, E, S> type, String id) {
@@ -194,8 +195,8 @@ public final class ConflictRoutes {
   }
 
   private CompletionStage<HttpResponse> decide(Call call) {
-    call.onlyQuery("write", "timeout", LateWrite.PARAMETER);
-    boolean unused = LateWrite.isAccepted(call);
+    call.onlyQuery("write", "timeout", UnderReplicatedWrite.PARAMETER);
+    boolean unused = UnderReplicatedWrite.isAccepted(call);
     ConflictId id = id(call);
     ScopeCheck.entity(call.who(), id.type(), id.entity());
     HostedType<?, ?, ?> type =

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.config.EntitiesConfig.Levels;
 import dev.converge.node.history.Author;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ReadParameter;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityType;
@@ -159,7 +159,7 @@ final class EntityLevels {
                     "'"
                         + ReadParameter.name(call)
                         + "=session' requires the request header '"
-                        + Answers.CONTEXT_HEADER
+                        + Responses.CONTEXT_HEADER
                         + "' with the value from an earlier response"));
   }
 
@@ -182,10 +182,10 @@ final class EntityLevels {
       throw Problem.badParameter(
           "seen", "query parameter 'seen' must be all or context, not '" + seen + "'");
     }
-    if (seen.equals("context") && call.header(Answers.CONTEXT_HEADER).isEmpty()) {
+    if (seen.equals("context") && call.header(Responses.CONTEXT_HEADER).isEmpty()) {
       throw Problem.badRequest(
           "'seen=context' requires the request header '"
-              + Answers.CONTEXT_HEADER
+              + Responses.CONTEXT_HEADER
               + "' with the value from the response that the command is based on");
     }
     return seen.equals("context");

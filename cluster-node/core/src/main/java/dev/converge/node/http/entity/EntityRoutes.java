@@ -3,7 +3,6 @@ package dev.converge.node.http.entity;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.EventStream;
@@ -11,6 +10,7 @@ import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.forwarding.Forwarding;
@@ -141,7 +141,8 @@ public final class EntityRoutes {
             .state(call, type.type(), ref.id(), ref.get(level, EntityLevels.limit(call)))
             .thenApply(
                 answer ->
-                    Answers.seen(call, Answers.json(json.answer(type, answer)), answer.token()));
+                    Responses.seen(
+                        call, Responses.json(json.answer(type, answer)), answer.token()));
     return isMerge ? response.exceptionallyCompose(error -> mergeOnly(call, error)) : response;
   }
 
@@ -161,7 +162,7 @@ public final class EntityRoutes {
 
   private static CompletionStage<HttpResponse> merged(Call call) {
     return CompletableFuture.completedFuture(
-        Answers.seen(call, Answers.noContent(), SessionToken.EMPTY));
+        Responses.seen(call, Responses.noContent(), SessionToken.EMPTY));
   }
 
   private <C, E, S> CompletionStage<HttpResponse> history(Call call, HostedType<C, E, S> type) {
@@ -203,7 +204,7 @@ public final class EntityRoutes {
       // Where the history begins is not asked for: that can cost a look at all of it.
       return ref.history(Integer.MAX_VALUE, 1)
           .thenCompose(end -> ref.history(Math.max(0, end.total() + from), limit, PAGE_BYTES))
-          .thenApply(page -> Answers.json(json.history(type, page)));
+          .thenApply(page -> Responses.json(json.history(type, page)));
     }
     return ref.history(from, limit, PAGE_BYTES)
         .thenCompose(
@@ -211,7 +212,7 @@ public final class EntityRoutes {
                 (from == 0 ? CompletableFuture.completedFuture(page) : ref.history(0, 1))
                     .thenApply(
                         first ->
-                            Answers.json(
+                            Responses.json(
                                 json.history(type, page).put("truncatedBefore", first.from()))));
   }
 
@@ -259,7 +260,7 @@ public final class EntityRoutes {
 
   private static HttpResponse repaired(RepairReport report) {
     if (report.isWhole()) {
-      return Answers.json(EntityJson.repair(report));
+      return Responses.json(EntityJson.repair(report));
     }
     throw Problem.conflict(
             report.lost().size()
@@ -287,8 +288,8 @@ public final class EntityRoutes {
             erasure -> {
               ObjectNode node = Json.object().put("id", id).put("type", type.type().name());
               String by = entities.names().nodeOf(erasure.dot().replica());
-              node.set("erased", Answers.erased(erasure, by));
-              return Answers.json(node);
+              node.set("erased", Responses.erased(erasure, by));
+              return Responses.json(node);
             })
         .exceptionally(
             error -> {
@@ -305,7 +306,7 @@ public final class EntityRoutes {
     String id = call.key("id");
     if (hosted.isErased(type.type(), id)) {
       // Says when, where and why.
-      return ref(type, id).get().thenApply(none -> Answers.json(Json.object()));
+      return ref(type, id).get().thenApply(none -> Responses.json(Json.object()));
     }
     return export.of(type.type().name(), id, type.type().key(id));
   }

@@ -6,14 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Batches;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.IdempotencyKey;
-import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.Preconditions;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
+import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
@@ -91,8 +91,8 @@ final class EntityWrites {
   }
 
   private How how(Call call, HostedType<?, ?, ?> type) {
-    call.onlyQuery("write", "timeout", "seen", LateWrite.PARAMETER);
-    boolean unused = LateWrite.isAccepted(call);
+    call.onlyQuery("write", "timeout", "seen", UnderReplicatedWrite.PARAMETER);
+    boolean unused = UnderReplicatedWrite.isAccepted(call);
     return new How(
         EntityLevels.write(call, types.levels(type)),
         EntityLevels.session(call),
@@ -143,15 +143,15 @@ final class EntityWrites {
     return written.handle(
         (answer, error) -> {
           if (error == null) {
-            return Answers.seen(
-                call, Answers.afterWrite(call, rendered(call, type, answer)), answer.token());
+            return Responses.seen(
+                call, Responses.afterWrite(call, rendered(call, type, answer)), answer.token());
           }
           EntityAnswer<S> late = late(error);
-          if (late == null || !LateWrite.isAccepted(call)) {
+          if (late == null || !UnderReplicatedWrite.isAccepted(call)) {
             throw Problem.ofCommand(error);
           }
-          return Answers.seen(
-              call, LateWrite.accepted(call, rendered(call, type, late)), late.token());
+          return Responses.seen(
+              call, UnderReplicatedWrite.accepted(call, rendered(call, type, late)), late.token());
         });
   }
 
@@ -278,9 +278,9 @@ final class EntityWrites {
             return new Done(shown(call, type, answer, budget, outcome), answer.token(), false);
           }
           EntityAnswer<S> late = late(error);
-          if (late != null && LateWrite.isAccepted(call)) {
+          if (late != null && UnderReplicatedWrite.isAccepted(call)) {
             Supplier<ObjectNode> shown = shown(call, type, late, budget, outcome);
-            return new Done(() -> LateWrite.marked(shown.get()), late.token(), true);
+            return new Done(() -> UnderReplicatedWrite.marked(shown.get()), late.token(), true);
           }
           ObjectNode problem = Problem.ofCommand(error).json();
           return new Done(() -> problem, late == null ? null : late.token(), late != null);
@@ -345,7 +345,7 @@ final class EntityWrites {
     if (needsBody || !call.wantsMinimal()) {
       results.forEach(done -> shown.add(done.shown().get()));
     }
-    HttpResponse answer = needsBody ? Answers.json(body) : Answers.afterWrite(call, body);
-    return seen.equals(SessionToken.EMPTY) ? answer : Answers.seen(call, answer, seen);
+    HttpResponse answer = needsBody ? Responses.json(body) : Responses.afterWrite(call, body);
+    return seen.equals(SessionToken.EMPTY) ? answer : Responses.seen(call, answer, seen);
   }
 }

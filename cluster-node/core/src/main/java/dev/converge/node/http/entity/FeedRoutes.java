@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.entity.FeedPages.Page;
 import dev.converge.node.json.Json;
@@ -169,9 +169,9 @@ final class FeedRoutes {
     } else if (page.atEnd()) {
       return feed.heldBackBy()
           .thenApply(
-              nodes -> Answers.json(nodes.isEmpty() ? node : node.setAll(heldBackBy(nodes))));
+              nodes -> Responses.json(nodes.isEmpty() ? node : node.setAll(heldBackBy(nodes))));
     }
-    return CompletableFuture.completedFuture(Answers.json(node));
+    return CompletableFuture.completedFuture(Responses.json(node));
   }
 
   private ObjectNode blocked(String why) {
@@ -195,9 +195,7 @@ final class FeedRoutes {
         Source.unfoldAsync(
                 new Place(from, READY, false, null),
                 place ->
-                    place
-                        .more()
-                        .thenCompose(more -> call.allowance().scan(() -> next(place, pages))))
+                    place.more().thenCompose(more -> call.share().scan(() -> next(place, pages))))
             .mapConcat(page -> page)
             .map(event -> () -> event);
     // Or else a connection that breaks before the first event begins at another end.

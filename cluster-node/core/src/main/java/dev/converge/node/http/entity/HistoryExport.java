@@ -1,7 +1,7 @@
 package dev.converge.node.http.entity;
 
 import dev.converge.node.history.HistoryFile;
-import dev.converge.node.http.Answers;
+import dev.converge.node.http.Responses;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;
@@ -68,7 +68,7 @@ final class HistoryExport {
                           Source.unfoldAsync(
                               new Sent(0, 0, false), sent -> next(rows, key, sent, first)));
               return HttpResponse.create()
-                  .withEntity(HttpEntities.createChunked(Answers.NDJSON, lines));
+                  .withEntity(HttpEntities.createChunked(Responses.NDJSON, lines));
             });
   }
 

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -66,7 +66,7 @@ public final class HookRoutes {
         Json.object().put("waiting", selected.waiting()).put("total", failures.size());
     ArrayNode failing = node.putArray("failing");
     failures.stream().limit(limit).forEach(one -> failing.add(shown(one.name(), one.failure())));
-    return completedFuture(Answers.json(node));
+    return completedFuture(Responses.json(node));
   }
 
   private FinalHooks selected(Call call) {
@@ -117,7 +117,7 @@ public final class HookRoutes {
   }
 
   private static CompletionStage<HttpResponse> retried(long entities) {
-    return completedFuture(Answers.json(Json.object().put("retried", entities)));
+    return completedFuture(Responses.json(Json.object().put("retried", entities)));
   }
 
   private CompletionStage<HttpResponse> skip(Call call) {
@@ -130,7 +130,7 @@ public final class HookRoutes {
     }
     FinalHooks selected = selected(call);
     return (all ? selected.skipAll(entity(call)) : selected.skip(entity(call)))
-        .thenApply(skipped -> Answers.json(Json.object().put("skipped", skipped)));
+        .thenApply(skipped -> Responses.json(Json.object().put("skipped", skipped)));
   }
 
   private static void requireEmpty(Call call) {

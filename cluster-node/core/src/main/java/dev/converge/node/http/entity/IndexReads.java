@@ -3,9 +3,9 @@ package dev.converge.node.http.entity;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.Candidates;
 import dev.converge.node.index.IndexBuildingException;
@@ -51,7 +51,7 @@ final class IndexReads {
         index.failure().ifPresent(reason -> node.put("failure", reason));
       }
     }
-    return CompletableFuture.completedFuture(Answers.json(body));
+    return CompletableFuture.completedFuture(Responses.json(body));
   }
 
   /** The progress of an index reveals how many entities exist outside a narrower scope. */
@@ -81,13 +81,12 @@ final class IndexReads {
                   : host.find(type, query, among).thenApply(page -> matches(page, hasStates));
           return body.exceptionallyCompose(
                   error -> CompletableFuture.failedFuture(explained(call, index, error)))
-              .thenApply(Answers::json);
+              .thenApply(Responses::json);
         };
     // Events of an unreachable node are awaited first, so that the wait does not occupy a turn.
     return EntityLevels.awaitList(call, entities, prefixes)
         .thenCompose(
-            reached ->
-                call.allowance().list(() -> candidates(call, type, prefixes).thenCompose(read)));
+            reached -> call.share().list(() -> candidates(call, type, prefixes).thenCompose(read)));
   }
 
   private CompletionStage<Optional<Candidates>> candidates(

@@ -3,9 +3,9 @@ package dev.converge.node.http.entity;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.rules.Readers;
 import dev.converge.node.http.rules.RuleCheck;
@@ -93,18 +93,17 @@ public final class ListRoutes {
             return hasStates ? list.states(host, type, after, limit) : list.ids(after, limit);
           };
       return session.thenCompose(
-          reached -> call.allowance().list(() -> ofUser(call, type, prefixes, read)));
+          reached -> call.share().list(() -> ofUser(call, type, prefixes, read)));
     }
     if (isCount) {
-      return session.thenCompose(
-          reached -> call.allowance().list(() -> count(type, prefixes, "", 0)));
+      return session.thenCompose(reached -> call.share().list(() -> count(type, prefixes, "", 0)));
     }
     if (!hasStates) {
       return session.thenApplyAsync(
           reached -> idPage(ids(type, prefixes, after, limit), limit), blocking);
     }
     return session.thenCompose(
-        reached -> call.allowance().list(() -> statePage(type, prefixes, after, limit)));
+        reached -> call.share().list(() -> statePage(type, prefixes, after, limit)));
   }
 
   private CompletionStage<HttpResponse> ofUser(
@@ -116,7 +115,7 @@ public final class ListRoutes {
     return readers
         .user(call.who())
         .thenApply(user -> new UserList(readers.readable(user, type.type(), prefixes)))
-        .thenApplyAsync(list -> Answers.json(read.apply(list)), blocking);
+        .thenApplyAsync(list -> Responses.json(read.apply(list)), blocking);
   }
 
   /** Counts the ids page by page, so that other requests get the shared threads in between. */
@@ -127,7 +126,7 @@ public final class ListRoutes {
             ids -> {
               long count = before + ids.size();
               if (ids.size() < MAX_PAGE) {
-                return CompletableFuture.completedFuture(Answers.json(counted(count)));
+                return CompletableFuture.completedFuture(Responses.json(counted(count)));
               }
               return count(type, prefixes, ids.get(MAX_PAGE - 1), count);
             });
@@ -141,7 +140,7 @@ public final class ListRoutes {
     ObjectNode node = Json.object();
     node.set("ids", Json.tree(ids));
     node.put("next", ids.size() < limit ? null : ids.get(limit - 1));
-    return Answers.json(node);
+    return Responses.json(node);
   }
 
   private CompletionStage<HttpResponse> statePage(
@@ -149,7 +148,7 @@ public final class ListRoutes {
     return CompletableFuture.supplyAsync(
         () -> {
           List<String> ids = ids(type, prefixes, after, limit);
-          return Answers.json(StatePage.read(host, type, ids, ids.size() >= limit));
+          return Responses.json(StatePage.read(host, type, ids, ids.size() >= limit));
         },
         blocking);
   }

@@ -2,12 +2,12 @@ package dev.converge.node.http.entity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.server.TypeForms;
+import dev.converge.node.http.server.TypeSchemas;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.store.StoreType;
@@ -37,7 +37,7 @@ public final class TypeRoutes {
     ObjectNode node = Json.object();
     node.set("entities", Json.tree(types.names()));
     node.set("store", Json.tree(StoreType.names()));
-    return CompletableFuture.completedFuture(Answers.json(node));
+    return CompletableFuture.completedFuture(Responses.json(node));
   }
 
   /** Describes a type; the name may denote both an entity type and a store type. */
@@ -49,7 +49,7 @@ public final class TypeRoutes {
         .find(name)
         .ifPresent(
             type -> {
-              node.putObject("commands").setAll(TypeForms.commands(type));
+              node.putObject("commands").setAll(TypeSchemas.commands(type));
               node.set("state", type.stateSchema());
               rules.schema(name).ifPresent(schema -> node.set("schema", schema));
               putSideEffects(node, type.type());
@@ -57,7 +57,7 @@ public final class TypeRoutes {
     StoreType.find(name)
         .ifPresent(
             type -> {
-              node.putObject("operations").setAll(TypeForms.operations(type));
+              node.putObject("operations").setAll(TypeSchemas.operations(type));
               node.set("value", type.schema());
             });
     if (node.size() == 1) {
@@ -69,7 +69,7 @@ public final class TypeRoutes {
               + ", store types: "
               + StoreType.names());
     }
-    return CompletableFuture.completedFuture(Answers.json(node));
+    return CompletableFuture.completedFuture(Responses.json(node));
   }
 
   /** Lets a bulk writer, such as {@code converge import}, warn about what its events start. */

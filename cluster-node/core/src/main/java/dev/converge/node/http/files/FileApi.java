@@ -7,11 +7,11 @@ import dev.converge.node.files.FileKey;
 import dev.converge.node.files.FileService;
 import dev.converge.node.history.Author;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.server.RouteContext;
@@ -157,7 +157,7 @@ public final class FileApi implements RouteGroup {
   }
 
   private static HttpResponse answer(FileService.Progress progress, long size) {
-    return Answers.json(
+    return Responses.json(
             Json.object()
                 .put("offset", progress.offset())
                 .put("size", size)

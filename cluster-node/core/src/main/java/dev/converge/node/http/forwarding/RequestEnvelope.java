@@ -75,7 +75,7 @@ record RequestEnvelope(
         headers,
         call.request().entity().getContentType().toString(),
         call.who(),
-        call.allowance().caller(),
+        call.share().caller(),
         trace,
         body);
   }

@@ -1,7 +1,7 @@
 package dev.converge.node.http.forwarding;
 
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.pekko.remote.Wire;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ record ResponseEnvelope(
               ContentTypes.APPLICATION_OCTET_STREAM,
               ContentTypes.NO_CONTENT_TYPE,
               Problem.PROBLEM_JSON,
-              Answers.NDJSON)
+              Responses.NDJSON)
           .collect(Collectors.toMap(Object::toString, type -> type));
 
   static ResponseEnvelope of(HttpResponse response, byte[] body, String worker, String rest) {

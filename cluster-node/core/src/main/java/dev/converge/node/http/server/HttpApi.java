@@ -9,11 +9,11 @@ import dev.converge.node.http.IdempotencyKey;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.admission.AdmissionControl;
+import dev.converge.node.http.admission.ConnectionLimits;
 import dev.converge.node.http.admission.Connections;
-import dev.converge.node.http.admission.Limits;
 import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.node.http.auth.Audit;
-import dev.converge.node.http.auth.PageGuard;
+import dev.converge.node.http.auth.OriginGuard;
 import dev.converge.node.http.auth.StreamWatch;
 import dev.converge.node.http.forwarding.ForwardedRequests;
 import dev.converge.node.http.forwarding.Forwarding;
@@ -87,13 +87,14 @@ public final class HttpApi {
         Executors.newFixedThreadPool(region.isPresent() ? 16 : 4, Daemon.threads("http-blocking"));
     HostedTypes hosted =
         new HostedTypes(types, config.entities().levels(), IdempotencyKey.isPerCaller(settings));
-    Limits limits = Limits.of(settings, config.httpAccess(), config.edge().maxConnections());
+    ConnectionLimits limits =
+        ConnectionLimits.of(settings, config.httpAccess(), config.edge().maxConnections());
     Optional<Credentials> devices =
         groups.stream().flatMap(group -> group.deviceCredentials().stream()).findFirst();
     AccessGuard access = AccessGuard.of(config, settings, devices);
-    region.ifPresent(access.signIns()::shareWith);
+    region.ifPresent(access.sessions()::shareWith);
     StreamWatch watch = new StreamWatch(access, system);
-    int fitting = Limits.connectionsFitting(Runtime.getRuntime().maxMemory());
+    int fitting = ConnectionLimits.connectionsFitting(Runtime.getRuntime().maxMemory());
     Connections connections = new Connections(limits, fitting, metrics, watch);
     AdmissionControl admission =
         new AdmissionControl(
@@ -146,7 +147,7 @@ public final class HttpApi {
             config.http(),
             router,
             metrics,
-            new PageGuard(config.httpAccess(), config.http()),
+            new OriginGuard(config.httpAccess(), config.http()),
             access,
             new Audit(config.access().audit()),
             connections,
@@ -166,7 +167,8 @@ public final class HttpApi {
 
   /** Returns the connection limit to configure in Pekko HTTP. */
   public static int connections(NodeConfig config) {
-    return Limits.connections(config.httpAccess().maxStreams()) + config.edge().maxConnections();
+    return ConnectionLimits.connections(config.httpAccess().maxStreams())
+        + config.edge().maxConnections();
   }
 
   /**

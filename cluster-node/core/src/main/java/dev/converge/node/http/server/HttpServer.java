@@ -1,9 +1,9 @@
 package dev.converge.node.http.server;
 
 import dev.converge.node.config.NodeConfig.Endpoint;
-import dev.converge.node.http.Allowance;
 import dev.converge.node.http.Caching;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.RequestBody;
@@ -15,8 +15,8 @@ import dev.converge.node.http.admission.AdmissionTicket;
 import dev.converge.node.http.admission.Connections;
 import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.node.http.auth.Audit;
-import dev.converge.node.http.auth.PageGuard;
-import dev.converge.node.http.auth.Rates;
+import dev.converge.node.http.auth.OriginGuard;
+import dev.converge.node.http.auth.RequestRates;
 import dev.converge.node.http.listener.HttpListener;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.metrics.HttpMetrics;
@@ -52,7 +52,7 @@ public final class HttpServer {
   private final ActorSystem<?> system;
   private final Router router;
   private final HttpMetrics metrics;
-  private final PageGuard guard;
+  private final OriginGuard guard;
   private final AccessGuard access;
   private final Audit audit;
   private final Connections connections;
@@ -72,7 +72,7 @@ public final class HttpServer {
       Endpoint endpoint,
       Router router,
       HttpMetrics metrics,
-      PageGuard guard,
+      OriginGuard guard,
       AccessGuard access,
       Audit audit,
       Connections connections,
@@ -172,10 +172,10 @@ public final class HttpServer {
 
   private CompletionStage<HttpResponse> answer(
       HttpRequest request, Router.Match match, Principal who, AdmissionTicket ticket) {
-    Allowance allowance;
+    CallerShare share;
     Map<String, String> query;
     try {
-      allowance = ticket.identify(match.route(), Rates.caller(request, who));
+      share = ticket.identify(match.route(), RequestRates.caller(request, who));
       query = query(request);
       checkContentType(request);
       run.check(request);
@@ -187,7 +187,7 @@ public final class HttpServer {
     boolean isHere = body.isDone();
     return body.thenCompose(
             bytes -> {
-              Call call = new Call(request, match.path(), query, bytes, who, allowance, Set.of());
+              Call call = new Call(request, match.path(), query, bytes, who, share, Set.of());
               if (isHere && bytes.length <= CallerQuota.SMALL_MESSAGE) {
                 return serve(match, call, ticket);
               }
@@ -198,8 +198,7 @@ public final class HttpServer {
                   .thenCompose(Function.identity());
             })
         .thenApply(
-            response ->
-                connections.answer(request, match.route(), who, allowance.caller(), response));
+            response -> connections.answer(request, match.route(), who, share.caller(), response));
   }
 
   private CompletionStage<HttpResponse> serve(

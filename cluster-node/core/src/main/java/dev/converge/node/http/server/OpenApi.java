@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.ApiSpec;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The route {@code GET /v1/openapi.json}. It completes {@link ApiSpec} with what only a running
  * node knows: which routes are enabled, their access rules, and the schemas of its types ({@link
- * TypeForms}). An entity type that declares its commands gets a path of its own.
+ * TypeSchemas}). An entity type that declares its commands gets a path of its own.
  */
 public final class OpenApi {
   public static final String PATH = "/v1/openapi.json";
@@ -42,7 +42,7 @@ public final class OpenApi {
   private static CompletionStage<HttpResponse> answer(
       Call call, Router router, HostedTypes types, AccessRules rules) {
     call.onlyQuery();
-    return CompletableFuture.completedFuture(Answers.json(document(router, types, rules)));
+    return CompletableFuture.completedFuture(Responses.json(document(router, types, rules)));
   }
 
   private static ObjectNode document(Router router, HostedTypes types, AccessRules rules) {
@@ -54,11 +54,11 @@ public final class OpenApi {
     ObjectNode components = document.withObjectProperty("components");
     Map<String, JsonNode> schemas = new TreeMap<>();
     components.path("schemas").forEachEntry(schemas::put);
-    schemas.putAll(TypeForms.ofStore());
+    schemas.putAll(TypeSchemas.ofStore());
     for (String name : types.names()) {
       HostedType<?, ?, ?> type = types.named(name);
       if (!type.commands().isEmpty()) {
-        schemas.putAll(TypeForms.of(type));
+        schemas.putAll(TypeSchemas.of(type));
         rules.schema(name).ifPresent(fields -> addFieldsSchema(schemas, name, fields));
         if (paths.has(ENTITY_PATH)) {
           JsonNode path = paths.path(ENTITY_PATH).deepCopy();
@@ -71,7 +71,7 @@ public final class OpenApi {
       makeStateOptional(schemas.get("Entity"));
       types
           .names()
-          .forEach(it -> makeStateOptional(schemas.get(TypeForms.className(it, "entity"))));
+          .forEach(it -> makeStateOptional(schemas.get(TypeSchemas.className(it, "entity"))));
     }
     components.putObject("schemas").setAll(schemas);
     return document;
@@ -86,7 +86,7 @@ public final class OpenApi {
 
   /** Uses an extension, because the schemas of OpenAPI 3.0 lack much of JSON Schema 2020-12. */
   private static void addFieldsSchema(Map<String, JsonNode> schemas, String type, JsonNode fields) {
-    String name = TypeForms.className(type, "state");
+    String name = TypeSchemas.className(type, "state");
     ObjectNode state = Json.object();
     state.setAll((ObjectNode) Objects.requireNonNull(schemas.get(name)));
     state.set("x-fields-schema", fields);
@@ -116,13 +116,13 @@ public final class OpenApi {
   /** Rewrites an operation on any entity for one type: {@code runCommand} to {@code runCart}. */
   private static void specialize(ObjectNode operation, String type) {
     String verb = operation.path("operationId").asText().replaceAll("[A-Z].*", "");
-    operation.put("operationId", verb + TypeForms.className(type));
+    operation.put("operationId", verb + TypeSchemas.className(type));
     operation.put("summary", operation.path("summary").asText() + " (type " + type + ")");
     operation
         .withArrayProperty("parameters")
         .removeIf(parameter -> parameter.path("name").asText().equals("type"));
-    replaceSchema(operation, "Command", TypeForms.className(type, "command"));
-    replaceSchema(operation, "Entity", TypeForms.className(type, "entity"));
+    replaceSchema(operation, "Command", TypeSchemas.className(type, "command"));
+    replaceSchema(operation, "Entity", TypeSchemas.className(type, "entity"));
   }
 
   private static void replaceSchema(JsonNode operation, String generic, String specific) {

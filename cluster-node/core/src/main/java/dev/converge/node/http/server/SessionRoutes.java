@@ -2,8 +2,8 @@ package dev.converge.node.http.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.node.http.rules.RuleCheck;
@@ -45,31 +45,31 @@ final class SessionRoutes {
         .whose(call.request(), token)
         .thenApply(
             who ->
-                Answers.json(shown(who))
-                    .addHeader(access.signIns().begin(who, token, isEncrypted(call.request()))));
+                Responses.json(shown(who))
+                    .addHeader(access.sessions().begin(who, token, isEncrypted(call.request()))));
   }
 
   private CompletionStage<HttpResponse> who(Call call) {
     call.onlyQuery();
     ObjectNode body = shown(call.who());
     if (!RuleCheck.applies(call)) {
-      return CompletableFuture.completedFuture(Answers.json(body));
+      return CompletableFuture.completedFuture(Responses.json(body));
     }
     return rules
         .user(call)
         .thenApply(
             user -> {
               body.set("groups", Json.tree(new TreeSet<>(user.groups())));
-              return Answers.json(body);
+              return Responses.json(body);
             });
   }
 
   private CompletionStage<HttpResponse> signOut(Call call) {
     call.onlyQuery();
     return access
-        .signIns()
+        .sessions()
         .end(call.request(), isEncrypted(call.request()))
-        .thenApply(header -> Answers.noContent().addHeader(header));
+        .thenApply(header -> Responses.noContent().addHeader(header));
   }
 
   /**

@@ -4,8 +4,8 @@ import dev.converge.crdt.platform.Sha256;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.IdempotencyKey;
-import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.NumbersAsText;
+import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.store.region.RecentRequests;
@@ -77,7 +77,9 @@ public final class RequestMemory {
   /** Fingerprints a request, ignoring the timeout and response format parameters. */
   private static String fingerprint(Call call) {
     SortedMap<String, String> query = new TreeMap<>(call.query());
-    query.keySet().removeAll(Set.of("timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER));
+    query
+        .keySet()
+        .removeAll(Set.of("timeout", UnderReplicatedWrite.PARAMETER, NumbersAsText.PARAMETER));
     String line = call.request().method().value() + ' ' + call.request().getUri().path() + query;
     byte[] hash = Sha256.of((line + '\n').getBytes(StandardCharsets.UTF_8), content(call));
     return Base64.getEncoder().encodeToString(hash);

@@ -84,10 +84,10 @@ public final class StoreChanges {
       Call call, Function<Outbox<String, Supplier<EventStream.Event>>, Subscription> subscribe) {
     return Source.lazySource(
             () -> {
-              CallerQuota.Holding backlog = call.allowance().backlog();
+              CallerQuota.Holding backlog = call.share().backlog();
               Outbox<String, Supplier<EventStream.Event>> outbox = new Outbox<>(backlog);
               CompletionStage<Subscription> subscription =
-                  call.allowance().subscribe(() -> completedFuture(subscribe.apply(outbox)));
+                  call.share().subscribe(() -> completedFuture(subscribe.apply(outbox)));
               subscription.thenCompose(Subscription::ended).thenRun(outbox::close);
               return Source.completionStage(subscription)
                   .flatMapConcat(begun -> outbox.read())

@@ -5,16 +5,16 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.ClientContext;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.HostedAt;
-import dev.converge.node.http.LargeAnswers;
+import dev.converge.node.http.LargeResponses;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.ReadParameter;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.json.Json;
@@ -93,7 +93,7 @@ public final class StoreRoutes {
         .find(key, consistency(call, ReadParameter.name(call), level))
         .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
         .thenCompose(Function.identity())
-        .thenApply(response -> Answers.seen(call, response, store.seen(key)));
+        .thenApply(response -> Responses.seen(call, response, store.seen(key)));
   }
 
   private CompletionStage<HttpResponse> inSession(Call call, String key) {
@@ -103,18 +103,18 @@ public final class StoreRoutes {
                 () ->
                     Problem.badRequest(
                         "'read=session' requires the request header '"
-                            + Answers.CONTEXT_HEADER
+                            + Responses.CONTEXT_HEADER
                             + "' with the value from an earlier response"));
     return store
         .find(key, seen.store(), timeout(call))
         .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
         .thenCompose(Function.identity())
-        .thenApply(response -> Answers.caughtUp(call, response, store.seen(key)));
+        .thenApply(response -> Responses.caughtUp(call, response, store.seen(key)));
   }
 
   private static CompletionStage<HttpResponse> answer(
       Call call, String key, Optional<Entry> entry) {
-    return LargeAnswers.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))), 0);
+    return LargeResponses.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))), 0);
   }
 
   /** Streams changes; the first value covers the client's session, if it sent one. */
@@ -170,7 +170,7 @@ public final class StoreRoutes {
         "keys",
         LazyJson.array(page, null, entry -> values ? StoreChanges.shown(entry) : listed(entry)));
     body.put("next", LazyJson.of(next));
-    return LargeAnswers.of(call, LazyJson.object(body), ENTRY_BYTES * entries.size());
+    return LargeResponses.of(call, LazyJson.object(body), ENTRY_BYTES * entries.size());
   }
 
   /** Returns the first entries whose values fit a page; at least one. */

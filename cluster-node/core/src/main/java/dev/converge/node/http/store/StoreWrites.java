@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.crdt.causal.CausalCrdt;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Batches;
 import dev.converge.node.http.Call;
-import dev.converge.node.http.LateWrite;
 import dev.converge.node.http.NumbersAsText;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
+import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
@@ -46,12 +46,12 @@ final class StoreWrites {
   }
 
   private static Consistency level(Call call) {
-    call.onlyQuery("write", "timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER);
+    call.onlyQuery("write", "timeout", UnderReplicatedWrite.PARAMETER, NumbersAsText.PARAMETER);
     return asked(call);
   }
 
   private static Consistency asked(Call call) {
-    boolean unused = LateWrite.isAccepted(call);
+    boolean unused = UnderReplicatedWrite.isAccepted(call);
     return StoreRoutes.consistency(call, "write", call.query("write", "local"));
   }
 
@@ -75,7 +75,8 @@ final class StoreWrites {
    * express.
    */
   CompletionStage<Outcome> deleteNamed(Call call, @Nullable Name name) {
-    call.onlyQuery("key", "write", "timeout", LateWrite.PARAMETER, NumbersAsText.PARAMETER);
+    call.onlyQuery(
+        "key", "write", "timeout", UnderReplicatedWrite.PARAMETER, NumbersAsText.PARAMETER);
     Consistency consistency = asked(call);
     String key = call.query("key", "");
     if (key.isEmpty()) {
@@ -133,21 +134,23 @@ final class StoreWrites {
     ObjectNode result = ShownValues.results(call, List.of(done)).get(0);
     if (done.late() == null) {
       HttpResponse answer =
-          result.has(WriteDone.DELETED) ? Answers.noContent() : Answers.afterWrite(call, result);
-      return Outcome.done(Answers.seen(call, answer, seen));
+          result.has(WriteDone.DELETED)
+              ? Responses.noContent()
+              : Responses.afterWrite(call, result);
+      return Outcome.done(Responses.seen(call, answer, seen));
     }
     HttpResponse answer =
         isAccepted(call, done.late())
-            ? LateWrite.accepted(call, result)
+            ? UnderReplicatedWrite.accepted(call, result)
             : StoreProblems.of(done.late()).response();
     return new Outcome(
-        Answers.seen(call, answer, seen),
+        Responses.seen(call, answer, seen),
         next -> done.again(next).thenApply(it -> answer(next, it)));
   }
 
   /** A write that is not saved is never acknowledged, whatever the client accepts. */
   private static boolean isAccepted(Call call, QuorumNotReachedException late) {
-    return late.stands() && LateWrite.isAccepted(call);
+    return late.stands() && UnderReplicatedWrite.isAccepted(call);
   }
 
   /**
@@ -224,9 +227,9 @@ final class StoreWrites {
         here = here.merge(store.seen(done.key()));
       }
     }
-    HttpResponse answer = isWhole ? Answers.afterWrite(call, body) : Answers.json(body);
+    HttpResponse answer = isWhole ? Responses.afterWrite(call, body) : Responses.json(body);
     return new Outcome(
-        here.isEmpty() ? answer : Answers.seen(call, answer, here),
+        here.isEmpty() ? answer : Responses.seen(call, answer, here),
         isLate ? next -> again(next, results).thenApply(them -> answer(next, them)) : null);
   }
 
@@ -234,7 +237,7 @@ final class StoreWrites {
     if (done.late() == null) {
       return result;
     }
-    return isProblem ? StoreProblems.of(done.late()).json() : LateWrite.marked(result);
+    return isProblem ? StoreProblems.of(done.late()).json() : UnderReplicatedWrite.marked(result);
   }
 
   /** Waits again for all writes in parallel, since their order is already fixed. */

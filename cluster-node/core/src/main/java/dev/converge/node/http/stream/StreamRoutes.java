@@ -1,15 +1,15 @@
 package dev.converge.node.http.stream;
 
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Allowance;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.HostedTypes;
-import dev.converge.node.http.LargeAnswers;
+import dev.converge.node.http.LargeResponses;
 import dev.converge.node.http.NumbersAsText;
-import dev.converge.node.http.Outflow;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Router;
+import dev.converge.node.http.UnsentData;
 import dev.converge.node.http.admission.Connections;
 import dev.converge.node.http.entity.EntityHost;
 import dev.converge.node.http.rules.RuleCheck;
@@ -86,25 +86,25 @@ final class StreamRoutes {
     boolean numbersAsText = NumbersAsText.isWanted(call);
     WebSocketEnd end = new WebSocketEnd(connections::isLeaving);
     StreamSession session =
-        new StreamSession(store, entities, types, rules, call.who(), call.allowance());
+        new StreamSession(store, entities, types, rules, call.who(), call.share());
     return CompletableFuture.completedFuture(
         end.accept(
             materializer.system(),
             upgrade.get(),
             connections.webSocket(
-                flow(session, call.allowance(), end, numbersAsText),
+                flow(session, call.share(), end, numbersAsText),
                 call,
                 why -> end.because(WebSocketEnd.POLICY, why))));
   }
 
   private Flow<Message, Message, NotUsed> flow(
-      StreamSession session, Allowance allowance, WebSocketEnd end, boolean numbersAsText) {
-    Outflow outflow = allowance.outflow();
+      StreamSession session, CallerShare share, WebSocketEnd end, boolean numbersAsText) {
+    UnsentData unsent = share.unsent();
     Sink<Message, CompletionStage<Done>> in =
         Flow.<Message>create()
             .mapAsync(1, message -> text(message, end))
             .takeWhile(Optional::isPresent)
-            .mapAsync(1, text -> allowance.subscribe(() -> taken(session, text.orElseThrow(), end)))
+            .mapAsync(1, text -> share.subscribe(() -> taken(session, text.orElseThrow(), end)))
             .takeWhile(goesOn -> goesOn)
             .toMat(Sink.ignore(), Keep.right())
             .mapMaterializedValue(
@@ -112,13 +112,13 @@ final class StreamRoutes {
                     ended.whenComplete(
                         (done, error) -> {
                           session.close();
-                          outflow.close();
+                          unsent.close();
                         }));
     Source<Message, NotUsed> out =
         session
             .outbox()
             .read()
-            .mapAsync(1, next -> allowance.compute(() -> messages(next, outflow, numbersAsText)))
+            .mapAsync(1, next -> share.compute(() -> messages(next, unsent, numbersAsText)))
             .recover(
                 new PFBuilder<Throwable, List<Message>>()
                     .matchAny(
@@ -133,16 +133,16 @@ final class StreamRoutes {
   }
 
   private static List<Message> messages(
-      StreamSession.Message next, Outflow outflow, boolean numbersAsText) {
-    return next.documents().stream().map(one -> message(one, outflow, numbersAsText)).toList();
+      StreamSession.Message next, UnsentData unsent, boolean numbersAsText) {
+    return next.documents().stream().map(one -> message(one, unsent, numbersAsText)).toList();
   }
 
-  private static Message message(LazyJson document, Outflow outflow, boolean numbersAsText) {
-    if (!document.fits(LargeAnswers.WHOLE)) {
-      return outflow.textMessage(document, numbersAsText);
+  private static Message message(LazyJson document, UnsentData unsent, boolean numbersAsText) {
+    if (!document.fits(LargeResponses.WHOLE)) {
+      return unsent.textMessage(document, numbersAsText);
     }
     String text = new String(Json.show(document.tree()), StandardCharsets.UTF_8);
-    return outflow.textMessage(numbersAsText ? NumbersAsText.converted(text) : text);
+    return unsent.textMessage(numbersAsText ? NumbersAsText.converted(text) : text);
   }
 
   private static CompletionStage<Boolean> taken(

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.http.Allowance;
 import dev.converge.node.http.Call;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Outbox;
@@ -93,10 +93,10 @@ final class StreamSession {
       HostedTypes types,
       RuleCheck rules,
       Principal who,
-      Allowance allowance) {
+      CallerShare share) {
     this.who = who;
-    this.memory = allowance.subscriptions();
-    this.outbox = new Outbox<>(allowance.backlog());
+    this.memory = share.subscriptions();
+    this.outbox = new Outbox<>(share.backlog());
     this.store = store;
     this.entities = entities;
     this.types = types;

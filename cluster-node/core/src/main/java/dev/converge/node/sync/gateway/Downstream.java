@@ -9,7 +9,7 @@ import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
 import dev.converge.node.changes.LogPositions;
 import dev.converge.node.entity.HostedType;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
@@ -50,8 +50,8 @@ final class Downstream {
   /** A list from the database costs about as much as so many bytes of state. */
   private static final int LIST_COST = 1 << 10;
 
-  private final CallerTurns turns;
-  private final CallerTurns readTurns;
+  private final CallerScheduler turns;
+  private final CallerScheduler readTurns;
   private final GatewayNode node;
   private final DeviceTypes types;
   private final EncodedStates states;
@@ -227,7 +227,7 @@ final class Downstream {
             Page::cost)
         .exceptionallyCompose(
             error ->
-                Failures.cause(error) instanceof CallerTurns.NoTurnException
+                Failures.cause(error) instanceof CallerScheduler.NoTurnException
                     ? completedFuture(
                         new Page(request.unchanged(wanted.finalTo()), true, false, 0, null))
                     : CompletableFuture.failedFuture(error));

@@ -11,7 +11,7 @@ import dev.converge.node.access.GroupChanges;
 import dev.converge.node.config.EdgeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerQuota;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.metrics.SyncMetrics;
 import dev.converge.node.recording.Exchanged;
 import dev.converge.node.security.access.Principal;
@@ -334,7 +334,7 @@ public final class Gateway implements AutoCloseable {
         cause instanceof IllegalArgumentException || cause instanceof StoreLimitException;
     if (!(isBad
         || cause instanceof EntityUnavailableException
-        || cause instanceof CallerTurns.NoTurnException
+        || cause instanceof CallerScheduler.NoTurnException
         || cause instanceof TimeoutException)) {
       SyncLog.failed(exchange.session, cause);
     }

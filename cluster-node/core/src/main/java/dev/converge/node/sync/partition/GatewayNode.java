@@ -2,7 +2,7 @@ package dev.converge.node.sync.partition;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.access.UserGroups;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.recording.Recorder;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.sync.registry.DeviceRecord;
@@ -73,8 +73,8 @@ public interface GatewayNode {
   }
 
   /** Creates limits on the work that each caller has running. */
-  default CallerTurns newTurns() {
-    return new CallerTurns(executor());
+  default CallerScheduler newTurns() {
+    return new CallerScheduler(executor());
   }
 
   /** Returns the access rules and schemas. */

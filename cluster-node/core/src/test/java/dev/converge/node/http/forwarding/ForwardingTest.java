@@ -121,7 +121,7 @@ class ForwardingTest {
                 Map.of(),
                 new byte[0],
                 Principal.anybody(Role.WRITE),
-                CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""),
+                CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).share(""),
                 Set.of()))
         .toCompletableFuture();
   }

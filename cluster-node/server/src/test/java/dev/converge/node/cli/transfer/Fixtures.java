@@ -6,7 +6,7 @@ import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.SealedFields;
-import dev.converge.node.http.server.TypeForms;
+import dev.converge.node.http.server.TypeSchemas;
 import dev.converge.node.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -39,7 +39,7 @@ final class Fixtures {
 
   static JsonNode description(HostedType<?, ?, ?> type) {
     ObjectNode description = Json.object();
-    description.putObject("commands").setAll(TypeForms.commands(type));
+    description.putObject("commands").setAll(TypeSchemas.commands(type));
     description.set("state", type.stateSchema());
     return description;
   }

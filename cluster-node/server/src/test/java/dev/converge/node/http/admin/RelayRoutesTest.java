@@ -8,10 +8,10 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.DescribedResponses;
 import dev.converge.node.http.Requests;
 import dev.converge.node.http.Requests.Answer;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.AccessGuard;
 import dev.converge.node.http.auth.Listening;
@@ -44,7 +44,7 @@ class RelayRoutesTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     peer.createContext("/", this::refuse);
     peer.start();
-    Router.Handler here = call -> CompletableFuture.completedFuture(Answers.noContent());
+    Router.Handler here = call -> CompletableFuture.completedFuture(Responses.noContent());
     router
         .add("POST", "/v1/data/{key}", Access.WRITE, here)
         .add("POST", "/v1/replicas/introduce", Access.NODE, here);

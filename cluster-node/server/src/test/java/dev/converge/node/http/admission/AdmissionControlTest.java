@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.DescribedResponses;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.Listening;
@@ -53,7 +53,7 @@ class AdmissionControlTest {
     Router.Handler quick =
         call -> {
           handled.incrementAndGet();
-          return completedFuture(Answers.json(Json.object()));
+          return completedFuture(Responses.json(Json.object()));
         };
     Router.Handler slow = call -> quick.handle(call).thenCombine(goOn, (answer, now) -> answer);
     Router router =

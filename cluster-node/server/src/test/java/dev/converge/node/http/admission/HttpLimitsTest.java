@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.DescribedResponses;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Problem;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.Listening;
 import dev.converge.node.json.Json;
@@ -55,10 +55,10 @@ class HttpLimitsTest {
     JsonNode here = Json.object().put("is", "here");
     Router router =
         new Router()
-            .add("GET", "/health/live", Access.READ, call -> done(Answers.json(here)))
-            .add("GET", "/thing", Access.READ, call -> done(Answers.json(here)))
+            .add("GET", "/health/live", Access.READ, call -> done(Responses.json(here)))
+            .add("GET", "/thing", Access.READ, call -> done(Responses.json(here)))
             .add("GET", "/socket", Access.READ, this::socket)
-            .add("GET", "/slow", Access.READ, call -> goOn.thenApply(done -> Answers.json(here)))
+            .add("GET", "/slow", Access.READ, call -> goOn.thenApply(done -> Responses.json(here)))
             .add(
                 "GET",
                 "/events",

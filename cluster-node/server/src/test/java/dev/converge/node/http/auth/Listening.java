@@ -8,8 +8,8 @@ import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.http.RequestSpans;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.admission.AdmissionControl;
+import dev.converge.node.http.admission.ConnectionLimits;
 import dev.converge.node.http.admission.Connections;
-import dev.converge.node.http.admission.Limits;
 import dev.converge.node.http.server.HttpServer;
 import dev.converge.node.metrics.HttpMetrics;
 import dev.converge.pekko.threads.Backlog;
@@ -77,7 +77,7 @@ public final class Listening implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
     HttpMetrics metrics = new HttpMetrics(registry);
     Endpoint endpoint = new Endpoint("127.0.0.1", port);
-    Limits limits = Limits.of(system.settings().config(), http, 0);
+    ConnectionLimits limits = ConnectionLimits.of(system.settings().config(), http, 0);
     connections = new Connections(limits, FITTING, metrics, new StreamWatch(access, system));
     server =
         new HttpServer(
@@ -85,7 +85,7 @@ public final class Listening implements AutoCloseable {
             endpoint,
             router,
             metrics,
-            new PageGuard(http, endpoint),
+            new OriginGuard(http, endpoint),
             access,
             audit,
             connections,

@@ -78,8 +78,8 @@ class RatesAndAuditTest {
             Optional.empty(),
             Optional.of(BY_ROLE),
             Optional.empty(),
-            new Rates(rates),
-            new SignIns(1));
+            new RequestRates(rates),
+            new BrowserSessions(1));
     return new Listening(router, http, access, new Audit(level, lines::add), "");
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.node.config.HttpAccess;
 import dev.converge.node.http.Access;
-import dev.converge.node.http.Answers;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.Listening;
 import dev.converge.node.json.Json;
@@ -51,7 +51,7 @@ class HttpServerTest {
 
   private static CompletableFuture<org.apache.pekko.http.javadsl.model.HttpResponse> answer(
       String is) {
-    return CompletableFuture.completedFuture(Answers.json(Json.object().put("is", is)));
+    return CompletableFuture.completedFuture(Responses.json(Json.object().put("is", is)));
   }
 
   @AfterAll

@@ -153,7 +153,7 @@ class OpenApiTest {
             rga insert[index, value] delete[count, index]
             text insert[index, text, units] delete[count, index, units]
             """);
-    assertThat(TypeForms.commands(new CartType()).get("setQuantity"))
+    assertThat(TypeSchemas.commands(new CartType()).get("setQuantity"))
         .hasToString(
             "{\"type\":\"object\",\"required\":[\"command\",\"item\",\"quantity\"],\"properties\":{"
                 + "\"command\":{\"type\":\"string\",\"enum\":[\"setQuantity\"],\"default\":\"setQuantity\"},"

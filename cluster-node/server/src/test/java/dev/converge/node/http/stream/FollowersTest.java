@@ -221,7 +221,7 @@ class FollowersTest {
             new HostedTypes(List.of()),
             RuleCheck.NONE,
             Principal.anybody(Role.READ),
-            CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""));
+            CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).share(""));
     session.message("{\"subscribe\":\"s\",\"prefix\":\"p/\"}");
     session.message("{\"subscribe\":\"s/p/a\",\"key\":\"p/b\"}");
     session.message("{\"subscribe\":\"s/p/b\",\"prefix\":\"p/b\"}");

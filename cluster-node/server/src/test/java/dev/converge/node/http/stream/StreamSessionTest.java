@@ -42,7 +42,7 @@ class StreamSessionTest {
           new HostedTypes(List.of(new CounterType())),
           RuleCheck.NONE,
           Principal.anybody(Role.READ),
-          CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).allowance(""));
+          CallerLimits.of(MemoryBudget.ofHeap(), Runnable::run).share(""));
 
   @BeforeEach
   void state() {

@@ -1,6 +1,6 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.registry.DeviceRecord;
@@ -103,8 +103,8 @@ final class SimulatedHost implements GatewayNode {
 
   /** Measured CPU time must not move a simulation's work to another thread. */
   @Override
-  public CallerTurns newTurns() {
-    return new CallerTurns(executor(), executor());
+  public CallerScheduler newTurns() {
+    return new CallerScheduler(executor(), executor());
   }
 
   @Override

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * One actor system of a worker, from its start until it leaves the cluster or is removed from it.
  * Thread-safe.
  */
-final class ClusterSeat {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterSeat.class);
+final class WorkerSystem {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerSystem.class);
 
   // Together below the default stop timeout. Partitions that remain are closed all the same.
   private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(5);
@@ -37,7 +37,7 @@ final class ClusterSeat {
   private final ActorRef shardRegion;
 
   /** Starts an actor system, which has not joined yet. Blocks. */
-  static ClusterSeat start(
+  static WorkerSystem start(
       String name,
       ActorSystemSetup setup,
       Exchange.Ends ends,
@@ -45,10 +45,10 @@ final class ClusterSeat {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, setup);
     boolean isStarted = false;
     try {
-      ClusterSeat seat = new ClusterSeat(system, ends);
+      WorkerSystem workerSystem = new WorkerSystem(system, ends);
       program.accept(system);
       isStarted = true;
-      return seat;
+      return workerSystem;
     } finally {
       if (!isStarted) {
         system.terminate();
@@ -56,7 +56,7 @@ final class ClusterSeat {
     }
   }
 
-  private ClusterSeat(ActorSystem<Void> system, Exchange.Ends ends) {
+  private WorkerSystem(ActorSystem<Void> system, Exchange.Ends ends) {
     this.system = system;
     cluster = Cluster.get(system.classicSystem());
     directory = new Directory(system.classicSystem());

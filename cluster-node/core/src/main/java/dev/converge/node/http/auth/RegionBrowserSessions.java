@@ -21,9 +21,10 @@ import java.util.function.Function;
  * keeps the session, and the others ask it for each request, so that signing out applies at once.
  * Thread-safe.
  */
-final class RegionSignIns {
+final class RegionBrowserSessions {
   /** The hash of a cookie. */
-  private static final Wire<ByteBuffer> HASH = Wire.REST.as(ByteBuffer::wrap, RegionSignIns::bytes);
+  private static final Wire<ByteBuffer> HASH =
+      Wire.REST.as(ByteBuffer::wrap, RegionBrowserSessions::bytes);
 
   /** Returns the token of a session, which is empty if there is none. */
   private static final Service<ByteBuffer, String> FIND =
@@ -44,7 +45,7 @@ final class RegionSignIns {
    *
    * @param find returns the token of a session
    */
-  RegionSignIns(
+  RegionBrowserSessions(
       Region region, Function<ByteBuffer, Optional<String>> find, Consumer<ByteBuffer> end) {
     this.region = region;
     FIND.serve(region, (call, hash) -> completedFuture(find.apply(hash).orElse("")));

@@ -17,8 +17,8 @@ import java.util.Map;
  * Each type's input as JSON Schema, made from the code that reads it: for {@code /v1/types} as it
  * is, and for {@code /v1/openapi.json} under names that generated clients have for classes.
  */
-public final class TypeForms {
-  private TypeForms() {}
+public final class TypeSchemas {
+  private TypeSchemas() {}
 
   /** Returns the operations of a type of the store, by name. */
   public static Map<String, ObjectNode> operations(StoreType<?> type) {

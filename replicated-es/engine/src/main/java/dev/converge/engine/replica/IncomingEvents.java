@@ -14,14 +14,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The ways in for events that were minted before: from the journal, and from peers. */
-final class Intake<S, E> {
+/** Adds events that already exist to a replica: from its journal, and from peers. */
+final class IncomingEvents<S, E> {
   private final Held<S, E> held;
   private final CausalBuffer<E> buffer;
   private final InFlight<E> inFlight;
   private final BatchApplier<E> applier;
 
-  Intake(Held<S, E> held, CausalBuffer<E> buffer, InFlight<E> inFlight, SyncLimits<E> batchLimits) {
+  IncomingEvents(
+      Held<S, E> held, CausalBuffer<E> buffer, InFlight<E> inFlight, SyncLimits<E> batchLimits) {
     this.held = held;
     this.buffer = buffer;
     this.inFlight = inFlight;
@@ -43,7 +44,7 @@ final class Intake<S, E> {
       if (held.log().released().contains(event.dot())) {
         continue;
       }
-      held.noteIfIgnorant(event);
+      held.noteIfTailMissing(event);
       Offered<E> offered = buffer.offer(event);
       if (!(offered instanceof Offered.Delivered<E>)) {
         throw new IllegalStateException(
@@ -78,7 +79,7 @@ final class Intake<S, E> {
     AdmitResult<E> result = applier.admit(batch, origins);
     for (ReplicatedEvent<E> event : result.toPersist()) {
       inFlight.add(event);
-      held.noteIfIgnorant(event);
+      held.noteIfTailMissing(event);
     }
     List<ReplicatedEvent<E>> toPersist = inFlight.takeWoken();
     if (toPersist.isEmpty()) {

@@ -1,6 +1,6 @@
 package dev.converge.node.load;
 
-import static dev.converge.node.load.CallerTurns.LARGE;
+import static dev.converge.node.load.CallerScheduler.LARGE;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,14 +13,14 @@ import java.util.function.LongSupplier;
 /**
  * Decides when the tasks of one caller start. A task's cost is usually unknown until it has ended,
  * so it is assumed to be the moving average of the earlier ones. As many {@linkplain
- * CallerTurns#LARGE large} tasks run at once as there are processors, or proportionally more
+ * CallerScheduler#LARGE large} tasks run at once as there are processors, or proportionally more
  * smaller ones.
  *
  * <p>A burst would start before the average has learned anything about it. So, as in TCP's slow
  * start, a window limits the number of tasks too. It grows as tasks end, and with time, because
  * tasks that wait for other nodes cost nothing. Thread-safe.
  */
-final class TurnQueue {
+final class CallerTaskQueue {
   /** The first window for each processor. */
   static final int FIRST_WINDOW = 4;
 
@@ -54,7 +54,7 @@ final class TurnQueue {
   private long lastBusy;
   private boolean isGrowthScheduled;
 
-  TurnQueue(int processors, LongSupplier nanos, BiConsumer<Duration, Runnable> scheduler) {
+  CallerTaskQueue(int processors, LongSupplier nanos, BiConsumer<Duration, Runnable> scheduler) {
     this.firstWindow = FIRST_WINDOW * processors;
     this.share = LARGE * processors;
     this.nanos = nanos;

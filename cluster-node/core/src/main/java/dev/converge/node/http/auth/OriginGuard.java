@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * rebinding, where a page calls this node by a name of its own, the names are checked; on loopback
  * alone, as in a network names with dots are normal.
  */
-public final class PageGuard {
+public final class OriginGuard {
   private static final Set<String> SAFE = Set.of("GET", "HEAD");
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+");
 
@@ -42,7 +42,7 @@ public final class PageGuard {
           RawHeader.create("Access-Control-Expose-Headers", "*"),
           RawHeader.create("Access-Control-Max-Age", "7200"));
 
-  private static final Logger LOG = LoggerFactory.getLogger(PageGuard.class);
+  private static final Logger LOG = LoggerFactory.getLogger(OriginGuard.class);
   private static final int LONGEST_ORIGIN = 200;
 
   /** Bounds the log: a refused client retries, and anybody can send any origin. */
@@ -52,7 +52,7 @@ public final class PageGuard {
   private final Set<String> names;
   private final boolean checksNames;
 
-  public PageGuard(HttpAccess access, Endpoint endpoint) {
+  public OriginGuard(HttpAccess access, Endpoint endpoint) {
     this.origins = access.origins();
     this.names = new HashSet<>(access.names());
     names.add(endpoint.host().toLowerCase(Locale.ROOT));

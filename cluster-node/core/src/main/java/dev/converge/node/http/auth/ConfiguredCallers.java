@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The callers that a node's configuration names, and the warnings about it. Thread-safe. */
-final class Callers {
-  private static final Logger LOG = LoggerFactory.getLogger(Callers.class);
+final class ConfiguredCallers {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfiguredCallers.class);
 
   private final NodeConfig node;
   private final JwtRules rules;
@@ -30,7 +30,7 @@ final class Callers {
    *
    * @throws IllegalStateException if the tokens file is invalid
    */
-  Callers(NodeConfig node, Config settings) {
+  ConfiguredCallers(NodeConfig node, Config settings) {
     this.node = node;
     this.rules = JwtRules.of(settings);
     this.file = node.access().tokensFile().map(TokensFile::new);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * by which this node looks up the token, so changes to the token apply at once and cookies cannot
  * be forged. Sessions end with the node. Thread-safe.
  */
-public final class SignIns {
+public final class BrowserSessions {
   private static final Duration LONGEST = Duration.ofHours(12);
   private static final int MOST = 1_000;
   private static final int BYTES = 32;
@@ -38,7 +38,7 @@ public final class SignIns {
   private final Map<ByteBuffer, SignIn> open = new LinkedHashMap<>();
 
   /** Null unless this node is a worker. */
-  private volatile @Nullable RegionSignIns others;
+  private volatile @Nullable RegionBrowserSessions others;
 
   private record SignIn(String name, String token, Instant end) {
     /** Omits the token. */
@@ -53,13 +53,13 @@ public final class SignIns {
    *
    * @param port where it listens. Browsers give the cookies of one node to all on the same host
    */
-  SignIns(int port) {
+  BrowserSessions(int port) {
     this.cookie = "converge-" + port;
   }
 
   /** Shares the sessions with the other workers of a region. */
   public void shareWith(Region region) {
-    others = new RegionSignIns(region, id -> find(id, Instant.now()), this::remove);
+    others = new RegionBrowserSessions(region, id -> find(id, Instant.now()), this::remove);
   }
 
   boolean isShared() {
@@ -68,7 +68,7 @@ public final class SignIns {
 
   /** Completes once {@link #token} knows a session that another worker keeps. */
   CompletionStage<Void> refresh(HttpRequest request) {
-    RegionSignIns region = others;
+    RegionBrowserSessions region = others;
     return value(request)
         .map(value -> region == null ? null : region.refresh(value, hashed(value)))
         .orElseGet(CompletableFuture::allOf);
@@ -76,9 +76,9 @@ public final class SignIns {
 
   /** Returns the token behind a request's cookie. */
   Optional<String> token(HttpRequest request) {
-    RegionSignIns region = others;
+    RegionBrowserSessions region = others;
     return value(request)
-        .map(SignIns::hashed)
+        .map(BrowserSessions::hashed)
         .flatMap(
             id ->
                 find(id, Instant.now())
@@ -115,7 +115,7 @@ public final class SignIns {
   public HttpHeader begin(Principal who, String token, boolean isEncrypted) {
     byte[] bytes = new byte[BYTES];
     random.nextBytes(bytes);
-    RegionSignIns region = others;
+    RegionBrowserSessions region = others;
     String id =
         (region == null ? "" : region.prefix())
             + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -146,9 +146,9 @@ public final class SignIns {
 
   /** Signs out, and returns the header that removes the cookie. */
   public CompletionStage<HttpHeader> end(HttpRequest request, boolean isEncrypted) {
-    RegionSignIns region = others;
+    RegionBrowserSessions region = others;
     Optional<String> value = value(request);
-    value.map(SignIns::hashed).ifPresent(this::remove);
+    value.map(BrowserSessions::hashed).ifPresent(this::remove);
     return value
         .map(it -> region == null ? null : region.end(it, hashed(it)))
         .orElseGet(CompletableFuture::allOf)

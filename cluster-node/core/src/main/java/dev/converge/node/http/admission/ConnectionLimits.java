@@ -9,9 +9,10 @@ import dev.converge.node.config.HttpAccess;
  *
  * @param streams how many may follow changes
  * @param each how many streams one token may have
- * @param underWay how many requests may wait for their answer, streams that have begun not counted
+ * @param inProgress how many requests may wait for their answer, streams that have begun not
+ *     counted
  */
-public record Limits(int streams, int each, int underWay) {
+public record ConnectionLimits(int streams, int each, int inProgress) {
   /** Connections for what is no stream. */
   private static final int ORDINARY = 4_096;
 
@@ -35,14 +36,15 @@ public record Limits(int streams, int each, int underWay) {
   }
 
   /** Those of a node with these settings, less the connections that were added for devices. */
-  public static Limits of(Config settings, HttpAccess access, int devices) {
+  public static ConnectionLimits of(Config settings, HttpAccess access, int devices) {
     int all = settings.getInt("pekko.http.server.max-connections");
     return of(Math.max(all - devices, Math.min(all, connections(access.maxStreams()))), access);
   }
 
   /** Streams get half of the connections at most, and requests three quarters of the others. */
-  static Limits of(int connections, HttpAccess access) {
+  static ConnectionLimits of(int connections, HttpAccess access) {
     int streams = Math.min(access.maxStreams(), connections / 2);
-    return new Limits(streams, access.rates().maxStreams(), (connections - streams) * 3 / 4);
+    return new ConnectionLimits(
+        streams, access.rates().maxStreams(), (connections - streams) * 3 / 4);
   }
 }

@@ -1,7 +1,7 @@
 package dev.converge.node.http;
 
 import dev.converge.node.load.CallerQuota;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * One caller's access to the {@link CallerLimits}. Each kind of work has its own turns, so that a
  * caller's scans do not delay its commands, nor its commands its monitoring. Thread-safe.
  */
-public record Allowance(CallerLimits limits, String caller) {
+public record CallerShare(CallerLimits limits, String caller) {
   /** Shorter than the timeouts of the clients. */
   static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
@@ -41,9 +41,10 @@ public record Allowance(CallerLimits limits, String caller) {
     return switch (route.workload()) {
       case VITAL, OPERATOR -> handler.get();
       case METRICS ->
-          limits.turns().run(SCRAPE + caller, CallerTurns.LARGE, null, handler, response -> 0);
+          limits.turns().run(SCRAPE + caller, CallerScheduler.LARGE, null, handler, response -> 0);
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
-      case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN -> inTurn(SCAN, CallerTurns.LARGE, size, handler);
+      case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN ->
+          inTurn(SCAN, CallerScheduler.LARGE, size, handler);
       case ENTITY, STORE, CHANGES -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
       case ENTITY_LIST ->
           isScan(call) ? handler.get() : inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
@@ -76,12 +77,12 @@ public record Allowance(CallerLimits limits, String caller) {
    * calls it after it has waited for the session, which can take until the timeout.
    */
   public CompletionStage<HttpResponse> list(Supplier<CompletionStage<HttpResponse>> task) {
-    return inTurn(SCAN, CallerTurns.LARGE, 0, task);
+    return inTurn(SCAN, CallerScheduler.LARGE, 0, task);
   }
 
   private static boolean mayWait(Call call) {
     return LEVELS.stream().anyMatch(level -> !call.query(level, "local").equals("local"))
-        || call.header(Answers.CONTEXT_HEADER).isPresent();
+        || call.header(Responses.CONTEXT_HEADER).isPresent();
   }
 
   /**
@@ -91,7 +92,7 @@ public record Allowance(CallerLimits limits, String caller) {
    */
   public <T> CompletionStage<T> decode(
       byte[] message, @Nullable Duration maxWait, Supplier<T> task) {
-    long size = RequestBody.claimedSize(message, CallerTurns.LARGE);
+    long size = RequestBody.claimedSize(message, CallerScheduler.LARGE);
     return limits.turns().compute(CODEC + caller, size, maxWait, task);
   }
 
@@ -102,22 +103,22 @@ public record Allowance(CallerLimits limits, String caller) {
 
   /** Renders a large document, never on a thread that cheap requests need. */
   <T> CompletionStage<T> render(Supplier<T> task) {
-    return limits.turns().compute(CODEC + caller, CallerTurns.LARGE, MAX_WAIT, task);
+    return limits.turns().compute(CODEC + caller, CallerScheduler.LARGE, MAX_WAIT, task);
   }
 
   /** Reads the next page of a stream from the journal. */
   public <T> CompletionStage<T> scan(Supplier<CompletionStage<T>> task) {
-    return limits.turns().run(SCAN + caller, CallerTurns.LARGE, null, task, page -> 0);
+    return limits.turns().run(SCAN + caller, CallerScheduler.LARGE, null, task, page -> 0);
   }
 
   /** Starts a subscription, which may load an entity or list the keys of a prefix. */
   public <T> CompletionStage<T> subscribe(Supplier<CompletionStage<T>> task) {
-    return limits.turns().run(SUBSCRIBE + caller, CallerTurns.LARGE / 2, null, task, done -> 0);
+    return limits.turns().run(SUBSCRIBE + caller, CallerScheduler.LARGE / 2, null, task, done -> 0);
   }
 
   /** Returns the account of one response's or stream's unsent data. */
-  public Outflow outflow() {
-    return new Outflow(limits.unsent().holding(caller));
+  public UnsentData unsent() {
+    return new UnsentData(limits.unsent().holding(caller));
   }
 
   public CallerQuota.Holding subscriptions() {

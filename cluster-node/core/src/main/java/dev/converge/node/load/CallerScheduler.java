@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the expensive work that each caller has running, so that it queues behind that caller's
- * own work and not in front of everyone's. {@link TurnQueue} has the rules. Expensive tasks start
- * on threads of their own, on half of the processors, and so cannot occupy those of cheap ones.
- * Thread-safe; O(1).
+ * own work and not in front of everyone's. {@link CallerTaskQueue} has the rules. Expensive tasks
+ * start on threads of their own, on half of the processors, and so cannot occupy those of cheap
+ * ones. Thread-safe; O(1).
  */
-public final class CallerTurns {
+public final class CallerScheduler {
   /** The cost, in bytes of JSON processed, from which a task takes a whole processor. */
   public static final long LARGE = 1 << 20;
 
@@ -42,7 +42,7 @@ public final class CallerTurns {
   private final Executor expensive;
 
   /** A caller that is evicted merely starts again without a history. */
-  private final Cache<String, TurnQueue> queues =
+  private final Cache<String, CallerTaskQueue> queues =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CALLERS).build();
 
   /** A task was not started, because its caller's earlier tasks took too long. */
@@ -59,12 +59,12 @@ public final class CallerTurns {
    *
    * @param cheap starts the cheap tasks that had to wait
    */
-  public CallerTurns(Executor cheap) {
+  public CallerScheduler(Executor cheap) {
     this(cheap, EXPENSIVE);
   }
 
   /** Creates limits that start expensive tasks on the given executor, as a simulation requires. */
-  public CallerTurns(Executor cheap, Executor expensive) {
+  public CallerScheduler(Executor cheap, Executor expensive) {
     this.cheap = Scheduler.on(cheap);
     this.expensive = expensive;
   }
@@ -83,8 +83,8 @@ public final class CallerTurns {
       @Nullable Duration maxWait,
       Supplier<CompletionStage<T>> task,
       ToLongFunction<T> cost) {
-    TurnQueue queue =
-        queues.get(caller, first -> new TurnQueue(PROCESSORS, cheap::nanoTime, cheap::later));
+    CallerTaskQueue queue =
+        queues.get(caller, first -> new CallerTaskQueue(PROCESSORS, cheap::nanoTime, cheap::later));
     CompletableFuture<Boolean> turn = queue.request(minCost);
     if (turn.isDone() && !queue.isExpensive(minCost)) {
       return start(queue, minCost, task, cost);
@@ -111,7 +111,10 @@ public final class CallerTurns {
   }
 
   private static <T> CompletionStage<T> start(
-      TurnQueue queue, long minCost, Supplier<CompletionStage<T>> task, ToLongFunction<T> cost) {
+      CallerTaskQueue queue,
+      long minCost,
+      Supplier<CompletionStage<T>> task,
+      ToLongFunction<T> cost) {
     CompletableFuture<T> result = new CompletableFuture<>();
     long before = THREADS.getCurrentThreadCpuTime();
     CompletableFuture<T> started = CompletableFuture.allOf().thenCompose(now -> task.get());
@@ -120,7 +123,7 @@ public final class CallerTurns {
         .whenComplete(
             (value, error) -> {
               // A task that fails after much work has cost as much as one that succeeds.
-              if (error == null || spent >= TurnQueue.EXPENSIVE) {
+              if (error == null || spent >= CallerTaskQueue.EXPENSIVE) {
                 queue.learn(error == null ? Math.max(spent, cost.applyAsLong(value)) : spent);
               }
             })

@@ -10,12 +10,12 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Cookie;
 import org.junit.jupiter.api.Test;
 
-class SignInsTest {
-  private final SignIns signIns = new SignIns(1);
+class BrowserSessionsTest {
+  private final BrowserSessions sessions = new BrowserSessions(1);
 
   private HttpRequest signIn(String name) {
     Principal who = new Principal(name, Role.READ, Scopes.ALL, Optional.empty());
-    String[] cookie = signIns.begin(who, "token-of-" + name, false).value().split("[=;]", -1);
+    String[] cookie = sessions.begin(who, "token-of-" + name, false).value().split("[=;]", -1);
     return HttpRequest.GET("/").addHeader(Cookie.create(cookie[0], cookie[1]));
   }
 
@@ -26,7 +26,7 @@ class SignInsTest {
     for (int i = 0; i < 1_000; i++) {
       signIn("greedy");
     }
-    assertThat(signIns.token(operator)).hasValue("token-of-operator");
-    assertThat(signIns.token(first)).isEmpty();
+    assertThat(sessions.token(operator)).hasValue("token-of-operator");
+    assertThat(sessions.token(first)).isEmpty();
   }
 }

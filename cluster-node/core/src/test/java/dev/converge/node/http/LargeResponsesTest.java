@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.load.CallerQuota;
-import dev.converge.node.load.CallerTurns;
+import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import java.util.Collections;
@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("integration")
-class LargeAnswersTest {
+class LargeResponsesTest {
   private final ActorSystem system = ActorSystem.create("answers");
   private final CallerQuota unsent = new CallerQuota((10 << 20) / 4);
-  private final Allowance allowance =
-      new CallerLimits(new CallerTurns(Runnable::run), unsent, unsent, unsent).allowance("ada");
+  private final CallerShare share =
+      new CallerLimits(new CallerScheduler(Runnable::run), unsent, unsent, unsent).share("ada");
 
   @AfterEach
   void stop() {
@@ -51,12 +51,12 @@ class LargeAnswersTest {
         query,
         new byte[0],
         Principal.anybody(Role.READ),
-        allowance,
+        share,
         Set.of());
   }
 
   private HttpResponse get(LazyJson document) {
-    return LargeAnswers.of(call(Map.of()), document, 0).toCompletableFuture().join();
+    return LargeResponses.of(call(Map.of()), document, 0).toCompletableFuture().join();
   }
 
   private String body(HttpResponse response) throws Exception {
@@ -78,14 +78,14 @@ class LargeAnswersTest {
     assertThat(response.entity().getContentLengthOption()).hasValue(whole.length);
     HttpRequest get = HttpRequest.GET("/");
     String tag = Caching.applied(get, response).getHeader("ETag").orElseThrow().value();
-    HttpResponse small = Caching.applied(get, Answers.json(document.tree()));
+    HttpResponse small = Caching.applied(get, Responses.json(document.tree()));
     assertThat(tag).isEqualTo(small.getHeader("ETag").orElseThrow().value());
     HttpRequest known = get.addHeader(RawHeader.create("If-None-Match", tag));
     assertThat(Caching.applied(known, response).status().intValue()).isEqualTo(304);
     assertThat(body(response))
         .isEqualTo(new String(whole, java.nio.charset.StandardCharsets.UTF_8));
     Call asTexts = call(Map.of("numbers", "text"));
-    Router.Handler route = call -> LargeAnswers.of(call, document, 0);
+    Router.Handler route = call -> LargeResponses.of(call, document, 0);
     assertThat(body(NumbersAsText.answer(asTexts, route).toCompletableFuture().join()))
         .startsWith("[\"1234567\",\"1234567\",");
   }
@@ -114,7 +114,7 @@ class LargeAnswersTest {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     LazyJson document =
         LazyJson.of(
-            2 * LargeAnswers.WHOLE,
+            2 * LargeResponses.WHOLE,
             () -> {
               threads.add(Thread.currentThread());
               return Json.tree(1);

@@ -20,7 +20,7 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
  *
  * @param <T> messages, or pieces of them
  */
-final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
+final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
   private final Inlet<T> in = Inlet.create("in");
   private final Outlet<T> out = Outlet.create("out");
   private final FlowShape<T, T> shape = FlowShape.of(in, out);
@@ -50,7 +50,7 @@ final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
    *
    * @param endsMessage whether a piece is the last of its message
    */
-  LastWord(Open open, T word, Predicate<T> endsMessage) {
+  ClosingMessage(Open open, T word, Predicate<T> endsMessage) {
     this.open = open;
     this.word = word;
     this.endsMessage = endsMessage;
@@ -69,7 +69,7 @@ final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
   private final class Logic extends GraphStageLogic {
     private final AsyncCallback<NotUsed> end = createAsyncCallback(none -> end());
     private boolean isBetweenMessages = true;
-    private boolean isLastWordSaid;
+    private boolean isSent;
 
     Logic() {
       super(shape);
@@ -79,7 +79,7 @@ final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
             @Override
             public void onPush() {
               T piece = grab(in);
-              if (!isLastWordSaid) {
+              if (!isSent) {
                 isBetweenMessages = endsMessage.test(piece);
                 push(out, piece);
               }
@@ -90,7 +90,7 @@ final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              if (isLastWordSaid) {
+              if (isSent) {
                 completeStage();
               } else {
                 pull(in);
@@ -117,11 +117,11 @@ final class LastWord<T> extends GraphStage<FlowShape<T, T>> {
      * all streams end, which would cut it off.
      */
     private void end() {
-      if (isLastWordSaid) {
+      if (isSent) {
         return;
       }
       if (isBetweenMessages && isAvailable(out)) {
-        isLastWordSaid = true;
+        isSent = true;
         push(out, word);
       } else {
         completeStage();

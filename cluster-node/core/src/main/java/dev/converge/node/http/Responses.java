@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** The answers that are no problems. */
-public final class Answers {
+public final class Responses {
   /** The header with a client's opaque session token. */
   public static final String CONTEXT_HEADER = "Converge-Context";
 
@@ -29,7 +29,7 @@ public final class Answers {
   private static final HttpHeader MINIMAL =
       RawHeader.create("Preference-Applied", "return=minimal");
 
-  private Answers() {}
+  private Responses() {}
 
   public static HttpResponse json(JsonNode body) {
     return HttpResponse.create()

@@ -20,14 +20,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Whose pages may ask what. */
-class PageGuardTest {
+class OriginGuardTest {
   private static final HttpAccess SHOP =
       new HttpAccess(1, Set.of("https://shop.example"), Set.of("node.example"));
-  private static final PageGuard LOCAL = guard(HttpAccess.DEFAULT, "127.0.0.1");
-  private static final PageGuard CONFIGURED = guard(SHOP, "127.0.0.1");
+  private static final OriginGuard LOCAL = guard(HttpAccess.DEFAULT, "127.0.0.1");
+  private static final OriginGuard CONFIGURED = guard(SHOP, "127.0.0.1");
 
-  private static PageGuard guard(HttpAccess access, String host) {
-    return new PageGuard(access, new Endpoint(host, 8551));
+  private static OriginGuard guard(HttpAccess access, String host) {
+    return new OriginGuard(access, new Endpoint(host, 8551));
   }
 
   private static HttpRequest request(String method, String... headers) {
@@ -39,7 +39,7 @@ class PageGuardTest {
     return request;
   }
 
-  private static void assertRefused(PageGuard guard, HttpRequest request, String detail) {
+  private static void assertRefused(OriginGuard guard, HttpRequest request, String detail) {
     assertThatThrownBy(() -> guard.check(request))
         .isInstanceOfSatisfying(
             Problem.class, problem -> assertThat(problem.status()).isEqualTo(403))
@@ -56,9 +56,9 @@ class PageGuardTest {
   void aRefusedOriginIsLoggedWithTheSettingButNotWithoutBound() {
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(PageGuard.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(OriginGuard.class);
     logger.addAppender(log);
-    PageGuard guard = guard(SHOP, "127.0.0.1");
+    OriginGuard guard = guard(SHOP, "127.0.0.1");
     HttpRequest request = request("OPTIONS", "Host", "localhost", "Origin", "https://app.test");
     for (int i = 0; i < 100; i++) {
       assertThatThrownBy(() -> guard.check(request)).isInstanceOf(Problem.class);

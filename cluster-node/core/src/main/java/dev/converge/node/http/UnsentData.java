@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
  * connection in pieces, which is the only way to learn when it has left the heap. Methods throw a
  * {@link Problem} 429 if it does not fit the caller's quota. Thread-safe.
  */
-public final class Outflow {
+public final class UnsentData {
   /** Data of up to this size is not counted; the limit on connections bounds it. */
   static final int SMALL = 16 << 10;
 
@@ -30,7 +30,7 @@ public final class Outflow {
 
   private final CallerQuota.Holding holding;
 
-  Outflow(CallerQuota.Holding holding) {
+  UnsentData(CallerQuota.Holding holding) {
     this.holding = holding;
   }
 

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * The table in which a region's workers find each other. Each renews its row, which expires like a
  * lease. Thread-safe; every method blocks on the database.
  */
-final class Roster implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Roster.class);
+final class WorkerRegistry implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerRegistry.class);
 
   // A crashed worker's successor has its address, and need not wait for the row to expire.
   private static final String RENEW =
@@ -45,7 +45,7 @@ final class Roster implements AutoCloseable {
   private final String run = UUID.randomUUID().toString();
   private final ServerConnection connection;
 
-  Roster(String worker, DatabaseAddress first, Duration lease) {
+  WorkerRegistry(String worker, DatabaseAddress first, Duration lease) {
     this.worker = worker;
     this.renewal = RENEW.formatted(LeaseTable.expiry(lease));
     this.connection = new ServerConnection(first);

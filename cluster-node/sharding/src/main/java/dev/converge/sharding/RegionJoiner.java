@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a worker in its region's cluster: it registers, joins or founds the cluster, and starts a
  * new actor system when the last one has ended. Pekko alone removes other members. Thread-safe.
  */
-final class Attendance {
-  private static final Logger LOG = LoggerFactory.getLogger(Attendance.class);
+final class RegionJoiner {
+  private static final Logger LOG = LoggerFactory.getLogger(RegionJoiner.class);
   private static final String FOUNDING = "founding";
 
   /** The fact that lists the servers after the first which respond to a worker. */
@@ -48,10 +48,10 @@ final class Attendance {
   private final TimeFactor time;
   private final Duration lease;
   private final String worker;
-  private final Supplier<ClusterSeat> seats;
-  private final Roster roster;
+  private final Supplier<WorkerSystem> newSystem;
+  private final WorkerRegistry registry;
   private final ThreadScheduler thread;
-  private volatile ClusterSeat seat;
+  private volatile WorkerSystem workerSystem;
   private volatile long renewedAt;
   private volatile boolean isLeaving;
 
@@ -69,10 +69,11 @@ final class Attendance {
   private Leases.@Nullable Held founding;
   private boolean isRegisteredAsMember;
   private boolean hasWarned;
-  private boolean hasLostSeat;
+  private boolean hasLostSystem;
 
   /** Starts the first actor system and registers the worker. Blocks. */
-  Attendance(RegionProvider.Parts parts, BooleanSupplier hasUnserved, Supplier<ClusterSeat> seats)
+  RegionJoiner(
+      RegionProvider.Parts parts, BooleanSupplier hasUnserved, Supplier<WorkerSystem> newSystem)
       throws StartupException {
     this.hasUnserved = hasUnserved;
     this.parts = parts;
@@ -84,14 +85,14 @@ final class Attendance {
     this.cutOff = new Lasting(time.timeout(ALONE_WITHOUT_DATABASE));
     this.seeds = new Seeds(time);
     this.worker = parts.settings().worker();
-    this.seats = seats;
-    this.roster = new Roster(worker, parts.first(), lease);
-    this.seat = seats.get();
+    this.newSystem = newSystem;
+    this.registry = new WorkerRegistry(worker, parts.first(), lease);
+    this.workerSystem = newSystem.get();
     try {
       register();
     } catch (StartupException e) {
-      seat.leave();
-      roster.close();
+      workerSystem.leave();
+      registry.close();
       throw e;
     }
     this.thread = new ThreadScheduler("converge-region", 1, parts.ended());
@@ -102,7 +103,7 @@ final class Attendance {
   private void register() throws StartupException {
     long end = clock.nanoTime() + lease.plus(time.timeout(RENEWAL)).toNanos();
     try {
-      roster.prepare();
+      registry.prepare();
       while (!renew(false)) {
         if (clock.nanoTime() - end > 0) {
           throw new StartupException(worker + " cannot start: " + nameTaken());
@@ -122,7 +123,7 @@ final class Attendance {
 
   private boolean renew(boolean isMember) throws SQLException {
     long askedAt = clock.nanoTime();
-    if (!roster.renew(seat.address(), isMember)) {
+    if (!registry.renew(workerSystem.address(), isMember)) {
       return false;
     }
     renewedAt = askedAt;
@@ -130,8 +131,8 @@ final class Attendance {
     return true;
   }
 
-  ClusterSeat seat() {
-    return seat;
+  WorkerSystem workerSystem() {
+    return workerSystem;
   }
 
   /** Returns whether the first database has responded within the duration of a lease. */
@@ -140,10 +141,10 @@ final class Attendance {
   }
 
   private void tick() {
-    if (seat.hasEnded()) {
-      replaceSeat();
+    if (workerSystem.hasEnded()) {
+      replaceSystem();
     }
-    boolean isMember = seat.isMember();
+    boolean isMember = workerSystem.isMember();
     try {
       if (!isMember
           || !isRegisteredAsMember
@@ -155,13 +156,13 @@ final class Attendance {
       seeds.databaseFailed();
     }
     if (alone.hasLasted(
-        isMember && !hasDatabase() && seat.directory.anyHasDatabase(), clock.nanoTime())) {
+        isMember && !hasDatabase() && workerSystem.directory.anyHasDatabase(), clock.nanoTime())) {
       LOG.warn(
           "{} is leaving the region until it reaches {} again, as other workers do",
           worker,
           parts.first());
-      seat.handOver();
-      seat.leave();
+      workerSystem.handOver();
+      workerSystem.leave();
     } else {
       leaveIfCutOff(isMember);
     }
@@ -176,7 +177,8 @@ final class Attendance {
     Optional<Set<String>> more =
         !isMember || !hasUnserved.getAsBoolean()
             ? Optional.empty()
-            : seat.directory
+            : workerSystem
+                .directory
                 .factsOfOthers(SERVERS)
                 .map(fact -> fact.isEmpty() ? Set.<String>of() : Set.of(fact.split(" ")))
                 .filter(theirs -> theirs.containsAll(own) && theirs.size() > own.size())
@@ -187,32 +189,32 @@ final class Attendance {
               + " workers do",
           worker);
       awaitedServers = more.orElseThrow();
-      seat.handOver();
-      seat.leave();
+      workerSystem.handOver();
+      workerSystem.leave();
     }
   }
 
-  private void replaceSeat() {
+  private void replaceSystem() {
     if (isLeaving) {
       return;
     }
-    if (!hasLostSeat) {
+    if (!hasLostSystem) {
       LOG.warn("{} is no longer a member of its region, and is joining it again", worker);
     }
     releaseFounding();
     seeds.systemReplaced();
     hasWarned = false;
     try {
-      seat = seats.get();
-      hasLostSeat = false;
+      workerSystem = newSystem.get();
+      hasLostSystem = false;
       if (thread.isShutdown()) {
-        seat.leave(); // close() has not waited for it
+        workerSystem.leave(); // close() has not waited for it
       }
     } catch (Exception e) { // Scala throws checked exceptions without declaring them
-      if (!hasLostSeat) {
+      if (!hasLostSystem) {
         LOG.error("{} cannot start its actor system, and will retry: {}", worker, e.toString());
       }
-      hasLostSeat = true;
+      hasLostSystem = true;
     }
   }
 
@@ -221,11 +223,11 @@ final class Attendance {
       parts.ended().complete(new IllegalStateException(nameTaken()));
       return;
     }
-    List<String> members = roster.members();
+    List<String> members = registry.members();
     long now = clock.nanoTime();
     if (isMember) {
       releaseFounding(); // only now that the row shows the cluster
-    } else if (!isLeaving && !hasLostSeat && awaitedServers.isEmpty()) {
+    } else if (!isLeaving && !hasLostSystem && awaitedServers.isEmpty()) {
       join(members);
     }
     // Without other members, some partitions are better than none.
@@ -236,15 +238,15 @@ final class Attendance {
       hasWarned = true;
       LOG.warn(
           "{} has not joined its region yet; check that it and {} reach each other. Workers on different hosts require TLS",
-          seat.address(),
+          workerSystem.address(),
           members);
     }
     // A long pause or outage can leave two clusters. The leases keep that safe; this ends it.
     if (apart.hasLasted(
-        isMember && !members.isEmpty() && !seat.directory.isMember(members.get(0)), now)) {
+        isMember && !members.isEmpty() && !workerSystem.directory.isMember(members.get(0)), now)) {
       LOG.warn("{} is leaving its cluster to join the older one of {}", worker, members.get(0));
-      seat.handOver();
-      seat.leave();
+      workerSystem.handOver();
+      workerSystem.leave();
     }
   }
 
@@ -252,13 +254,13 @@ final class Attendance {
     if (founding != null) {
       return;
     }
-    String own = seat.address();
-    boolean hasExpired = members.isEmpty() && roster.hasExpiredMembers();
+    String own = workerSystem.address();
+    boolean hasExpired = members.isEmpty() && registry.hasExpiredMembers();
     List<String> chosen = seeds.choose(own, members, hasExpired, clock.nanoTime());
     if (chosen.contains(own)) {
       found();
     } else if (!chosen.isEmpty()) {
-      seat.join(chosen);
+      workerSystem.join(chosen);
     }
   }
 
@@ -268,10 +270,10 @@ final class Attendance {
       boolean isFirst = false;
       try {
         // The previous holder may have founded a cluster since the rows were read.
-        isFirst = roster.members().isEmpty();
+        isFirst = registry.members().isEmpty();
       } finally {
         if (isFirst) {
-          seat.found();
+          workerSystem.found();
         } else {
           releaseFounding();
         }
@@ -289,8 +291,8 @@ final class Attendance {
   /** Hands the partitions over, and does not join again. The last worker keeps them. Blocks. */
   void handOver() {
     isLeaving = true;
-    if (seat.directory.hasSuccessor()) {
-      seat.handOver();
+    if (workerSystem.directory.hasSuccessor()) {
+      workerSystem.handOver();
     }
   }
 
@@ -304,11 +306,11 @@ final class Attendance {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    seat.leave();
+    workerSystem.leave();
     releaseFounding();
     if (hasDatabase()) {
-      roster.withdraw();
+      registry.withdraw();
     }
-    roster.close();
+    registry.close();
   }
 }

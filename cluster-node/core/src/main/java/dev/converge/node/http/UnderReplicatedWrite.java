@@ -8,10 +8,10 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
  * A write that stands at this node, and was not at as many as it asked for in time: a problem, or,
  * for who says {@code ?late=accept}, an answer that says so.
  */
-public final class LateWrite {
+public final class UnderReplicatedWrite {
   public static final String PARAMETER = "late";
 
-  private LateWrite() {}
+  private UnderReplicatedWrite() {}
 
   /** Returns whether the client accepts a write that missed its level. */
   public static boolean isAccepted(Call call) {
@@ -30,7 +30,7 @@ public final class LateWrite {
 
   /** Returns 202, with {@code result} if the client wants a body. */
   public static HttpResponse accepted(Call call, ObjectNode result) {
-    HttpResponse answer = Answers.afterWrite(call, marked(result));
+    HttpResponse answer = Responses.afterWrite(call, marked(result));
     return answer.withStatus(StatusCodes.ACCEPTED);
   }
 }

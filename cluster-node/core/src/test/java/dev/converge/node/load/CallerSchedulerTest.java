@@ -1,6 +1,6 @@
 package dev.converge.node.load;
 
-import static dev.converge.node.load.CallerTurns.LARGE;
+import static dev.converge.node.load.CallerScheduler.LARGE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class CallerTurnsTest {
-  private final CallerTurns turns = new CallerTurns(Runnable::run);
+class CallerSchedulerTest {
+  private final CallerScheduler turns = new CallerScheduler(Runnable::run);
 
   private CompletableFuture<String> large(
       String caller, Duration maxWait, Supplier<CompletionStage<String>> task) {
@@ -37,7 +37,7 @@ class CallerTurnsTest {
         large("ada", Duration.ofMillis(1), () -> completedFuture("" + ran.complete("late")));
     CompletableFuture<String> patient = large("ada", hour, () -> completedFuture("patient"));
 
-    assertThatThrownBy(late::join).hasCauseInstanceOf(CallerTurns.NoTurnException.class);
+    assertThatThrownBy(late::join).hasCauseInstanceOf(CallerScheduler.NoTurnException.class);
     assertThat(large("ben", hour, () -> completedFuture("other")).join()).isEqualTo("other");
     assertThat(patient).isNotDone();
 
@@ -50,7 +50,7 @@ class CallerTurnsTest {
   void anExpensiveTaskStartsOnTheGivenExecutor() {
     List<Runnable> started = new ArrayList<>();
     CompletionStage<String> result =
-        new CallerTurns(Runnable::run, started::add).compute("ada", LARGE, null, () -> "done");
+        new CallerScheduler(Runnable::run, started::add).compute("ada", LARGE, null, () -> "done");
 
     assertThat(result).isNotDone();
     started.forEach(Runnable::run);

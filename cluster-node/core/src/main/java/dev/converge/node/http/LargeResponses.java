@@ -11,22 +11,22 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * Documents as responses to a GET. A large one is rendered twice, piece by piece: for its length
  * and its {@code ETag}, then as fast as the client reads.
  */
-public final class LargeAnswers {
+public final class LargeResponses {
   /** The largest document, in characters, that is built in one piece. */
   public static final long WHOLE = 256 << 10;
 
-  private LargeAnswers() {}
+  private LargeResponses() {}
 
   /**
    * Returns a response with all of {@code document}. Fails with a {@link Problem} 429 if it does
-   * not fit the caller's {@link Outflow}.
+   * not fit the caller's {@link UnsentData}.
    *
    * @param heap the bytes that the document holds before it is rendered
    */
   public static CompletionStage<HttpResponse> of(Call call, LazyJson document, long heap) {
     return document.fits(WHOLE)
-        ? CompletableFuture.completedFuture(Answers.json(document.tree()))
-        : call.allowance().render(() -> inPieces(call, document, heap));
+        ? CompletableFuture.completedFuture(Responses.json(document.tree()))
+        : call.share().render(() -> inPieces(call, document, heap));
   }
 
   private static HttpResponse inPieces(Call call, LazyJson document, long heap) {
@@ -38,6 +38,6 @@ public final class LargeAnswers {
             HttpEntities.create(
                 ContentTypes.APPLICATION_JSON,
                 id.length(),
-                call.allowance().outflow().body(document, isNumbersAsText, id.length(), heap)));
+                call.share().unsent().body(document, isNumbersAsText, id.length(), heap)));
   }
 }

@@ -1,6 +1,6 @@
 package dev.converge.node.load;
 
-import static dev.converge.node.load.CallerTurns.LARGE;
+import static dev.converge.node.load.CallerScheduler.LARGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
@@ -8,13 +8,14 @@ import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
 /** The turns of one caller on two processors. */
-class TurnQueueTest {
-  private static final int FIRST = 2 * TurnQueue.FIRST_WINDOW;
+class CallerTaskQueueTest {
+  private static final int FIRST = 2 * CallerTaskQueue.FIRST_WINDOW;
 
   private long nanos;
   private int running;
   private final Deque<Runnable> timers = new ArrayDeque<>();
-  private final TurnQueue queue = new TurnQueue(2, () -> nanos, (delay, task) -> timers.add(task));
+  private final CallerTaskQueue queue =
+      new CallerTaskQueue(2, () -> nanos, (delay, task) -> timers.add(task));
 
   private void submit(int tasks) {
     for (int i = 0; i < tasks; i++) {
@@ -60,7 +61,7 @@ class TurnQueueTest {
   void aBurstAfterAPauseStartsSlowlyAgain() {
     submit(200);
     finish(200, 100);
-    nanos += TurnQueue.RESTART.toNanos() + 1;
+    nanos += CallerTaskQueue.RESTART.toNanos() + 1;
     submit(200);
     assertThat(running).isEqualTo(FIRST);
   }

@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
 /** The rate limits on a caller's requests and on an address's invalid tokens. Thread-safe. */
-public final class Rates {
+public final class RequestRates {
   private static final int WRONG_TOKENS = 10;
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -22,7 +22,7 @@ public final class Rates {
   private final Optional<RateLimit> requests;
   private final RateLimit wrongTokens = new RateLimit(MINUTE.dividedBy(WRONG_TOKENS), WRONG_TOKENS);
 
-  Rates(RateConfig config) {
+  RequestRates(RateConfig config) {
     this.config = config;
     this.requests =
         config.rate() == 0
