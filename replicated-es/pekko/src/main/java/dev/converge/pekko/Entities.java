@@ -5,7 +5,9 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityMaintenance;
+import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.HookLanes;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
@@ -152,7 +154,13 @@ public final class Entities {
                 named,
                 () ->
                     new EntityRuntime(
-                        system, parts, named, settings, partition, shared.entities())));
+                        system,
+                        parts,
+                        named,
+                        settings,
+                        partition,
+                        shared.entities(),
+                        HookLanes::start)));
   }
 
   /**
@@ -209,7 +217,15 @@ public final class Entities {
                 PartitionId.WHOLE,
                 parts,
                 named,
-                () -> new EntityRuntime(system, parts, named, settings)));
+                () ->
+                    new EntityRuntime(
+                        system,
+                        parts,
+                        named,
+                        settings,
+                        PartitionId.WHOLE,
+                        new EntityResources(MemoryBudget.of(system.settings().config()), 1),
+                        HookLanes::start)));
   }
 
   Entities(

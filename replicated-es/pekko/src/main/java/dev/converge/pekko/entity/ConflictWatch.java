@@ -59,7 +59,7 @@ final class ConflictWatch {
         .ifPresent(
             bytes -> {
               try {
-                PeerForms.Conflicts stored = PeerForms.conflicts(bytes);
+                Conflicts stored = PeerForms.readPartial(bytes, Conflicts.class);
                 scanned = PeerForms.vector(stored.scanned());
                 stored.keys().stream()
                     .filter(key -> !hosting.isErased(key))
@@ -171,9 +171,7 @@ final class ConflictWatch {
     List<String> names = List.copyOf(conflicted);
     hosting
         .log()
-        .putState(
-            STATE,
-            PeerForms.write(new PeerForms.Conflicts(PeerForms.vector(upTo), names, notLoaded)))
+        .putState(STATE, PeerForms.write(new Conflicts(PeerForms.vector(upTo), names, notLoaded)))
         .whenComplete(
             (done, error) -> {
               synchronized (this) {
@@ -222,6 +220,21 @@ final class ConflictWatch {
             end.getKey(),
             e.getMessage());
       }
+    }
+  }
+
+  /**
+   * The stored progress.
+   *
+   * @param scanned up to where the logs were looked at
+   * @param keys the entities with conflicts
+   * @param notLoaded those of which that is not known yet; the first release does not say
+   */
+  record Conflicts(String scanned, List<String> keys, List<String> notLoaded) {
+    Conflicts(String scanned, List<String> keys, @Nullable List<String> notLoaded) {
+      this.scanned = scanned;
+      this.keys = keys;
+      this.notLoaded = notLoaded == null ? List.of() : notLoaded;
     }
   }
 }

@@ -143,7 +143,7 @@ public final class EntityMaintenance {
   }
 
   private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredCheckpoint checkpoint) {
-    HookLanes hooks = hosting.hooks();
+    HookRunner hooks = hosting.hooks();
     return hooks != null
         && hooks.covers(type)
         && hooks.needs(type, key, CheckpointHeader.read(checkpoint.bytes()).covered());
@@ -205,13 +205,14 @@ public final class EntityMaintenance {
   }
 
   private CompletionStage<byte[]> answer(byte[] question) {
-    String key = PeerForms.read(question, PeerForms.HashQuestion.class).key();
+    String key = PeerForms.read(question, RepairMessages.HashQuestion.class).key();
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
     if (type == null || hosting.isErased(key)) {
-      return CompletableFuture.completedFuture(PeerForms.write(PeerForms.of((StateHash) null)));
+      return CompletableFuture.completedFuture(
+          PeerForms.write(RepairMessages.of((StateHash) null)));
     }
     return stateHash(type, Keys.idOf(key))
-        .thenApply(hash -> PeerForms.write(PeerForms.of(hash.orElse(null))));
+        .thenApply(hash -> PeerForms.write(RepairMessages.of(hash.orElse(null))));
   }
 
   /**
@@ -274,7 +275,7 @@ public final class EntityMaintenance {
     if (own == null) {
       return all;
     }
-    byte[] question = PeerForms.write(new PeerForms.HashQuestion(key));
+    byte[] question = PeerForms.write(new RepairMessages.HashQuestion(key));
     for (String peer : peers.peers()) {
       CompletionStage<Void> asked =
           peers
@@ -293,7 +294,8 @@ public final class EntityMaintenance {
 
   private void compare(String key, StateHash own, String peer, byte[] answer) {
     try {
-      StateHash other = PeerForms.hash(PeerForms.read(answer, PeerForms.HashAnswer.class));
+      StateHash other =
+          RepairMessages.hash(PeerForms.read(answer, RepairMessages.HashAnswer.class));
       if (other == null) {
         return;
       }

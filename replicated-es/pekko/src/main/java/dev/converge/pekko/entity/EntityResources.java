@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Threads start on demand, and end when they are idle. Thread-safe.
  */
 public final class EntityResources implements AutoCloseable {
+  /** The hook calls in flight that the partitions of a node divide among them. */
+  static final int HOOK_CALLS = 40;
+
   /** The most long folds of a partition on one executor; each has buffers of several MB. */
   private static final int LONG_FOLDS = 3;
 
@@ -134,7 +137,7 @@ public final class EntityResources implements AutoCloseable {
       this.longFolds = group(name, foldPool, LONG_FOLDS);
       this.longLoads = group(name, longLoadPool, LONG_FOLDS);
       this.largeLoads = group(name, largeLoadPool, largeLoadLimit);
-      this.hookThreads = group(name, hookPool, HookCalls.THREADS);
+      this.hookThreads = group(name, hookPool, HOOK_CALLS);
       this.oldEvents = allOldEvents.viewFor(name);
     }
 
@@ -149,9 +152,12 @@ public final class EntityResources implements AutoCloseable {
       hookAccount.join(hookCalls);
     }
 
-    /** Returns how many of the node's {@link HookCalls#THREADS} calls this runtime may make now. */
+    /**
+     * Returns how many of the node's {@link EntityResources#HOOK_CALLS} calls this runtime may make
+     * now.
+     */
     int hookAllowance() {
-      return (int) hookAccount.allowance(hookCalls, HookCalls.THREADS);
+      return (int) hookAccount.allowance(hookCalls, HOOK_CALLS);
     }
 
     /** Returns the target of a command from a reaction of {@code own}. */

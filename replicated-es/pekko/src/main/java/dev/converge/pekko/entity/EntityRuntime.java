@@ -94,22 +94,7 @@ public final class EntityRuntime implements EntityHost {
   private final StateReader stateReader = new StateReader(this);
 
   /** Null if no type has a hook: then nothing is done for them. */
-  private final @Nullable HookLanes hooks;
-
-  /** Begins; entities wake when they are asked. Blocks shortly on the database. */
-  public EntityRuntime(
-      ActorSystem<?> system,
-      EntityEnvironment parts,
-      Map<String, EntityType<?, ?, ?>> types,
-      EntityEnvironment.Settings settings) {
-    this(
-        system,
-        parts,
-        types,
-        settings,
-        PartitionId.WHOLE,
-        new EntityResources(MemoryBudget.of(system.settings().config()), 1));
-  }
+  private final @Nullable HookRunner hooks;
 
   /**
    * Starts the runtime of a partition. The memory limits, including the one in {@code settings},
@@ -121,7 +106,8 @@ public final class EntityRuntime implements EntityHost {
       Map<String, EntityType<?, ?, ?>> types,
       EntityEnvironment.Settings settings,
       PartitionId partition,
-      EntityResources resources) {
+      EntityResources resources,
+      HookRunner.Factory hookFactory) {
     this.parts = parts;
     this.budget = resources.budget();
     this.types = new TreeMap<>(types);
@@ -138,7 +124,7 @@ public final class EntityRuntime implements EntityHost {
                 : partition + " is closing on this node; retry, or use another node");
     // These read the database and may fail, so they come before anything that must be released.
     this.conflicts = new ConflictWatch(this);
-    this.hooks = HookLanes.start(this, system.settings().config());
+    this.hooks = hookFactory.start(this, system.settings().config());
     this.preloader = new Preloader(this::hasCheckpoints, this::preload, executor);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
@@ -487,7 +473,7 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public long holdBehind(EntityType<?, ?, ?> type) {
-    HookLanes all = hooks;
+    HookRunner all = hooks;
     return all == null ? Long.MAX_VALUE : all.holdBehind(type);
   }
 
@@ -564,7 +550,7 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Returns the hooks; null if no type has one. */
-  @Nullable HookLanes hooks() {
+  @Nullable HookRunner hooks() {
     return hooks;
   }
 

@@ -33,9 +33,6 @@ final class HookCalls {
 
   private static final Logger LOG = LoggerFactory.getLogger(HookCalls.class);
 
-  /** The calls in flight that the partitions of a node divide among them. */
-  static final int THREADS = OriginHooks.MAX_CALLS + OriginHooks.MAX_RETRIES;
-
   private final EntityRuntime hosting;
   private final HookLane lane;
   private final int lanes;
@@ -60,7 +57,7 @@ final class HookCalls {
 
   /** Returns this lane's present share of a limit on calls, at least 1. */
   int shareOf(int limit) {
-    return Math.max(1, limit * shared.hookAllowance() / THREADS / lanes);
+    return Math.max(1, limit * shared.hookAllowance() / EntityResources.HOOK_CALLS / lanes);
   }
 
   /**

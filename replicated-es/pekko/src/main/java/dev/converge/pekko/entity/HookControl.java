@@ -32,8 +32,7 @@ public final class HookControl {
   }
 
   private static List<Hooks> lanesOf(EntityRuntime hosting) {
-    HookLanes hooks = hosting.hooks();
-    return hooks == null ? List.of() : hooks.all();
+    return hosting.hooks() instanceof HookLanes hooks ? hooks.all() : List.of();
   }
 
   /** Returns the sorted names of the reactions, and the empty string for the unnamed hooks. */

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The hooks and reactions of a partition, with one {@link Hooks} for each lane. Thread-safe. */
-final class HookLanes {
+public final class HookLanes implements HookRunner {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STORE_LIMIT = Duration.ofSeconds(10);
 
@@ -42,7 +42,7 @@ final class HookLanes {
    * @return null if no type has a hook or a reaction
    * @throws JournalException if the progress cannot be read
    */
-  static @Nullable HookLanes start(EntityRuntime hosting, Config config) {
+  public static @Nullable HookLanes start(EntityRuntime hosting, Config config) {
     Collection<EntityType<?, ?, ?>> types = hosting.types().values();
     Map<HookLane, HookLedger> ledgers = new LinkedHashMap<>();
     deployUnnamed(hosting.log(), types, ledgers);
@@ -124,24 +124,28 @@ final class HookLanes {
     return lanes;
   }
 
-  void committed(List<LogRow> rows) {
+  @Override
+  public void committed(List<LogRow> rows) {
     lanes.forEach(lane -> lane.committed(rows));
   }
 
-  void imported() {
+  @Override
+  public void imported() {
     lanes.forEach(Hooks::imported);
   }
 
-  void turn() {
+  @Override
+  public void turn() {
     lanes.forEach(Hooks::turn);
   }
 
-  void tick() {
+  @Override
+  public void tick() {
     lanes.forEach(Hooks::tick);
   }
 
-  /** Returns the LSN after which a type's own events stay in their entities' memory. */
-  long holdBehind(EntityType<?, ?, ?> type) {
+  @Override
+  public long holdBehind(EntityType<?, ?, ?> type) {
     long lsn = Long.MAX_VALUE;
     for (Hooks lane : lanesOf(type)) {
       lsn = Math.min(lsn, lane.holdBehind());
@@ -149,12 +153,13 @@ final class HookLanes {
     return lsn;
   }
 
-  /** Returns whether a hook still needs any of an entity's rows up to {origin → LSN}. */
-  boolean needs(EntityType<?, ?, ?> type, String key, VersionVector rows) {
+  @Override
+  public boolean needs(EntityType<?, ?, ?> type, String key, VersionVector rows) {
     return lanesOf(type).stream().anyMatch(lane -> lane.needs(key, rows));
   }
 
-  boolean covers(EntityType<?, ?, ?> type) {
+  @Override
+  public boolean covers(EntityType<?, ?, ?> type) {
     return !lanesOf(type).isEmpty();
   }
 
@@ -162,8 +167,8 @@ final class HookLanes {
     return byType.getOrDefault(type.name(), List.of());
   }
 
-  /** Lets running calls end, and stores the progress and sends it to the peers. */
-  CompletionStage<Void> stop() {
+  @Override
+  public CompletionStage<Void> stop() {
     return CompletableFuture.allOf(
         lanes.stream()
             .map(lane -> lane.stop().toCompletableFuture())

@@ -74,7 +74,7 @@ public final class HookMarks {
 
   /** Returns the named values to store in a new journal, given what {@link #exact} returned. */
   public static Map<String, byte[]> states(byte[] exact) {
-    Backup all = PeerForms.hookBackup(exact);
+    Backup all = PeerForms.readPartial(exact, Backup.class);
     Map<String, Report> reactions = all.reactions();
     if (reactions == null) {
       return Map.of(LEDGER, exact);
@@ -143,7 +143,9 @@ public final class HookMarks {
   }
 
   static @Nullable Report report(ReplicaLog log, HookLane lane) {
-    return log.state(ledgerName(lane)).map(PeerForms::hookReport).orElse(null);
+    return log.state(ledgerName(lane))
+        .map(bytes -> PeerForms.readPartial(bytes, HookLedger.Report.class))
+        .orElse(null);
   }
 
   /** Returns whether hooks ran on this data under a release that did not store their starts. */

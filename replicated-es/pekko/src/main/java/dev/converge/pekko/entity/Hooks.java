@@ -280,7 +280,7 @@ final class Hooks {
 
   private void merge(byte[] report) {
     try {
-      ledger.merge(PeerForms.hookReport(report), hosting.self());
+      ledger.merge(PeerForms.readPartial(report, HookLedger.Report.class), hosting.self());
       store();
     } catch (WireException e) {
       LOG.warn("cannot decode a peer's hook progress report: {}", e.getMessage());

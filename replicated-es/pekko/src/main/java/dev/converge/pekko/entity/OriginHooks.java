@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * shell around a {@link HookQueue}. Thread-safe.
  */
 final class OriginHooks {
-  static final int MAX_CALLS = 32;
-
   /** Retries have slots of their own, so that calls that keep timing out cannot delay new ones. */
   static final int MAX_RETRIES = 8;
+
+  static final int MAX_CALLS = EntityResources.HOOK_CALLS - MAX_RETRIES;
 
   private static final Logger LOG = LoggerFactory.getLogger(OriginHooks.class);
 

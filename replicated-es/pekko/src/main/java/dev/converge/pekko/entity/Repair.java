@@ -38,9 +38,10 @@ final class Repair {
   private CompletionStage<byte[]> answer(byte[] question) {
     return CompletableFuture.supplyAsync(
         () -> {
-          PeerForms.RowQuestion row = PeerForms.read(question, PeerForms.RowQuestion.class);
+          RepairMessages.RowQuestion row =
+              PeerForms.read(question, RepairMessages.RowQuestion.class);
           return PeerForms.write(
-              PeerForms.of(hosting.log().row(ReplicaId.parse(row.origin()), row.lsn())));
+              RepairMessages.of(hosting.log().row(ReplicaId.parse(row.origin()), row.lsn())));
         },
         hosting.blocking());
   }
@@ -107,12 +108,14 @@ final class Repair {
       return null;
     }
     PeerRequests peers = hosting.parts().peers();
-    byte[] question = PeerForms.write(new PeerForms.RowQuestion(origin.toString(), damage.lsn()));
+    byte[] question =
+        PeerForms.write(new RepairMessages.RowQuestion(origin.toString(), damage.lsn()));
     for (String peer : peers.peers()) {
       try {
         byte[] answer = peers.ask(peer, TOPIC, question, LIMIT).toCompletableFuture().join();
         LogRow row =
-            PeerForms.row(origin, damage.lsn(), PeerForms.read(answer, PeerForms.RowAnswer.class));
+            RepairMessages.row(
+                origin, damage.lsn(), PeerForms.read(answer, RepairMessages.RowAnswer.class));
         if (row != null) {
           return new Copy(row, peer);
         }

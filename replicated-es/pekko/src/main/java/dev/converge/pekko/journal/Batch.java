@@ -21,12 +21,12 @@ final class Batch {
   private final List<PositionedRow> imported = new ArrayList<>();
   private final Map<String, byte[]> values = new LinkedHashMap<>();
   private final List<Snapshot> snapshots = new ArrayList<>();
-  private final List<Statements> more = new ArrayList<>();
+  private final List<Work> more = new ArrayList<>();
   private final List<Job.Prune> prunes = new ArrayList<>();
   private LogHead head;
 
   /** Additional statements to run in the transaction. */
-  interface Statements {
+  interface Work {
     void run(Connection connection) throws SQLException;
   }
 
@@ -96,11 +96,11 @@ final class Batch {
     }
   }
 
-  void also(Statements statements) {
+  void also(Work statements) {
     more.add(statements);
   }
 
-  List<Statements> more() {
+  List<Work> more() {
     return more;
   }
 

@@ -3,6 +3,7 @@ package dev.converge.pekko.journal;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.frontier.Retention;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowKind;
@@ -326,8 +327,8 @@ final class Compactor {
     String update =
         "UPDATE \"log_compacted\" SET \"full_from\" = CASE WHEN \"full_from\" < ? THEN ?"
             + " ELSE \"full_from\" END WHERE \"origin\" = ?";
-    if (LogInserts.run(connection, update, lsn, lsn, origin) == 0) {
-      LogInserts.run(
+    if (Statements.update(connection, update, lsn, lsn, origin) == 0) {
+      Statements.update(
           connection,
           "INSERT INTO \"log_compacted\" (\"full_from\", \"origin\") VALUES (?, ?)",
           lsn,

@@ -4,6 +4,7 @@ import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.row.RowCheck;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -209,7 +210,7 @@ final class EntityRuns {
         next = run[0] + 1;
         long[] left = Arrays.stream(run).filter(position -> !gone.contains(position)).toArray();
         if (left.length < run.length) {
-          LogInserts.run(connection, DELETE, key, run[0]);
+          Statements.update(connection, DELETE, key, run[0]);
           write(connection, Map.of(key, left), false);
         }
       }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.wire.EventOrder;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
@@ -191,7 +192,7 @@ final class ErasedEntities {
       one.setValue(record);
       byte[] bytes = record == null ? null : EventRecordCodec.encode(record);
       if (!contains(one.getKey())) {
-        LogInserts.run(
+        Statements.update(
             connection,
             "INSERT INTO \"erased_entity\" (\"persistence_id\", \"record\", \"stage\")"
                 + " VALUES (?, ?, ?)",
@@ -199,7 +200,7 @@ final class ErasedEntities {
             bytes,
             Stage.DECIDED.code);
       } else if (bytes != null) {
-        LogInserts.run(
+        Statements.update(
             connection,
             "UPDATE \"erased_entity\" SET \"record\" = ? WHERE \"persistence_id\" = ?",
             bytes,
@@ -237,7 +238,7 @@ final class ErasedEntities {
 
   /** Writes that an entity has come to a stage. */
   static void write(Connection connection, String key, Stage stage) throws SQLException {
-    LogInserts.run(
+    Statements.update(
         connection,
         "UPDATE \"erased_entity\" SET \"stage\" = ? WHERE \"persistence_id\" = ?",
         stage.code,

@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.ErasedEntities.Stage;
 import dev.converge.pekko.journal.database.FileScrubber;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.threads.SerialExecutor;
@@ -102,7 +103,7 @@ final class Eraser implements AutoCloseable {
     writing.transaction(
         connection -> {
           MarkSql.erase(connection, key);
-          return LogInserts.run(
+          return Statements.update(
               connection, "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ?", key);
         });
     long next = 1;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -26,17 +27,17 @@ final class HandOver {
       Map<String, byte[]> states,
       Map<String, String> renamed)
       throws SQLException {
-    LogInserts.run(
+    Statements.update(
         connection,
         "INSERT INTO \"log_held\" (\"origin\", \"next_lsn\") SELECT "
             + former
             + ", \"next_lsn\" FROM \"log_head\" WHERE \"next_lsn\" > 1");
     // Without a promise the successor begins at its join record, as any joiner does.
-    LogInserts.run(
+    Statements.update(
         connection,
         "UPDATE \"log_head\" SET \"next_lsn\" = 1, \"promise\" = 0, \"commits\" = \"commits\" + 1");
     for (Map.Entry<String, String> name : renamed.entrySet()) {
-      LogInserts.run(
+      Statements.update(
           connection,
           "UPDATE \"converge_state\" SET \"name\" = ? WHERE \"name\" = ?",
           name.getValue(),
@@ -45,7 +46,7 @@ final class HandOver {
     for (Map.Entry<String, byte[]> state : states.entrySet()) {
       LogInserts.put(connection, state.getKey(), state.getValue());
     }
-    return LogInserts.run(
+    return Statements.update(
         connection, "UPDATE \"converge_replica\" SET \"own\" = (\"number\" = " + successor + ")");
   }
 }

@@ -11,6 +11,8 @@ import java.sql.SQLException;
 /** The one row of the table {@code log_head}. */
 record HeadRow(
     long owner, long commits, long nextPosition, long nextLsn, long promise, long indexedTo) {
+  static final String SET_INDEXED = "UPDATE \"log_head\" SET \"indexed_to\" = ? WHERE \"id\" = 1";
+
   static final String SELECT =
       "SELECT \"owner\", \"commits\", \"next_position\", \"next_lsn\", \"promise\","
           + " \"indexed_to\" FROM \"log_head\" WHERE \"id\" = 1";

@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -43,15 +44,15 @@ sealed interface Importing extends Job {
     }
 
     private static void clear(Connection connection) throws SQLException {
-      LogInserts.run(connection, "DELETE FROM \"event_log\"");
-      LogInserts.run(connection, "DELETE FROM \"entity_run\"");
-      LogInserts.run(
+      Statements.update(connection, "DELETE FROM \"event_log\"");
+      Statements.update(connection, "DELETE FROM \"entity_run\"");
+      Statements.update(
           connection,
           "DELETE FROM \"snapshot\" WHERE \"snapshot_ser_manifest\" = ?",
           Snapshot.CHECKPOINT);
-      LogInserts.run(connection, "DELETE FROM \"history_mark\"");
-      LogInserts.run(connection, "DELETE FROM \"log_compacted\"");
-      LogInserts.run(connection, "DELETE FROM \"erased_entity\"");
+      Statements.update(connection, "DELETE FROM \"history_mark\"");
+      Statements.update(connection, "DELETE FROM \"log_compacted\"");
+      Statements.update(connection, "DELETE FROM \"erased_entity\"");
     }
   }
 
@@ -100,7 +101,7 @@ sealed interface Importing extends Job {
 
     private void fullFrom(Connection connection) throws SQLException {
       for (Map.Entry<ReplicaId, Long> log : page.fullFrom().entrySet()) {
-        LogInserts.run(
+        Statements.update(
             connection,
             "INSERT INTO \"log_compacted\" (\"origin\", \"full_from\") VALUES (?, ?)",
             replicas.numberOf(log.getKey()),
@@ -141,7 +142,7 @@ sealed interface Importing extends Job {
       requireNew(batch.head());
       batch.take(batch.head().imported(held, nextPosition));
       long last = batch.head().nextPosition() - 1;
-      batch.also(connection -> LogInserts.run(connection, LogTransaction.SET_INDEXED, last));
+      batch.also(connection -> Statements.update(connection, HeadRow.SET_INDEXED, last));
       states.forEach(batch::put);
       return () -> done.complete(null);
     }

@@ -13,18 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** A job queued for the commit thread. Each has an outcome of its own. */
-sealed interface Job
-    permits Write,
-        Importing,
-        Job.Store,
-        Job.Append,
-        Job.Promising,
-        Job.Put,
-        Job.Save,
-        Job.Mark,
-        Job.Replace,
-        Job.Prune,
-        Job.Probe {
+interface Job {
   /** Describes the job for error messages. */
   String what();
 

@@ -5,7 +5,6 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.row.PositionedRow;
-import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.wire.EventHead;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
@@ -61,40 +60,6 @@ record LogHead(
   /** Returns the promise as it can be given now. */
   Promise asPromise() {
     return new Promise(nextLsn - 1, promise);
-  }
-
-  /**
-   * Appends the messages of one persistent actor. Own events get their places; ordinary messages
-   * keep theirs.
-   *
-   * @throws FencedException if an event is not later than the promise
-   * @throws IllegalArgumentException if an event is another replica's
-   */
-  Step write(Write write) {
-    long position = nextPosition;
-    long lsn = nextLsn;
-    List<PositionedRow> placed = new ArrayList<>(write.rows().size());
-    for (Row row : write.rows()) {
-      EventRecord event = row.event();
-      String key = write.persistenceId();
-      if (event == null) {
-        placed.add(PositionedRow.plain(key, row));
-      } else if (!event.dot().replica().equals(self)) {
-        throw new IllegalArgumentException(
-            "an event of "
-                + event.dot().replica()
-                + " must be replicated through its log, and cannot be written by "
-                + key);
-      } else if (event.time().compareTo(promise) <= 0) {
-        throw new FencedException(
-            "an event of " + key + " is older than this replica's watermark; retry the command");
-      } else {
-        LogEntry entry = new LogEntry.Event(key, row.payload(), event);
-        LogRow listed = new LogRow(self, lsn++, others, entry, position++);
-        placed.add(PositionedRow.of(listed, event.time()));
-      }
-    }
-    return new Step(new LogHead(self, position, lsn, others, promise), placed);
   }
 
   /**

@@ -1,6 +1,8 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.journal.database.Statements;
+import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -20,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** The SQL statements that a transaction writes with. Used by one thread. */
 final class LogInserts {
   private static final String INSERT =
-      "INSERT INTO \"event_log\" (" + StoredRow.COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+      "INSERT INTO \"event_log\" (" + Columns.EVENT + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
   private static final String MESSAGE =
-      "INSERT INTO \"message_log\" (" + StoredRow.MESSAGE + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+      "INSERT INTO \"message_log\" (" + Columns.MESSAGE + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
 
   private static final String HOLDS =
       "UPDATE \"log_held\" SET \"next_lsn\" = ? WHERE \"origin\" = ?";
@@ -64,7 +66,7 @@ final class LogInserts {
       MarkSql.prune(connection, prune.persistenceId(), prune.base());
     }
     erased.write(connection, batch.erasing());
-    for (Batch.Statements statements : batch.more()) {
+    for (Batch.Work statements : batch.more()) {
       statements.run(connection);
     }
   }
@@ -198,18 +200,8 @@ final class LogInserts {
   private static void upsert(
       Connection connection, String update, String insert, @Nullable Object... values)
       throws SQLException {
-    if (run(connection, update, values) == 0) {
-      run(connection, insert, values);
-    }
-  }
-
-  static int run(Connection connection, String sql, @Nullable Object... values)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
-      }
-      return statement.executeUpdate();
+    if (Statements.update(connection, update, values) == 0) {
+      Statements.update(connection, insert, values);
     }
   }
 }

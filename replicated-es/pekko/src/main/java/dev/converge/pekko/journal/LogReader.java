@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.database.Backend;
+import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.wire.LogRow;
@@ -155,8 +156,7 @@ final class LogReader {
       long[] all = owners.keySet().stream().mapToLong(Long::longValue).toArray();
       try {
         for (StoredRow row :
-            queries.query(
-                connection, StoredRow.COLUMNS, at(backend), backend.array(connection, all))) {
+            queries.query(connection, Columns.EVENT, at(backend), backend.array(connection, all))) {
           requireNonNull(small.get(owners.get(row.position()))).add(row);
         }
       } catch (SQLException e) {
@@ -176,7 +176,7 @@ final class LogReader {
         PAGE,
         (connection, positions) ->
             queries.query(
-                connection, StoredRow.KEYS, at(backend), backend.array(connection, positions)));
+                connection, Columns.KEYS, at(backend), backend.array(connection, positions)));
   }
 
   /** Returns the rows at ascending positions that exist, up to the one that exceeds a size. */
@@ -277,12 +277,7 @@ final class LogReader {
       while (after < log.getValue()) {
         List<StoredRow> page =
             queries.query(
-                connection,
-                StoredRow.COLUMNS,
-                LOG_ROWS,
-                replicas.numberOf(log.getKey()),
-                after,
-                PAGE);
+                connection, Columns.EVENT, LOG_ROWS, replicas.numberOf(log.getKey()), after, PAGE);
         for (StoredRow row : page) {
           try {
             found.add(row.toLogRow(new DependencyCodec(), replicas));

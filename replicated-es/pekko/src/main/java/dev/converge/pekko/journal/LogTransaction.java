@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.database.Rollback;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.Timeline;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.database.WriteLock;
@@ -42,8 +43,6 @@ final class LogTransaction {
       "the database has lost commits that it had acknowledged, for example after"
           + " a failover to a lagging standby; this node restarts and recovers what"
           + " its peers have";
-
-  static final String SET_INDEXED = "UPDATE \"log_head\" SET \"indexed_to\" = ? WHERE \"id\" = 1";
 
   /**
    * SQLite's equivalents of the SQLSTATE classes below: too big, constraint violation, type
@@ -362,7 +361,8 @@ final class LogTransaction {
   private void write(Connection connection, Plan plan) throws SQLException {
     inserts.write(connection, plan.start(), plan.batch());
     writeSlice(connection, plan.slice());
-    LogInserts.run(connection, HeadRow.UPDATE, HeadRow.values(plan.number(), plan.batch().head()));
+    Statements.update(
+        connection, HeadRow.UPDATE, HeadRow.values(plan.number(), plan.batch().head()));
   }
 
   /** Writes what {@link SharedStatements#write} leaves; in most transactions, nothing. */
@@ -377,7 +377,7 @@ final class LogTransaction {
       EntityRuns.write(connection, slice.runs(), writesAgain);
       Long end = slice.end();
       if (end != null) {
-        LogInserts.run(connection, SET_INDEXED, end);
+        Statements.update(connection, HeadRow.SET_INDEXED, end);
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.row.RowCheck;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,12 +21,12 @@ public final class MarkSql {
   /** Stores a mark, in place of one after as many events. */
   static void save(Connection connection, String persistenceId, HistoryMark mark, byte[] content)
       throws SQLException {
-    LogInserts.run(
+    Statements.update(
         connection,
         "DELETE FROM \"history_mark\" WHERE \"persistence_id\" = ? AND \"events\" = ?",
         persistenceId,
         mark.events());
-    LogInserts.run(
+    Statements.update(
         connection,
         INSERT,
         persistenceId,
@@ -71,7 +72,7 @@ public final class MarkSql {
 
   /** Deletes those that need rows at or before {@code base}, which leave the journal. */
   static void prune(Connection connection, String persistenceId, long base) throws SQLException {
-    LogInserts.run(
+    Statements.update(
         connection,
         "DELETE FROM \"history_mark\" WHERE \"persistence_id\" = ? AND \"position\" < ?",
         persistenceId,
@@ -84,7 +85,7 @@ public final class MarkSql {
 
   /** Deletes those of entities that were erased by a version which does not know this table. */
   static void eraseLeft(Connection connection) throws SQLException {
-    LogInserts.run(
+    Statements.update(
         connection,
         "DELETE FROM \"history_mark\" WHERE \"persistence_id\" IN"
             + " (SELECT \"persistence_id\" FROM \"erased_entity\")");

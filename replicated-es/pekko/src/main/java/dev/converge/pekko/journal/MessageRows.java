@@ -1,6 +1,8 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.journal.row.Columns;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -17,7 +19,7 @@ final class MessageRows {
   // Ordered by all columns of the index, or H2 reads and sorts all that is left, for each page.
   static final String ROWS =
       "SELECT "
-          + StoredRow.MESSAGE
+          + Columns.MESSAGE
           + " FROM \"message_log\" WHERE \"persistence_id\" = ?"
           + " AND \"sequence_number\" BETWEEN ? AND ? AND NOT \"deleted\""
           + " ORDER BY \"persistence_id\", \"sequence_number\" LIMIT ?";
@@ -79,13 +81,13 @@ final class MessageRows {
   void delete(String persistenceId, long to) throws SQLException {
     writing.transaction(
         connection -> {
-          LogInserts.run(
+          Statements.update(
               connection,
               "UPDATE \"message_log\" SET \"deleted\" = TRUE WHERE \"persistence_id\" = ?"
                   + " AND \"sequence_number\" <= ?",
               persistenceId,
               to);
-          return LogInserts.run(
+          return Statements.update(
               connection,
               "DELETE FROM \"message_log\" WHERE \"persistence_id\" = ? AND \"sequence_number\" < ?"
                   + " AND \"deleted\"",

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -70,7 +71,7 @@ final class Ownership {
       throw takenOver();
     }
     claims.lease().require(address, connection);
-    LogInserts.run(
+    Statements.update(
         connection, "UPDATE \"log_head\" SET \"owner\" = ? WHERE \"id\" = 1", found + step);
     owner = found + step;
     claimed = found + step;

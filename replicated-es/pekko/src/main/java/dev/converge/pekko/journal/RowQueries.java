@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -36,7 +37,7 @@ final class RowQueries {
       Object... values)
       throws SQLException {
     try {
-      return query(connection, StoredRow.COLUMNS, isWanted, maxBytes, condition, values);
+      return query(connection, Columns.EVENT, isWanted, maxBytes, condition, values);
     } catch (SQLException e) {
       return oneByOne(connection, e, condition, values).stream()
           .filter(row -> isWanted.test(row.position()))
@@ -68,7 +69,7 @@ final class RowQueries {
         for (long bytes = 0; (page.isEmpty() || bytes <= maxBytes) && rows.next(); ) {
           StoredRow row = StoredRow.read(rows, replicas);
           if (isWanted.test(row.position())) {
-            boolean hides = erased.contains(row.key()) && !columns.equals(StoredRow.KEYS);
+            boolean hides = erased.contains(row.key()) && !columns.equals(Columns.KEYS);
             page.add(hides ? row.erased() : row);
             bytes += row.payload().length;
           }
@@ -87,9 +88,9 @@ final class RowQueries {
       throws SQLException {
     List<StoredRow> good = new ArrayList<>();
     try {
-      for (StoredRow key : query(connection, StoredRow.KEYS, condition, values)) {
+      for (StoredRow key : query(connection, Columns.KEYS, condition, values)) {
         try {
-          good.addAll(query(connection, StoredRow.COLUMNS, "\"position\" = ?", key.position()));
+          good.addAll(query(connection, Columns.EVENT, "\"position\" = ?", key.position()));
         } catch (SQLException e) {
           if (!connection.isValid(1)) {
             throw e;

@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.EntryForm;
@@ -120,7 +121,7 @@ final class RowRepair {
     }
     writing.transaction(
         connection ->
-            LogInserts.run(
+            Statements.update(
                 connection,
                 "UPDATE \"event_log\" SET \"event_payload\" = ?, \"after\" = ?, \"crc\" = ?"
                     + " WHERE \"position\" = ?",

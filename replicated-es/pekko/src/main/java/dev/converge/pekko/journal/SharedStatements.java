@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.LogTransaction.Plan;
 import dev.converge.pekko.journal.database.SchemaTables;
 import dev.converge.pekko.journal.database.WriteLock;
+import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -32,7 +33,7 @@ final class SharedStatements {
   private static final String LOCK = HeadRow.SELECT + " FOR NO KEY UPDATE SKIP LOCKED";
   private static final String EVENTS =
       "INSERT INTO \"event_log\" ("
-          + StoredRow.COLUMNS
+          + Columns.EVENT
           + ") SELECT p, i, k, NULLIF(o, 0), NULLIF(l, 0), NULLIF(t, 0), NULLIF(a, ''::bytea), c, e"
           + " FROM unnest(?::int8[], ?::varchar[], ?::int4[], ?::int4[], ?::int8[], ?::int8[],"
           + " ?::bytea[], ?::int4[], ?::bytea[]) AS r (p, i, k, o, l, t, a, c, e)";

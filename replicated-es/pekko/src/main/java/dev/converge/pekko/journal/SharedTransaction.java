@@ -3,6 +3,7 @@ package dev.converge.pekko.journal;
 import dev.converge.pekko.journal.LogTransaction.Outcome;
 import dev.converge.pekko.journal.LogTransaction.Plan;
 import dev.converge.pekko.journal.database.Rollback;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.Timeline;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.database.WriteLock;
@@ -34,7 +35,7 @@ final class SharedTransaction {
   /** Returns a guard under which a committer's other transactions wait only briefly for locks. */
   static WriteAccess.Guard brief(WriteAccess.Guard guard) {
     return connection -> {
-      LogInserts.run(connection, SharedStatements.BRIEF_LOCKS);
+      Statements.update(connection, SharedStatements.BRIEF_LOCKS);
       guard.check(connection);
     };
   }

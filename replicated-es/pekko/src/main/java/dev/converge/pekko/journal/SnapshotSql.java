@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.row.RowCheck;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.ConvergeSerializer;
@@ -36,12 +37,12 @@ final class SnapshotSql {
         snapshot.isCheckpoint() ? created(connection, snapshot.persistenceId()) : new HashMap<>();
     // A rewritten checkpoint keeps its date, by which the later ones are thinned.
     long created = dates.computeIfAbsent(snapshot.position(), position -> snapshot.created());
-    LogInserts.run(
+    Statements.update(
         connection,
         "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ? AND \"sequence_number\" = ?",
         snapshot.persistenceId(),
         snapshot.position());
-    LogInserts.run(
+    Statements.update(
         connection,
         INSERT,
         snapshot.persistenceId(),
@@ -111,7 +112,7 @@ final class SnapshotSql {
 
   private static void delete(Connection connection, String persistenceId, long position)
       throws SQLException {
-    LogInserts.run(
+    Statements.update(
         connection,
         "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ? AND \"sequence_number\" = ?",
         persistenceId,

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.row.RowCheck;
 import dev.converge.pekko.journal.row.Snapshot;
@@ -94,7 +95,7 @@ final class Snapshots {
       throws SQLException {
     writing.transaction(
         connection ->
-            LogInserts.run(
+            Statements.update(
                 connection,
                 "DELETE FROM \"snapshot\" WHERE \"persistence_id\" = ?"
                     + " AND \"sequence_number\" BETWEEN ? AND ? AND \"created\" BETWEEN ? AND ?"

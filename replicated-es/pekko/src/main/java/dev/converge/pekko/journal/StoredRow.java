@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -44,21 +45,6 @@ record StoredRow(
     byte[] payload,
     @Nullable Plain plain) {
 
-  /** The columns of {@code event_log}. */
-  public static final String COLUMNS =
-      "\"position\", \"persistence_id\", \"kind\", \"origin\", \"lsn\", \"hlc\", \"after\","
-          + " \"crc\", \"event_payload\"";
-
-  /** The columns of {@code event_log} without those that may be damaged or large. */
-  public static final String KEYS =
-      "\"position\", \"persistence_id\", \"kind\", \"origin\", \"lsn\", \"hlc\", NULL, NULL,"
-          + " NULL";
-
-  /** The columns of {@code message_log}. */
-  public static final String MESSAGE =
-      "\"persistence_id\", \"sequence_number\", \"crc\", \"event_payload\", \"event_ser_id\","
-          + " \"event_ser_manifest\", \"adapter_manifest\", \"writer\", \"write_timestamp\"";
-
   private static final byte[] NOTHING = new byte[0];
 
   /**
@@ -73,7 +59,7 @@ record StoredRow(
   record Plain(
       int serializer, String manifest, String adapterManifest, String writer, long timestamp) {}
 
-  /** Reads the {@link #COLUMNS}. */
+  /** Reads the {@link Columns#EVENT}. */
   public static StoredRow read(ResultSet rows, ReplicaTable replicas) throws SQLException {
     int kind = rows.getInt(3);
     int origin = rows.getInt(4);
@@ -95,7 +81,7 @@ record StoredRow(
         null);
   }
 
-  /** Reads the columns of a {@link #MESSAGE}. */
+  /** Reads the columns of a {@link Columns#MESSAGE}. */
   public static StoredRow message(ResultSet rows) throws SQLException {
     int check = rows.getInt(3);
     boolean checked = !rows.wasNull();

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -38,9 +39,9 @@ final class TablesOwner {
    */
   synchronized long claim(Connection connection) throws SQLException {
     long step = ThreadLocalRandom.current().nextLong(1, 1L << 32);
-    LogInserts.run(
+    Statements.update(
         connection, "INSERT INTO \"tables_owner\" VALUES (1, 0, 0) ON CONFLICT DO NOTHING");
-    LogInserts.run(connection, "UPDATE \"tables_owner\" SET \"owner\" = \"owner\" + ?", step);
+    Statements.update(connection, "UPDATE \"tables_owner\" SET \"owner\" = \"owner\" + ?", step);
     try (PreparedStatement query = connection.prepareStatement(READ);
         ResultSet row = query.executeQuery()) {
       row.next();
@@ -74,7 +75,7 @@ final class TablesOwner {
   /** Locks the row, and returns the transaction's number for {@link #committed}. */
   private long begin(Connection connection) throws SQLException {
     long last = look(connection, READ + " FOR UPDATE");
-    LogInserts.run(connection, "UPDATE \"tables_owner\" SET \"commits\" = \"commits\" + 1");
+    Statements.update(connection, "UPDATE \"tables_owner\" SET \"commits\" = \"commits\" + 1");
     return last + 1;
   }
 

@@ -1,6 +1,12 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.Row;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,7 +41,43 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
     if (batch.isErased(persistenceId)) {
       throw new ErasedException(persistenceId);
     }
-    batch.take(batch.head().write(this));
+    batch.take(appendTo(batch.head()));
     return () -> done.complete(null);
+  }
+
+  /**
+   * Appends the messages to the logs. Own events get their places; ordinary messages keep theirs.
+   *
+   * @throws FencedException if an event is not later than the promise
+   * @throws IllegalArgumentException if an event is another replica's
+   */
+  LogHead.Step appendTo(LogHead head) {
+    long position = head.nextPosition();
+    long lsn = head.nextLsn();
+    ReplicaId self = head.self();
+    List<PositionedRow> placed = new ArrayList<>(rows.size());
+    for (Row row : rows) {
+      EventRecord event = row.event();
+      if (event == null) {
+        placed.add(PositionedRow.plain(persistenceId, row));
+      } else if (!event.dot().replica().equals(self)) {
+        throw new IllegalArgumentException(
+            "an event of "
+                + event.dot().replica()
+                + " must be replicated through its log, and cannot be written by "
+                + persistenceId);
+      } else if (event.time().compareTo(head.promise()) <= 0) {
+        throw new FencedException(
+            "an event of "
+                + persistenceId
+                + " is older than this replica's watermark; retry the command");
+      } else {
+        LogEntry entry = new LogEntry.Event(persistenceId, row.payload(), event);
+        LogRow listed = new LogRow(self, lsn++, head.others(), entry, position++);
+        placed.add(PositionedRow.of(listed, event.time()));
+      }
+    }
+    return new LogHead.Step(
+        new LogHead(self, position, lsn, head.others(), head.promise()), placed);
   }
 }

@@ -51,7 +51,9 @@ class HookFormatsTest {
     byte[] bytes = PeerForms.write(written.complete());
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(LEDGER);
 
-    HookLedger read = new HookLedger(PeerForms.hookReport(HexFormat.of().parseHex(LEDGER)));
+    HookLedger read =
+        new HookLedger(
+            PeerForms.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
     assertThat(read.progress(N2)).isEqualTo(PROGRESS);
     assertThat(read.isHooked("board", N2, 5)).isFalse();
     assertThat(read.isHooked("board", N2, 6)).isTrue();
@@ -61,13 +63,15 @@ class HookFormatsTest {
   @Test
   void the_targets_of_a_reaction_are_stored_and_adopted_by_peers() {
     String stored = LEDGER.substring(0, LEDGER.length() - 2) + "6774617267657473816573746f636bff";
-    HookLedger written = new HookLedger(PeerForms.hookReport(HexFormat.of().parseHex(LEDGER)));
+    HookLedger written =
+        new HookLedger(
+            PeerForms.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
     assertThat(written.targets()).isEmpty();
     written.addTargets(List.of("stock"));
     assertThat(HexFormat.of().formatHex(PeerForms.write(written.complete()))).isEqualTo(stored);
 
     HookLedger peer = ledger(VersionVector.empty());
-    peer.merge(PeerForms.hookReport(HexFormat.of().parseHex(stored)), N1);
+    peer.merge(PeerForms.readPartial(HexFormat.of().parseHex(stored), HookLedger.Report.class), N1);
     assertThat(peer.targets()).containsExactly("stock");
     assertThat(peer.progress(N2)).isEqualTo(PROGRESS);
   }
@@ -97,7 +101,10 @@ class HookFormatsTest {
   @Test
   void a_node_that_joined_later_resumes_from_the_mark_of_a_peer_of_the_previous_release() {
     HookLedger joined = ledger(VersionVector.empty().with(N2, 50));
-    joined.merge(PeerForms.hookReport(PeerForms.write(new Released(Map.of("n2~2", 30L)))), N1);
+    joined.merge(
+        PeerForms.readPartial(
+            PeerForms.write(new Released(Map.of("n2~2", 30L))), HookLedger.Report.class),
+        N1);
     assertThat(joined.progress(N2).doneUpTo()).isEqualTo(30);
     assertThat(joined.isHooked("board", N2, 31)).isTrue();
   }

@@ -41,7 +41,7 @@ class LogHeadTest {
   @Test
   void own_events_get_the_next_places_and_say_what_was_held_then() {
     LogHead.Step step =
-        HEAD.write(write("a", message(1, event(SELF, 1, 10)), message(2, event(SELF, 2, 11))));
+        write("a", message(1, event(SELF, 1, 10)), message(2, event(SELF, 2, 11))).appendTo(HEAD);
     assertThat(lsns(step)).containsExactly(7L, 8L);
     assertThat(positions(step)).containsExactly(100L, 101L);
     assertThat(step.rows()).allMatch(row -> row.after().equals(VersionVector.of(Map.of(TWO, 4L))));
@@ -53,7 +53,7 @@ class LogHeadTest {
   @Test
   void ordinary_messages_keep_their_numbers_and_take_no_place() {
     Row plain = new Row(17, null, 1, "", new byte[1], "", "w", 0);
-    LogHead.Step step = HEAD.write(write("a", plain));
+    LogHead.Step step = write("a", plain).appendTo(HEAD);
     assertThat(positions(step)).containsExactly(17L);
     assertThat(step.head()).isEqualTo(HEAD);
   }
@@ -62,10 +62,10 @@ class LogHeadTest {
   void a_write_with_an_own_event_at_the_promise_is_fenced_whole() {
     LogHead promised = HEAD.promising(time(100));
     Write late = write("a", message(1, event(SELF, 1, 101)), message(2, event(SELF, 2, 100)));
-    assertThatThrownBy(() -> promised.write(late))
+    assertThatThrownBy(() -> late.appendTo(promised))
         .isInstanceOf(FencedException.class)
         .hasMessageContaining("of a is older than this replica's watermark");
-    assertThat(promised.write(write("b", message(1, event(SELF, 1, 101)))).rows()).hasSize(1);
+    assertThat(write("b", message(1, event(SELF, 1, 101))).appendTo(promised).rows()).hasSize(1);
   }
 
   @Test
@@ -138,7 +138,7 @@ class LogHeadTest {
 
   @Test
   void an_event_of_another_replica_is_not_written_by_an_entity() {
-    assertThatThrownBy(() -> HEAD.write(write("a", message(1, event(TWO, 5, 10)))))
+    assertThatThrownBy(() -> write("a", message(1, event(TWO, 5, 10))).appendTo(HEAD))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "an event of node-2~1 must be replicated through its log, and cannot be written by a");

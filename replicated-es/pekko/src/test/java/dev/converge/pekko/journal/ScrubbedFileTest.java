@@ -3,6 +3,7 @@ package dev.converge.pekko.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.pekko.journal.database.Statements;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ class ScrubbedFileTest {
       String body = (id % 2 == 1 ? "secret" : "kept" + id).repeat(words);
       int key = id * 7_919 % 1_000_003 * 2 + id % 2;
       for (String table : TABLES) {
-        LogInserts.run(connection, "INSERT INTO " + table + " VALUES (?, ?)", key, body);
+        Statements.update(connection, "INSERT INTO " + table + " VALUES (?, ?)", key, body);
       }
       if (id % 2 == 0) {
         kept.put(key, body);
@@ -73,7 +74,7 @@ class ScrubbedFileTest {
 
   private static int deleteSecrets(Connection connection) throws SQLException {
     for (String table : TABLES) {
-      LogInserts.run(connection, "DELETE FROM " + table + " WHERE id % 2 = 1");
+      Statements.update(connection, "DELETE FROM " + table + " WHERE id % 2 = 1");
     }
     return 0;
   }
