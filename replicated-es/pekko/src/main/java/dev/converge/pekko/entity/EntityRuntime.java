@@ -396,8 +396,7 @@ public final class EntityRuntime implements EntityHost {
       Wanted wanted,
       Place gone,
       Function<EntityReplica<S, E>, A> question) {
-    EntityKind<C, E, S> kind = EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
-    EntityStorage<S, E> archive = new EntityStorage<>(key, kind, log(), checkpoints());
+    EntityStorage<S, E> archive = EntityStorage.of(type, key, log(), checkpoints());
     try {
       return oldEvents.look(archive, wanted, gone, question);
     } catch (JournalException | UnreadableException | JournalFold.TooLargeException e) {

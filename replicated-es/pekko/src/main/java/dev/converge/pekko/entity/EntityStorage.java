@@ -86,9 +86,9 @@ final class EntityStorage<S, E> {
 
   /** Returns the storage of an entity that need not be in memory. */
   static <C, E, S> EntityStorage<S, E> of(
-      EntityType<C, E, S> type, String key, EntityEnvironment parts) {
+      EntityType<C, E, S> type, String key, ReplicaLog log, CheckpointStore checkpoints) {
     EntityKind<C, E, S> kind = EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
-    return new EntityStorage<>(key, kind, parts.log(), parts.checkpoints());
+    return new EntityStorage<>(key, kind, log, checkpoints);
   }
 
   /** Loads the entity with all its events. */

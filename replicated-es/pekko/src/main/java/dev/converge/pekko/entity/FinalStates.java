@@ -155,7 +155,7 @@ public final class FinalStates {
     EntityMemory<S, E> memory;
     try {
       memory =
-          EntityStorage.of(type, key, hosting.parts())
+          EntityStorage.of(type, key, hosting.log(), hosting.checkpoints())
               .loadUpTo(prefix.dots(), prefix.checkpoints());
     } catch (JournalException
         | UnreadableException

@@ -61,7 +61,7 @@ public final class MigrationCheck {
 
   private static void check(EntityEnvironment parts, EntityType<?, ?, ?> type, String key) {
     try {
-      EntityStorage.of(type, key, parts).earliest();
+      EntityStorage.of(type, key, parts.log(), parts.checkpoints()).earliest();
     } catch (DamagedRowException | UnreadableException e) {
       LOG.warn("{} is damaged, so its migration cannot be checked: {}", key, e.getMessage());
     }

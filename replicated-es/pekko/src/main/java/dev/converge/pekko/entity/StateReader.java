@@ -146,7 +146,8 @@ public final class StateReader {
         new EntityStorage.Load(
             List.of(), FoldLimits.DEFAULT, false, Long.MAX_VALUE, Integer.MAX_VALUE, isWanted);
     try {
-      return reading(EntityStorage.of(type, key, hosting.parts()).load(load).finish());
+      return reading(
+          EntityStorage.of(type, key, hosting.log(), hosting.checkpoints()).load(load).finish());
     } catch (JournalException
         | UnreadableException
         | JournalFold.TooLargeException

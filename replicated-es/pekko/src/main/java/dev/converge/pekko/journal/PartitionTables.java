@@ -1,6 +1,7 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.database.SchemaTables;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.Connection;
@@ -34,8 +35,8 @@ public final class PartitionTables implements TableAccess {
     previousOwner =
         transaction(
             connection -> {
-              Tables.create(connection, ddl.apply(connections.backend().types()));
-              Tables.create(connection, List.of(TablesOwner.TABLE));
+              Statements.execute(connection, ddl.apply(connections.backend().types()));
+              Statements.execute(connection, List.of(TablesOwner.TABLE));
               return owner.claim(connection);
             });
   }
@@ -87,7 +88,7 @@ public final class PartitionTables implements TableAccess {
   }
 
   private <T> T read(Tables.Work<T> work) throws SQLException {
-    return Tables.readFrom(connections.pool(), connection -> work.run(inSchema(connection)));
+    return Statements.read(connections.pool(), connection -> work.run(inSchema(connection)));
   }
 
   @Override

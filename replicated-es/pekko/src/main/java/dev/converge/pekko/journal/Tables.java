@@ -4,9 +4,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileScrubber;
-import dev.converge.pekko.journal.database.Rollback;
 import dev.converge.pekko.journal.database.SpaceReturn;
 import dev.converge.pekko.journal.database.Standby;
+import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.partition.PartitionLayout;
@@ -14,12 +14,10 @@ import dev.converge.pekko.sql.ColumnTypes;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,7 +131,7 @@ public final class Tables implements AutoCloseable {
   private static Tables openWith(
       DatabaseAddress address, List<String> ddl, JournalGroup group, boolean ownsGroup) {
     Backend backend = address.backend();
-    address.prepare(connection -> create(connection, ddl));
+    address.prepare(connection -> Statements.execute(connection, ddl));
     HikariDataSource pool;
     try {
       pool = address.start(address.writers(), group.partitions(), group.threads().timers());
@@ -146,9 +144,9 @@ public final class Tables implements AutoCloseable {
       tables.writing.transaction(
           connection -> {
             backend.unlimited(connection);
-            create(connection, ddl);
+            Statements.execute(connection, ddl);
             if (tables.isAtServer()) {
-              create(connection, List.of(TablesOwner.TABLE));
+              Statements.execute(connection, List.of(TablesOwner.TABLE));
               tables.owner.claim(connection);
             }
             return ddl.size();
@@ -168,14 +166,6 @@ public final class Tables implements AutoCloseable {
    */
   public static DatabaseAddress file(Path folder, String name, boolean isFlushed) {
     return new DatabaseFile(Dialect.H2, folder, name).address(isFlushed);
-  }
-
-  static void create(Connection connection, List<String> ddl) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      for (String each : ddl) {
-        statement.execute(each);
-      }
-    }
   }
 
   private boolean isAtServer() {
@@ -226,21 +216,7 @@ public final class Tables implements AutoCloseable {
 
   /** Runs a read-only transaction. */
   public <T> T read(Work<T> work) throws SQLException {
-    return readFrom(readers, work);
-  }
-
-  static <T> T readFrom(DataSource source, Work<T> work) throws SQLException {
-    try (Connection connection = source.getConnection()) {
-      connection.setAutoCommit(false);
-      try {
-        T result = work.run(connection);
-        connection.rollback();
-        return result;
-      } catch (SQLException | RuntimeException e) {
-        Rollback.after(e, connection);
-        throw e;
-      }
-    }
+    return Statements.read(readers, work::run);
   }
 
   /**

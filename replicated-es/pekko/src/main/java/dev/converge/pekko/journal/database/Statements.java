@@ -3,9 +3,12 @@ package dev.converge.pekko.journal.database;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Runs single SQL statements. */
+/** Helpers for running SQL statements. */
 public final class Statements {
   private Statements() {}
 
@@ -17,6 +20,30 @@ public final class Statements {
         statement.setObject(i + 1, values[i]);
       }
       return statement.executeUpdate();
+    }
+  }
+
+  /** Runs statements without parameters, in order. */
+  public static void execute(Connection connection, List<String> statements) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      for (String each : statements) {
+        statement.execute(each);
+      }
+    }
+  }
+
+  /** Runs a read-only transaction. */
+  public static <T> T read(DataSource source, WriteAccess.Work<T> work) throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      connection.setAutoCommit(false);
+      try {
+        T result = work.run(connection);
+        connection.rollback();
+        return result;
+      } catch (SQLException | RuntimeException e) {
+        Rollback.after(e, connection);
+        throw e;
+      }
     }
   }
 }
