@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
-import dev.converge.pekko.entity.HookControl;
-import dev.converge.pekko.entity.HookProgress;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.SessionWait;
 import dev.converge.pekko.entity.StateReader;
+import dev.converge.pekko.entity.hooks.HookControl;
+import dev.converge.pekko.entity.hooks.HookProgress;
 import dev.converge.pekko.peer.Keys;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.entity.HookMarks;
+import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;

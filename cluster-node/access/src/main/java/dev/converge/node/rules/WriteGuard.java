@@ -5,7 +5,7 @@ import dev.converge.node.entity.Document.Status;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.entity.CommandGuard;
+import dev.converge.pekko.entity.command.CommandGuard;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

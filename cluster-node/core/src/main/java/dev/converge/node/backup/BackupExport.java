@@ -9,7 +9,7 @@ import dev.converge.node.files.RemoteFiles;
 import dev.converge.node.store.StoreExport;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
-import dev.converge.pekko.entity.HookMarks;
+import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import dev.converge.pekko.partition.PartitionLayout;

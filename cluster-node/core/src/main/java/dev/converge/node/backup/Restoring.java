@@ -8,7 +8,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreRow;
-import dev.converge.pekko.entity.HookMarks;
+import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.journal.ExportedPage;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;

@@ -1,6 +1,11 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.storage.JournalFold;
+import dev.converge.pekko.entity.storage.OldEvents;
+import dev.converge.pekko.entity.storage.TentativeCheckpoints;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointForm;

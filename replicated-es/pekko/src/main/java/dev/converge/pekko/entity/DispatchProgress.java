@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * all rows held when it became known are dispatched, so an entity never treats an event as final
  * while an earlier row is outstanding. Thread-safe.
  */
-final class DispatchProgress {
+public final class DispatchProgress {
   private VersionVector vector = VersionVector.empty();
   private final List<Waiter> waiters = new ArrayList<>();
   private volatile Frontier frontier = Frontier.NONE;
@@ -88,7 +88,7 @@ final class DispatchProgress {
    * @return fails with a {@link java.util.concurrent.TimeoutException} after the limit
    */
   @SuppressWarnings("NullAway") // the one value that Void has
-  CompletableFuture<Void> await(VersionVector rows, Duration limit) {
+  public CompletableFuture<Void> await(VersionVector rows, Duration limit) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     synchronized (this) {
       if (vector.covers(rows)) {

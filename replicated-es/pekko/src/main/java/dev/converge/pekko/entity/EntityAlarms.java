@@ -3,6 +3,8 @@ package dev.converge.pekko.entity;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.peer.Keys;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,9 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.entity.command.CommandRequest;
+import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -100,7 +103,7 @@ public sealed interface EntityMsg {
   record Look<A>(
       Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer, boolean mayLag)
       implements Work {
-    Look(Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer) {
+    public Look(Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer) {
       this(question, answer, false);
     }
   }

@@ -2,6 +2,9 @@ package dev.converge.pekko.entity;
 
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.storage.OldEventCache;
+import dev.converge.pekko.entity.storage.OldEvents;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.memory.SharedAccount;
 import dev.converge.pekko.partition.PartitionId;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntityResources implements AutoCloseable {
   /** The hook calls in flight that the partitions of a node divide among them. */
-  static final int HOOK_CALLS = 40;
+  public static final int HOOK_CALLS = 40;
 
   /** The most long folds of a partition on one executor; each has buffers of several MB. */
   private static final int LONG_FOLDS = 3;
@@ -106,7 +109,7 @@ public final class EntityResources implements AutoCloseable {
   }
 
   /** One runtime's part of the resources. */
-  final class View {
+  public final class View {
     /** Unique in the actor system, where the previous registry may still be stopping. */
     final String registryName;
 
@@ -114,11 +117,11 @@ public final class EntityResources implements AutoCloseable {
     final TaskGroup longFolds;
     final TaskGroup longLoads;
     final TaskGroup largeLoads;
-    final TaskGroup hookThreads;
+    public final TaskGroup hookThreads;
     final OldEventCache oldEvents;
 
     /** The number of hook calls in flight. */
-    final AtomicLong hookCalls = new AtomicLong();
+    public final AtomicLong hookCalls = new AtomicLong();
 
     private final ActorSystem<?> system;
     private final PartitionId partition;
@@ -156,12 +159,13 @@ public final class EntityResources implements AutoCloseable {
      * Returns how many of the node's {@link EntityResources#HOOK_CALLS} calls this runtime may make
      * now.
      */
-    int hookAllowance() {
+    public int hookAllowance() {
       return (int) hookAccount.allowance(hookCalls, HOOK_CALLS);
     }
 
     /** Returns the target of a command from a reaction of {@code own}. */
-    <C, E, S> EntityRef<C, E, S> target(EntityRuntime own, EntityType<C, E, S> type, String id) {
+    public <C, E, S> EntityRef<C, E, S> target(
+        EntityRuntime own, EntityType<C, E, S> type, String id) {
       // A closing partition waits for its reactions, and is no longer found by the router.
       if (partition.isWhole()
           || (layout.isPartitioned() && layout.partitionOf(id) == partition.number())) {

@@ -11,8 +11,13 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
-import dev.converge.pekko.entity.Stretch.Place;
-import dev.converge.pekko.entity.Stretch.Wanted;
+import dev.converge.pekko.entity.memory.UnreadableException;
+import dev.converge.pekko.entity.storage.EntityErrors;
+import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.JournalFold;
+import dev.converge.pekko.entity.storage.OldEventCache;
+import dev.converge.pekko.entity.storage.Stretch.Place;
+import dev.converge.pekko.entity.storage.Stretch.Wanted;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -253,7 +258,7 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Gives work to an entity, which wakes if it is not live. */
-  void give(String key, EntityMsg.Work work) {
+  public void give(String key, EntityMsg.Work work) {
     if (isErased(key)) {
       work.answer().completeExceptionally(EntityErrors.erased(parts.log(), key));
       return;
@@ -271,7 +276,7 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Returns whether an entity is erased; from memory. */
-  boolean isErased(String key) {
+  public boolean isErased(String key) {
     return parts.log().isErased(key);
   }
 
@@ -283,12 +288,12 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Returns the types that are hosted, by name. */
-  Map<String, EntityType<?, ?, ?>> types() {
+  public Map<String, EntityType<?, ?, ?>> types() {
     return types;
   }
 
   /** Returns the services that the node's entities depend on. */
-  EntityEnvironment parts() {
+  public EntityEnvironment parts() {
     return parts;
   }
 
@@ -297,15 +302,15 @@ public final class EntityRuntime implements EntityHost {
     return backlog;
   }
 
-  DispatchProgress handedOut() {
+  public DispatchProgress handedOut() {
     return handedOut;
   }
 
-  Registry.Directory directory() {
+  public Registry.Directory directory() {
     return directory;
   }
 
-  EntityEnvironment.Settings settings() {
+  public EntityEnvironment.Settings settings() {
     return settings;
   }
 
@@ -416,7 +421,7 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Signals that an entity's rows have been repaired. */
-  CompletableFuture<Done> repaired(String key) {
+  public CompletableFuture<Done> repaired(String key) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     oldEvents.forget(key);
     if (!tell(new Registry.Repaired(key, done))) {
@@ -508,7 +513,7 @@ public final class EntityRuntime implements EntityHost {
     return followed == 0 || followed + bytes <= budget.bytes(Share.ENTITIES) / 2;
   }
 
-  EntityResources.View shared() {
+  public EntityResources.View shared() {
     return shared;
   }
 
@@ -549,12 +554,12 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Returns the hooks; null if no type has one. */
-  @Nullable HookRunner hooks() {
+  public @Nullable HookRunner hooks() {
     return hooks;
   }
 
   /** Returns the executor for user callbacks, which must not block. */
-  Executor executor() {
+  public Executor executor() {
     return executor;
   }
 
@@ -574,10 +579,10 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /** Statistics of the live entities. */
-  record Census(
+  public record Census(
       int live, int notSettled, Map<String, Long> parked, Map<String, List<String>> late) {}
 
-  Census census() {
+  public Census census() {
     int notSettled = 0;
     Map<String, Long> parked = new TreeMap<>();
     Map<String, List<String>> late = new TreeMap<>();

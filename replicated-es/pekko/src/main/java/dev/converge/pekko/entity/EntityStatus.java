@@ -1,6 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.Dot;
+import dev.converge.pekko.entity.memory.Unsettled;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

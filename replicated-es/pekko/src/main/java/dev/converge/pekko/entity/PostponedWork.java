@@ -2,6 +2,8 @@ package dev.converge.pekko.entity;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.command.CommandRequest;
+import dev.converge.pekko.entity.memory.EntityMemory;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.peer.Keys;
 import java.util.concurrent.CompletableFuture;
 

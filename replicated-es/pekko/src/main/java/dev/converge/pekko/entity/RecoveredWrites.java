@@ -4,6 +4,8 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.entity.command.EventRecovery;
+import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.RecoveringResolver;
 import java.util.HashSet;

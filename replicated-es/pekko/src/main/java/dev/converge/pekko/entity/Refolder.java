@@ -1,5 +1,10 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.storage.EntityErrors;
+import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
 import java.util.Collection;

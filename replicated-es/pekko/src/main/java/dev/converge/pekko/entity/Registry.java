@@ -96,16 +96,16 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** A shared view of the live entities. Thread-safe. */
   public static final class Directory {
     final Map<String, EntityHandle> slots = new ConcurrentHashMap<>();
-    final Map<String, String> damaged = new ConcurrentHashMap<>();
+    public final Map<String, String> damaged = new ConcurrentHashMap<>();
 
     /** The entities on which their type's code failed last time, with the error. */
-    final Map<String, String> failing = new ConcurrentHashMap<>();
+    public final Map<String, String> failing = new ConcurrentHashMap<>();
 
     /** The entities that the deployed code cannot rebuild, with the reason. */
-    final Map<String, String> incompatible = new ConcurrentHashMap<>();
+    public final Map<String, String> incompatible = new ConcurrentHashMap<>();
 
     /** The entities whose checkpoints are being replaced, and which therefore write none. */
-    final Set<String> refolding = ConcurrentHashMap.newKeySet();
+    public final Set<String> refolding = ConcurrentHashMap.newKeySet();
 
     /** The estimated heap of all live entities. */
     final AtomicLong bytes = new AtomicLong();

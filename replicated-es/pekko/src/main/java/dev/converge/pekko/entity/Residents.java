@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.memory.EntityMemory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -12,6 +12,8 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.entity.command.CommandGuard;
+import dev.converge.pekko.entity.command.Guardable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

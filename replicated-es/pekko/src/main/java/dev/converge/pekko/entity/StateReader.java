@@ -5,6 +5,12 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.UnreadableException;
+import dev.converge.pekko.entity.storage.EntityErrors;
+import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.journal.JournalException;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +79,7 @@ public final class StateReader {
   }
 
   /** Records that an entity is about to be repaired. Blocks. */
-  void repairing(String key) {
+  public void repairing(String key) {
     repairs.add(key);
   }
 

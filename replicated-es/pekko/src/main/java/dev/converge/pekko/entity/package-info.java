@@ -6,7 +6,7 @@
  * EntityActor}s, which {@code Registry} wakes and lets go. An actor's {@code LiveEntity} is the
  * user's entity over {@code EntityMemory}, the engine's replica with the places of its events;
  * {@code EntityStorage} reads what has left memory. {@code Hooks}, {@code ConflictWatch} and {@link
- * dev.converge.pekko.entity.EntityMaintenance} look after all entities.
+ * dev.converge.pekko.entity.repair.EntityMaintenance} look after all entities.
  */
 @NullMarked
 package dev.converge.pekko.entity;

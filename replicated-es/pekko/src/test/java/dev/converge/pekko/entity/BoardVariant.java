@@ -21,8 +21,8 @@ import java.util.TreeMap;
  * A {@link Board} whose code asks other things about rivals, and whose commands use their author's
  * state.
  */
-final class BoardVariant extends ReplicatedEntity<Board.Command, Board.Event, Board.State> {
-  enum Kind {
+public final class BoardVariant extends ReplicatedEntity<Board.Command, Board.Event, Board.State> {
+  public enum Kind {
     /** The handler lists all rivals, and the resolver escalates. */
     LISTING,
     /** The resolver asks for the first and the last rival only. */
@@ -34,7 +34,7 @@ final class BoardVariant extends ReplicatedEntity<Board.Command, Board.Event, Bo
   private final Board board = new Board();
   private final Kind kind;
 
-  BoardVariant(Kind kind) {
+  public BoardVariant(Kind kind) {
     this.kind = kind;
   }
 
@@ -59,7 +59,7 @@ final class BoardVariant extends ReplicatedEntity<Board.Command, Board.Event, Bo
     return onCommand(state, new Board.Command(command.place(), texts));
   }
 
-  static String saw(Board.State state) {
+  public static String saw(Board.State state) {
     return " saw " + state.hashCode();
   }
 

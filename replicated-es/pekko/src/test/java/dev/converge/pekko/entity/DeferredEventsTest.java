@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Board;
+import dev.converge.pekko.entity.command.CommandRequest;
+import dev.converge.pekko.entity.command.HistoryNode;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LoggedEvent;

@@ -2,6 +2,7 @@ package dev.converge.pekko.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.pekko.entity.command.CommandRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

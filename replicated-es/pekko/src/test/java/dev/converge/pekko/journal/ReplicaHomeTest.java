@@ -8,7 +8,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.ReplicaHome;
-import dev.converge.pekko.entity.HookMarks;
+import dev.converge.pekko.entity.hooks.HookMarks;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;

@@ -1,0 +1,191 @@
+package dev.converge.pekko.entity.command;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.fold.FoldRules;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.CommandAuthor;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.Effect;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.StaleContextException;
+import dev.converge.pekko.replication.ReplicaState;
+import dev.converge.pekko.wire.ConfiguredEntity;
+import dev.converge.pekko.wire.DeltaEntity;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides an entity's commands without creating their events: checks the request and the caller,
+ * calls the handler, and encodes its events. Single-threaded, without I/O.
+ */
+public final class CommandDecider<C, E, S> {
+  /** The {@linkplain ReplicaState#level level} of the set from which on events have fields. */
+  private static final int LEVEL_OF_FIELDS = 2;
+
+  private final LiveEntity<C, E, S> live;
+  private final IntSupplier level;
+  private final StaleContexts<C, E, S> staleContexts;
+
+  CommandDecider(LiveEntity<C, E, S> live, IntSupplier level) {
+    this.live = live;
+    this.level = level;
+    this.staleContexts = new StaleContexts<>(live);
+  }
+
+  /**
+   * Decides a command.
+   *
+   * @throws CommandRefusedException if the entity or the guard refuses
+   * @throws StaleContextException if its context lacks events below the floor
+   * @throws UserCodeException if its events cannot be encoded or decoded
+   * @throws TailWantedException if its context needs what has left memory
+   */
+  PreparedCommand<S, E> decide(C command, CommandRequest request) {
+    return decideExactly(command, null, request);
+  }
+
+  /** Works like {@link #decide}, for a person's decision on a conflict. */
+  PreparedCommand<S, E> decideConflict(Dot conflict, Choice<C> choice, CommandRequest request) {
+    return decideExactly(null, state -> onDecision(state, conflict, choice), request);
+  }
+
+  /** See {@link StaleContexts#markStale}. */
+  public boolean markStale(CommandRequest request) {
+    return staleContexts.markStale(request);
+  }
+
+  /** Decides either a command or a conflict. A refusal may rest on omitted rivals, too. */
+  private PreparedCommand<S, E> decideExactly(
+      @Nullable C command, @Nullable Function<S, Effect<E>> onConflict, CommandRequest request) {
+    try {
+      requireWritable();
+      OriginId name = RequestChecks.storedName(live, request);
+      List<Dot> earlier = name == null ? List.of() : RequestChecks.duplicated(live, name, request);
+      return earlier.isEmpty()
+          ? decideNew(command, onConflict, name, request)
+          : new PreparedCommand.Unchanged<>(earlier);
+    } catch (RuntimeException e) {
+      live.requireExact();
+      throw e;
+    }
+  }
+
+  private void requireWritable() {
+    if (live.memory().parked().hasOf(live.self())) {
+      throw new EntityUnavailableException(
+          "this node wrote events of "
+              + live.kind().type().key(live.id())
+              + " with newer code than it now runs; upgrade this node",
+          null);
+    }
+  }
+
+  private PreparedCommand<S, E> decideNew(
+      @Nullable C command,
+      @Nullable Function<S, Effect<E>> onConflict,
+      @Nullable OriginId name,
+      CommandRequest request) {
+    CommandGuard.Check<S> check = AccessChecks.admit(live, request);
+    RequestChecks.requirePrecondition(live, request);
+    AuthorView<S, E> author =
+        request.seen() == null
+            ? null
+            : new AuthorView<>(live.memory(), request.seen(), request.own(), request.floor());
+    AuthorView.Context context =
+        author == null ? AuthorView.Context.ALL : staleContexts.contextOf(command, author, request);
+    Effect<E> effect;
+    try {
+      if (author != null && context.isStale()) {
+        effect = staleContexts.decide(command, author, request);
+      } else if (onConflict != null) {
+        effect = onConflict.apply(live.state());
+      } else {
+        CommandAuthor<S> by = authorOf(request, author, context.seen(), check);
+        effect = live.entity().onCommand(live.state(), Objects.requireNonNull(command), by);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new CommandRefusedException(String.valueOf(e.getMessage()));
+    }
+    live.requireExact();
+    if (effect instanceof Effect.Refuse<E> refusal) {
+      throw new CommandRefusedException(refusal.reason());
+    }
+    CausalContext stored =
+        context.isCostly() && live.entity() instanceof DeltaEntity ? null : context.seen();
+    PreparedEvents<E> events =
+        effect instanceof Effect.Persist<E> persist
+            ? PreparedEvents.of(
+                live, persist.events(), name, fields(request), stored, request.notAfter())
+            : null;
+    if (check != null) {
+      AccessChecks.checkEffect(live, check, events);
+    }
+    return events == null
+        ? new PreparedCommand.Unchanged<>(List.of())
+        : new PreparedCommand.Persist<>(
+            request, events, author, context.seen(), stored == null ? null : check);
+  }
+
+  private CommandAuthor<S> authorOf(
+      CommandRequest request,
+      @Nullable AuthorView<S, E> author,
+      @Nullable CausalContext seen,
+      CommandGuard.@Nullable Check<S> check) {
+    return new RequestAuthor<>(request) {
+      @Override
+      public S state() {
+        S state = stateSeenBy(author, seen);
+        return check == null ? state : check.disclosed(state);
+      }
+    };
+  }
+
+  private S stateSeenBy(@Nullable AuthorView<S, E> author, @Nullable CausalContext seen) {
+    if (author == null || seen == null) {
+      return live.state();
+    }
+    return seen.isEmpty() ? live.kind().model().emptyState() : author.state(seen);
+  }
+
+  private Effect<E> onDecision(S state, Dot conflict, Choice<C> choice) {
+    OpenConflict<E> open =
+        live.conflicts().stream()
+            .filter(one -> one.escalation().id().equals(conflict))
+            .findFirst()
+            .orElseThrow(
+                () -> new CommandRefusedException("open conflict " + conflict + " not found"));
+    if (choice instanceof Choice.Side<C> side && !open.escalation().sides().contains(side.side())) {
+      throw new CommandRefusedException(
+          side.side()
+              + " is not a side of the conflict; the sides are "
+              + open.escalation().sides());
+    }
+    return live.entity().onDecision(state, open, choice);
+  }
+
+  /**
+   * Returns the event fields for a request; only a declared revision until all replicas read
+   * fields.
+   */
+  private EventFields fields(CommandRequest request) {
+    if (level.getAsInt() < LEVEL_OF_FIELDS) {
+      // A new cluster is at this level until it has formed, and a revision must not be lost there.
+      return EventFields.NONE.withRevision(live.kind().type().revision());
+    }
+    EventFields fields =
+        EventFields.of(FoldRules.NEWEST, request.commandHash())
+            .withRevision(live.kind().type().revision());
+    if (live.entity() instanceof ConfiguredEntity configured) {
+      fields = fields.withSettings(configured.settings());
+    }
+    return request.author() == null ? fields : fields.by(request.author());
+  }
+}

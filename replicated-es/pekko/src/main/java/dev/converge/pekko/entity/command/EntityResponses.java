@@ -1,0 +1,126 @@
+package dev.converge.pekko.entity.command;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.conflict.Escalation;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the responses of a live entity. Changes nothing. */
+public final class EntityResponses {
+  private EntityResponses() {}
+
+  /** Returns the entity's current state. */
+  static <S> EntityAnswer<S> current(LiveEntity<?, ?, S> live) {
+    EntityMemory<S, ?> memory = live.memory();
+    S state = live.state();
+    boolean isFinal =
+        memory.parked().isEmpty() && !memory.hasDeferred() && live.isFinal(live.version());
+    return response(live, state, live.version(), isFinal, List.of(), null);
+  }
+
+  /** Returns the current state without a token: uncommitted events have no log positions yet. */
+  static <S> EntityAnswer<S> beforeCommit(LiveEntity<?, ?, S> live) {
+    return new EntityAnswer<>(
+        live.id(),
+        live.state(),
+        live.version(),
+        false,
+        SessionToken.EMPTY,
+        List.of(),
+        live.memory().parked().count());
+  }
+
+  /** Returns the response to a command whose events are stored, so that they have positions. */
+  public static <S> EntityAnswer<S> afterCommit(
+      LiveEntity<?, ?, S> live, CommandResult<S> result, CommandRequest request) {
+    boolean isFinal = live.memory().parked().isEmpty() && live.isFinal(result.version());
+    String lost = request.seen() == null ? null : lost(live, result.written());
+    return response(live, result.state(), result.version(), isFinal, result.written(), lost);
+  }
+
+  /**
+   * Returns why the first of these events did not take effect as written; null if it did, or has
+   * left memory.
+   */
+  private static <E> @Nullable String lost(LiveEntity<?, E, ?> live, List<Dot> written) {
+    Optional<Folded<E>> first;
+    try {
+      first =
+          live.memory().missed() == null
+              ? written.stream().findFirst().flatMap(live::event)
+              : Optional.empty();
+    } catch (FoldException e) {
+      return null; // a peer's event that arrived during the commit; the write is stored
+    }
+    return first
+        .map(Folded::decision)
+        .filter(
+            decision ->
+                decision instanceof Decision.Discard || decision instanceof Decision.Replace)
+        .flatMap(Decision::explanation)
+        .orElse(null);
+  }
+
+  private static <S> EntityAnswer<S> response(
+      LiveEntity<?, ?, S> live,
+      S state,
+      VersionVector version,
+      boolean isFinal,
+      List<Dot> written,
+      @Nullable String lost) {
+    VersionVector seen = live.memory().places().lsnsOf(version);
+    return new EntityAnswer<>(
+        live.id(),
+        state,
+        version,
+        isFinal,
+        SessionToken.of(seen),
+        written,
+        live.memory().parked().count(),
+        positionsOf(live, written, seen),
+        live.replica().latestTime(),
+        lost);
+  }
+
+  /** Returns the log positions of these events, or an upper bound for those released long ago. */
+  private static SessionToken positionsOf(
+      LiveEntity<?, ?, ?> live, List<Dot> written, VersionVector seen) {
+    VersionVector dots = VersionVector.empty();
+    for (Dot dot : written) {
+      dots = dots.with(dot.replica(), dot.sequence());
+    }
+    VersionVector places = written.isEmpty() ? dots : live.memory().places().lsnsOf(dots);
+    for (Dot dot : written) {
+      if (places.get(dot.replica()) == 0) {
+        places = places.with(dot.replica(), seen.get(dot.replica()));
+      }
+    }
+    return SessionToken.of(places);
+  }
+
+  /** Returns the conflicts that wait for a person. */
+  static <E> List<OpenConflict<E>> conflicts(LiveEntity<?, E, ?> live) {
+    SessionToken token = SessionToken.of(live.memory().places().lsnsOf(live.replica().vector()));
+    List<OpenConflict<E>> open = new ArrayList<>();
+    for (Escalation escalation : live.replica().openConflicts()) {
+      open.add(
+          new OpenConflict<>(
+              live.kind().type().name(),
+              live.id(),
+              escalation,
+              live.replica().sides(escalation.id()),
+              token));
+    }
+    return open;
+  }
+}

@@ -1,0 +1,276 @@
+package dev.converge.pekko.entity.command;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.Folded;
+import dev.converge.engine.fold.HistoryPage;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.engine.fold.UserCodeException;
+import dev.converge.engine.replica.EntityReplica;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.OpenConflict;
+import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.memory.EventPositions;
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.TailWantedException;
+import dev.converge.pekko.entity.memory.Unsettled;
+import dev.converge.pekko.entity.storage.Stretch;
+import dev.converge.pekko.replication.HybridClock;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.wire.LoggedEvent;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entity in memory: the user's entity over the engine's replica. Tracks which of its events are
+ * final; the actor around it stores them. Single-threaded, without I/O.
+ *
+ * <p>A command takes two steps. {@link CommandDecider} accepts or refuses it without changing the
+ * entity, and {@link EventCreator} then creates its events.
+ *
+ * <p>Own events count as soon as they are created, so that the next command is decided on the state
+ * with them; they are stored before anybody is told. If they cannot be stored, or cannot be
+ * {@linkplain #isSpoiled folded}, this object must be discarded.
+ */
+public final class LiveEntity<C, E, S> {
+  private final EntityKind<C, E, S> kind;
+  private final String id;
+  private final ReplicatedEntity<C, E, S> entity;
+  private final HybridClock clock;
+  private final CommandDecider<C, E, S> decider;
+
+  /** The events that were ordered before final ones, found by folds that were replaced since. */
+  private final Set<Dot> tooLate = new TreeSet<>();
+
+  /** The LSNs that were stable at the last {@link #advance}. */
+  private VersionVector stable = VersionVector.empty();
+
+  /** The time up to which events are known to be final. */
+  private HybridTimestamp finalTime = HybridTimestamp.ZERO;
+
+  /**
+   * The final time last given to the fold; lags {@link #finalTime} while there is nothing to
+   * settle.
+   */
+  private HybridTimestamp settledTime = HybridTimestamp.ZERO;
+
+  private EntityMemory<S, E> memory;
+  private boolean isSpoiled;
+
+  public LiveEntity(
+      EntityKind<C, E, S> kind,
+      String id,
+      ReplicatedEntity<C, E, S> entity,
+      EntityMemory<S, E> memory,
+      HybridClock clock,
+      IntSupplier level) {
+    this.kind = kind;
+    this.id = id;
+    this.entity = entity;
+    this.memory = memory;
+    this.clock = clock;
+    this.decider = new CommandDecider<>(this, level);
+    clock.observe(replica().latestTime());
+  }
+
+  /** Goes on with a new fold of the journal, which has at least the same events. */
+  public void replace(EntityMemory<S, E> refolded) {
+    tooLate.addAll(cameTooLate());
+    refolded.inheritPasts(memory);
+    memory = refolded;
+    settledTime = HybridTimestamp.ZERO;
+    clock.observe(replica().latestTime());
+  }
+
+  /** Returns the events that arrived although they are ordered before final ones. */
+  public List<Dot> cameTooLate() {
+    List<Dot> late = replica().fold().cameTooLate();
+    for (TailWanted wanted : memory.deferred().wants()) {
+      if (wanted.needed() != null && wanted.needed().time().compareTo(settledTime) <= 0) {
+        tooLate.add(wanted.needed().dot());
+      }
+    }
+    return tooLate.isEmpty() ? late : Stream.concat(tooLate.stream(), late.stream()).toList();
+  }
+
+  public EntityKind<C, E, S> kind() {
+    return kind;
+  }
+
+  String id() {
+    return id;
+  }
+
+  ReplicatedEntity<C, E, S> entity() {
+    return entity;
+  }
+
+  HybridClock clock() {
+    return clock;
+  }
+
+  EntityReplica<S, E> replica() {
+    return memory.replica();
+  }
+
+  public EntityMemory<S, E> memory() {
+    return memory;
+  }
+
+  public CommandDecider<C, E, S> decider() {
+    return decider;
+  }
+
+  /** {@linkplain CommandDecider#decide Decides} a command, and creates its events. */
+  public CommandResult<S> run(C command, CommandRequest request) {
+    return EventCreator.apply(this, decider.decide(command, request));
+  }
+
+  /** Works like {@link #run}, for a person's decision on a conflict. */
+  public CommandResult<S> decide(Dot conflict, Choice<C> choice, CommandRequest request) {
+    return EventCreator.apply(this, decider.decideConflict(conflict, choice, request));
+  }
+
+  /**
+   * Returns whether the memory contains events of a failed command. The fold cannot take an event
+   * back, so the entity must be loaded again.
+   */
+  public boolean isSpoiled() {
+    return isSpoiled;
+  }
+
+  void setSpoiled(boolean spoiled) {
+    isSpoiled = spoiled;
+  }
+
+  /** Abandons a command whose outcome may rest on omitted rivals, so that it is run again. */
+  void requireExact() {
+    TailWanted missed = memory.missed();
+    if (missed != null) {
+      isSpoiled = true;
+      throw new TailWantedException(missed.forLaterEvents());
+    }
+  }
+
+  /** Returns the error of a command whose event made user code throw in this step. */
+  UserCodeException notStored(String step, Throwable thrown) {
+    UserCode.rethrowIfFatal(thrown);
+    return new UserCodeException(
+        "%s an event of the command to %s/%s threw %s; nothing was stored"
+            .formatted(step, kind.type().name(), id, thrown),
+        thrown);
+  }
+
+  /**
+   * Takes in rows that were committed, own and others'.
+   *
+   * @throws UnreadableException if a row is damaged
+   */
+  public void take(List<LoggedEvent> rows) {
+    memory.take(rows);
+    clock.observe(replica().latestTime());
+  }
+
+  /**
+   * Takes note of how far all replicas are; all rows that this rests on must have been {@linkplain
+   * #take taken}.
+   *
+   * @param ownHold own events behind this LSN stay in memory
+   */
+  public void advance(Frontier frontier, long ownHold) {
+    stable = frontier.stable();
+    memory.advance(frontier, ownHold);
+    knows(frontier);
+    settledTime = finalTime;
+  }
+
+  /**
+   * Takes note of what is final, and lets nothing go yet; all rows that this rests on must have
+   * been {@linkplain #take taken}.
+   */
+  public void knows(Frontier frontier) {
+    finalTime = finalTime.max(memory.heldBack(frontier.finalTime()));
+  }
+
+  /** Returns whether all of these events are here and final. */
+  public boolean isFinal(VersionVector version) {
+    HybridTimestamp time = memory.finalFrom(version);
+    return time != null && isFinal(time);
+  }
+
+  /** Returns whether all events up to a time are final. */
+  public boolean isFinal(HybridTimestamp time) {
+    return time.compareTo(finalTime) <= 0;
+  }
+
+  /** Returns the frontier progress that the entity waits for, or null. */
+  public @Nullable Unsettled unsettled() {
+    if (memory.isTentative()) {
+      // The times of evicted events are unknown, so any progress may make one of them final.
+      EventPositions.Head last = memory.evicted(stable);
+      boolean isSettled = last.time().compareTo(settledTime) <= 0;
+      return new Unsettled(
+          isSettled ? memory.places().firstAfter(settledTime) : settledTime.next(), last);
+    }
+    EventPositions.Head head = memory.places().head();
+    return head == null ? null : new Unsettled(memory.places().firstAfter(settledTime), head);
+  }
+
+  /** Returns whether a conflict waits for a person. */
+  public boolean hasConflicts() {
+    return !replica().openConflicts().isEmpty();
+  }
+
+  /** Returns the entity's current state as an answer. */
+  public EntityAnswer<S> answer() {
+    return EntityResponses.current(this);
+  }
+
+  public HistoryPage<E> history(int from, int limit) {
+    return replica().fold().historySoFar(from, limit);
+  }
+
+  /** Returns the number of released events. */
+  long released() {
+    return replica().fold().released();
+  }
+
+  /** Returns the end of what has left memory. */
+  public Stretch.Place gone() {
+    return new Stretch.Place(
+        released(),
+        replica().fold().releasedVector(),
+        memory.isTentative() ? finalTime : FoldLimits.END_OF_TIME);
+  }
+
+  public Optional<Folded<E>> event(Dot dot) {
+    return replica().eventByDot(dot);
+  }
+
+  public List<OpenConflict<E>> conflicts() {
+    return EntityResponses.conflicts(this);
+  }
+
+  ReplicaId self() {
+    return replica().self();
+  }
+
+  public S state() {
+    return replica().state();
+  }
+
+  public VersionVector version() {
+    return replica().vector();
+  }
+}

@@ -1,0 +1,109 @@
+package dev.converge.pekko.entity.command;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.engine.conflict.Decision;
+import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.EventContext;
+import dev.converge.pekko.CommandTooLateException;
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.Schema;
+import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.TailWantedException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The events of one command, encoded and timed, before the entity has them.
+ *
+ * @param decoded the events as peers, and this node after a restart, will read them
+ * @param versions the schema version of each
+ * @param time the time of the first event; the others follow without a gap
+ * @param context the context of the first event
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record PreparedEvents<E>(
+    List<E> decoded,
+    List<byte[]> payloads,
+    int[] versions,
+    @Nullable OriginId name,
+    EventFields fields,
+    HybridTimestamp time,
+    CausalContext context) {
+
+  /**
+   * Prepares the next events of an entity, which does not change.
+   *
+   * @param seen their context; null for all events
+   * @param notAfter the latest time that they may have, in epoch milliseconds
+   * @throws TailWantedException if rivals that they need have left memory
+   */
+  static <E> PreparedEvents<E> of(
+      LiveEntity<?, E, ?> live,
+      List<E> events,
+      @Nullable OriginId name,
+      EventFields fields,
+      @Nullable CausalContext seen,
+      @Nullable Long notAfter) {
+    TailWanted rivals =
+        seen == null ? null : live.memory().trimmer().wantedBy(seen, FoldLimits.END_OF_TIME);
+    if (rivals != null) {
+      throw new TailWantedException(rivals);
+    }
+    Schema<E> schema = live.kind().schema();
+    List<byte[]> payloads = new ArrayList<>(events.size());
+    try {
+      for (int i = 0; i < events.size(); i++) {
+        payloads.add(schema.encode(events.get(i)));
+      }
+    } catch (Throwable e) {
+      throw live.notStored("encoding", e);
+    }
+    int[] versions = new int[events.size()];
+    List<E> decoded = new ArrayList<>(events.size());
+    for (int i = 0; i < versions.length; i++) {
+      versions[i] = schema.versionOf(events.get(i));
+      try {
+        decoded.add(schema.decode(payloads.get(i), versions[i]));
+      } catch (Throwable e) {
+        throw live.notStored("decoding", e);
+      }
+    }
+    live.clock().observe(live.replica().latestTime());
+    CausalContext context = seen == null ? live.replica().context() : seen;
+    HybridTimestamp time = live.clock().now(events.size());
+    long last = HybridTimestamp.ofPacked(time.packed() + events.size() - 1).millis();
+    if (notAfter != null && last > notAfter) {
+      throw new CommandTooLateException(last - notAfter);
+    }
+    return new PreparedEvents<>(decoded, payloads, versions, name, fields, time, context);
+  }
+
+  /** Returns the entity's state with these events on top, before conflicts are resolved. */
+  <S> S preview(LiveEntity<?, E, S> live) {
+    S state = live.state();
+    Dot dot = live.version().next(live.self());
+    HybridTimestamp at = time;
+    CausalContext after = context;
+    for (int i = 0; i < versions.length; i++) {
+      // The bytes only feed the event's hash, which an event handler cannot read.
+      ReplicatedEvent<E> event =
+          ReplicatedEvent.of(
+              dot, at, after, versions[i], name, fields, decoded.get(i), new byte[0]);
+      try {
+        EventContext applied = EventContext.of(event, Decision.apply(), List.of());
+        state = live.kind().model().apply(state, event.payload(), applied);
+      } catch (Throwable e) {
+        throw live.notStored("folding", e);
+      }
+      after = after.with(dot);
+      dot = new Dot(dot.replica(), dot.sequence() + 1);
+      at = at.next();
+    }
+    return state;
+  }
+}

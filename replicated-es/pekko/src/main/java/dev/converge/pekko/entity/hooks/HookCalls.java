@@ -1,0 +1,183 @@
+package dev.converge.pekko.entity.hooks;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import dev.converge.engine.fold.Folded;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.FinalEvent;
+import dev.converge.pekko.FinalHook;
+import dev.converge.pekko.NamedReaction;
+import dev.converge.pekko.entity.EntityResources;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.LocalRef;
+import dev.converge.pekko.entity.Outcomes;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks up an event's outcome and calls its hook, with a timeout. Hooks run on threads of their
+ * own, so that one that blocks cannot stall an entity or the journal. Thread-safe.
+ */
+final class HookCalls {
+  static final String TIMEOUT_SETTING = "converge.entities.hook-timeout";
+
+  private static final Logger LOG = LoggerFactory.getLogger(HookCalls.class);
+
+  private final EntityRuntime hosting;
+  private final HookLane lane;
+  private final int lanes;
+  private final Duration timeout;
+  private final ReactionOrder order;
+  private final EntityResources.View shared;
+
+  /** Creates the caller for one of a partition's lanes, which divide its threads equally. */
+  HookCalls(
+      EntityRuntime hosting, HookLane lane, int lanes, Duration timeout, ReactionOrder order) {
+    this.order = order;
+    this.hosting = hosting;
+    this.lane = lane;
+    this.lanes = lanes;
+    this.timeout = timeout;
+    this.shared = hosting.shared();
+  }
+
+  HookLane lane() {
+    return lane;
+  }
+
+  /** Returns this lane's present share of a limit on calls, at least 1. */
+  int shareOf(int limit) {
+    return Math.max(1, limit * shared.hookAllowance() / EntityResources.HOOK_CALLS / lanes);
+  }
+
+  /**
+   * Completes when the event needs no further call. Fails with {@link ReactionOrder.Deferred} if it
+   * was not made because others come first.
+   *
+   * @param sinceNanos when the entity's calls in this lane began to wait
+   */
+  CompletionStage<?> call(HookQueue.Entry entry, long sinceNanos) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
+    if (type == null) {
+      return failedFuture(
+          new EntityUnavailableException("this node does not host the entity's type", null));
+    }
+    CompletionStage<?> called = lane.isNamed() ? react(type, entry, sinceNanos) : call(type, entry);
+    shared.hookCalls.incrementAndGet();
+    called.whenComplete((done, error) -> shared.hookCalls.decrementAndGet());
+    return called;
+  }
+
+  private <E> CompletionStage<?> call(EntityType<?, E, ?> type, HookQueue.Entry entry) {
+    FinalHook<E> hook = type.finalHook();
+    if (hook == null) {
+      return completedFuture(entry);
+    }
+    return new Outcomes(hosting)
+        .of(type, entry.key(), List.of(entry.dot()))
+        .thenCompose(found -> call(entry, found, event -> withTimeout(() -> hook.onFinal(event))));
+  }
+
+  private <C, E, S> CompletionStage<?> react(
+      EntityType<C, E, S> type, HookQueue.Entry entry, long sinceNanos) {
+    NamedReaction<E, S> reaction = lane.reactionOf(type);
+    if (reaction == null) {
+      return completedFuture(entry);
+    }
+    ReactionCommands commands = new ReactionCommands(hosting, order, type, lane, entry, sinceNanos);
+    return new Outcomes(hosting)
+        .withStates(type, entry.key(), List.of(entry.dot()))
+        .thenCompose(
+            result ->
+                call(entry, result.found(), event -> react(reaction, event, result, commands)));
+  }
+
+  private <E, S> CompletionStage<Boolean> react(
+      NamedReaction<E, S> reaction,
+      FinalEvent<E> event,
+      Outcomes.WithStates<E, S> result,
+      ReactionCommands commands) {
+    if (!reaction.appliesTo(event.outcome())) {
+      return completedFuture(true);
+    }
+    S state = Objects.requireNonNull(result.states().get(event.dot()), "state");
+    return commands
+        .requireTurn()
+        .thenCompose(turn -> withTimeout(() -> reaction.call(event, state, commands)))
+        .whenComplete((done, error) -> commands.ended());
+  }
+
+  private <E> CompletionStage<Boolean> call(
+      HookQueue.Entry entry,
+      Outcomes.Found<E> found,
+      Function<FinalEvent<E>, CompletionStage<Boolean>> hook) {
+    String key = entry.key();
+    if (hosting.isErased(key)) {
+      return completedFuture(true);
+    }
+    Folded<E> folded = found.outcomes().get(entry.dot());
+    if (folded == null && found.parked().isEmpty()) {
+      LOG.warn("event {} of {} is no longer in the journal", entry.dot(), key);
+      return completedFuture(true);
+    }
+    if (folded == null || (lane.awaitsFinality() && !folded.isFinal())) {
+      return failedFuture(
+          new EntityUnavailableException(
+              "the event is blocked by events that this node cannot read", null));
+    }
+    return hook.apply(new FinalEvent<>(Keys.typeOf(key), Keys.idOf(key), folded));
+  }
+
+  private CompletionStage<Boolean> withTimeout(Supplier<CompletionStage<?>> hook) {
+    // A separate future, because the timeout must not complete one that belongs to the hook.
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    FutureTask<Boolean> task = new FutureTask<>(() -> run(hook, ended), true);
+    shared.hookThreads.execute(task);
+    return ended
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(
+            isDone -> {
+              if (isDone) {
+                return completedFuture(true);
+              }
+              task.cancel(true);
+              shared.hookThreads.remove(task);
+              return failedFuture(
+                  new TimeoutException(
+                      "%s did not complete within %d ms (%s)"
+                          .formatted(lane.shown(), timeout.toMillis(), TIMEOUT_SETTING)));
+            });
+  }
+
+  private void run(Supplier<CompletionStage<?>> hook, CompletableFuture<Boolean> ended) {
+    try {
+      // The process may have been paused while the entity loaded or the call was queued.
+      LocalRef.requireConfirmed(hosting.log());
+      hook.get()
+          .whenComplete(
+              (value, error) -> {
+                if (error == null) {
+                  ended.complete(true);
+                } else {
+                  ended.completeExceptionally(Failures.cause(error));
+                }
+              });
+    } catch (Throwable e) {
+      ended.completeExceptionally(e);
+    }
+  }
+}

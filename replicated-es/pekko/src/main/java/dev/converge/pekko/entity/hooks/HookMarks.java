@@ -1,0 +1,186 @@
+package dev.converge.pekko.entity.hooks;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.entity.hooks.HookLedger.Report;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.WireException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored progress of hooks, in named values of the journal; see docs/storage-formats.md. Reads
+ * block on the database.
+ */
+public final class HookMarks {
+  private static final String OWN_MARK = "final-hooks";
+  private static final String LEDGER = "final-hooks-of-others";
+
+  private static final String NAMED_LANES = "reactions";
+
+  /** The stored list of the lanes of reactions, each by its {@link HookLane#id}. */
+  record NamedLanes(int version, List<String> lanes) {
+    static final int VERSION = 1;
+  }
+
+  /**
+   * The progress in a backup: the report of the unnamed hooks, which is all that earlier releases
+   * read, with that of each named lane.
+   */
+  record Backup(
+      Map<String, Long> done,
+      @Nullable Map<String, String> starts,
+      @Nullable Map<String, HookProgress> logs,
+      @Nullable Map<String, Report> reactions) {}
+
+  private HookMarks() {}
+
+  /** Reads {origin → LSN} up to which no event waits, from a node that may be running. */
+  public static VersionVector of(ReplicaLog log) {
+    HookLedger ledger = ledger(log, HookLane.UNNAMED);
+    Map<ReplicaId, Long> done = new TreeMap<>();
+    for (ReplicaId origin : log.held().entries().keySet()) {
+      done.put(origin, ledger.progress(origin).doneUpTo());
+    }
+    done.values().removeIf(lsn -> lsn < 1);
+    return VersionVector.of(done);
+  }
+
+  /** Reads the exact progress, with the failing entities; empty if at most marks are stored. */
+  public static Optional<byte[]> exact(ReplicaLog log) {
+    Map<String, Report> reactions = new TreeMap<>();
+    namedLanes(log).forEach(lane -> reactions.put(lane.id(), ledger(log, lane).complete()));
+    Report stored = report(log, HookLane.UNNAMED);
+    if (reactions.isEmpty() && (stored == null || stored.starts() == null)) {
+      return Optional.empty();
+    }
+    Report hooks = ledger(log, HookLane.UNNAMED).complete();
+    Backup all = new Backup(hooks.done(), hooks.starts(), hooks.logs(), reactions);
+    return Optional.of(reactions.isEmpty() ? PeerForms.write(hooks) : PeerForms.write(all));
+  }
+
+  /** Returns the named values to store in a new journal, given what {@link #of} returned. */
+  public static Map<String, byte[]> states(VersionVector done) {
+    Map<String, Long> marks = new TreeMap<>();
+    done.forEach((origin, lsn) -> marks.put(origin.toString(), lsn));
+    return states(PeerForms.write(new Report(marks, null, null, null)));
+  }
+
+  /** Returns the named values to store in a new journal, given what {@link #exact} returned. */
+  public static Map<String, byte[]> states(byte[] exact) {
+    Backup all = PeerForms.readPartial(exact, Backup.class);
+    Map<String, Report> reactions = all.reactions();
+    if (reactions == null) {
+      return Map.of(LEDGER, exact);
+    }
+    Map<String, byte[]> states = new TreeMap<>();
+    states.put(LEDGER, PeerForms.write(new Report(all.done(), all.starts(), all.logs(), null)));
+    states.put(NAMED_LANES, encode(List.copyOf(reactions.keySet())));
+    reactions.forEach(
+        (id, report) -> states.put(ledgerName(HookLane.parse(id)), PeerForms.write(report)));
+    return states;
+  }
+
+  /**
+   * Returns {old name → new name} of the values that move when a successor takes over a journal.
+   */
+  public static Map<String, String> renamedAfter(ReplicaId former) {
+    return Map.of(OWN_MARK, OWN_MARK + "/" + former);
+  }
+
+  /**
+   * Reads the lanes of the reactions that have stored progress.
+   *
+   * @throws WireException if the list is damaged or has a newer format version
+   */
+  static List<HookLane> namedLanes(ReplicaLog log) {
+    Optional<byte[]> bytes = log.state(NAMED_LANES);
+    if (bytes.isEmpty()) {
+      return List.of();
+    }
+    NamedLanes stored = PeerForms.read(bytes.get(), NamedLanes.class);
+    if (stored.version() != NamedLanes.VERSION) {
+      throw new WireException(
+          "the progress of reactions has format version "
+              + stored.version()
+              + "; upgrade this node",
+          null);
+    }
+    return stored.lanes().stream().map(HookLane::parse).toList();
+  }
+
+  static CompletionStage<Void> saveNamedLanes(ReplicaLog log, Collection<HookLane> lanes) {
+    return log.putState(NAMED_LANES, encode(lanes.stream().map(HookLane::id).toList()));
+  }
+
+  private static byte[] encode(List<String> lanes) {
+    return PeerForms.write(new NamedLanes(NamedLanes.VERSION, lanes));
+  }
+
+  /** Reads all that is stored for a lane. */
+  static HookLedger ledger(ReplicaLog log, HookLane lane) {
+    HookLedger ledger = new HookLedger(report(log, lane));
+    // The own log is not among those held before its first row.
+    read(log, lane, log.self(), ledger);
+    log.held().forEach((origin, end) -> read(log, lane, origin, ledger));
+    return ledger;
+  }
+
+  private static void read(ReplicaLog log, HookLane lane, ReplicaId origin, HookLedger into) {
+    log.state(progressName(lane, origin))
+        .ifPresent(bytes -> into.put(origin, PeerForms.read(bytes, HookProgress.class)));
+    if (!lane.isNamed()) {
+      log.state(markName(log, origin))
+          .filter(bytes -> bytes.length == Long.BYTES)
+          .ifPresent(bytes -> into.put(origin, ByteBuffer.wrap(bytes).getLong()));
+    }
+  }
+
+  static @Nullable Report report(ReplicaLog log, HookLane lane) {
+    return log.state(ledgerName(lane))
+        .map(bytes -> PeerForms.readPartial(bytes, HookLedger.Report.class))
+        .orElse(null);
+  }
+
+  /** Returns whether hooks ran on this data under a release that did not store their starts. */
+  static boolean hasOnlyMarks(ReplicaLog log) {
+    Report report = report(log, HookLane.UNNAMED);
+    return (report == null || report.starts() == null)
+        && (log.state(OWN_MARK).isPresent() || (report != null && !report.done().isEmpty()));
+  }
+
+  static CompletionStage<Void> save(ReplicaLog log, HookLane lane, Report report) {
+    return log.putState(ledgerName(lane), PeerForms.write(report));
+  }
+
+  /** Stores a log's progress, and the mark from which 5a07fdc5 would resume after a rollback. */
+  static CompletionStage<Void> save(
+      ReplicaLog log, HookLane lane, ReplicaId origin, HookProgress progress) {
+    CompletionStage<Void> stored =
+        log.putState(progressName(lane, origin), PeerForms.write(progress));
+    if (lane.isNamed()) {
+      return stored;
+    }
+    byte[] mark = ByteBuffer.allocate(Long.BYTES).putLong(progress.doneUpTo()).array();
+    return stored.thenCombine(log.putState(markName(log, origin), mark), (first, second) -> null);
+  }
+
+  private static String markName(ReplicaLog log, ReplicaId origin) {
+    return origin.equals(log.self()) ? OWN_MARK : OWN_MARK + "/" + origin;
+  }
+
+  private static String ledgerName(HookLane lane) {
+    return lane.isNamed() ? NAMED_LANES + "/" + lane.id() : LEDGER;
+  }
+
+  private static String progressName(HookLane lane, ReplicaId origin) {
+    return (lane.isNamed() ? ledgerName(lane) : "final-hooks-progress") + "/" + origin;
+  }
+}

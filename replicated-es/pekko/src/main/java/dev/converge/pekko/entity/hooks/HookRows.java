@@ -1,0 +1,125 @@
+package dev.converge.pekko.entity.hooks;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.entity.hooks.FailingEntities.Retry;
+import dev.converge.pekko.entity.hooks.HookQueue.Entry;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.wire.WireException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the events of one log that need a hook. All methods but {@link #entry} block. */
+final class HookRows {
+  private static final Logger LOG = LoggerFactory.getLogger(HookRows.class);
+  private static final int LOG_PAGE = 500;
+  private static final long LOG_PAGE_BYTES = 1L << 20;
+  private static final int ENTITY_PAGE = 20;
+
+  private final ReplicaLog log;
+  private final ReplicaId origin;
+  private final HookLedger ledger;
+
+  /** An event and its position in the journal. */
+  record Found(Entry entry, long position) {}
+
+  HookRows(ReplicaLog log, ReplicaId origin, HookLedger ledger) {
+    this.log = log;
+    this.origin = origin;
+    this.ledger = ledger;
+  }
+
+  /** Returns a row's event; null if the row needs no hook. */
+  @Nullable Entry entry(LogRow row) {
+    if (!(row.entry() instanceof LogEntry.Event event)
+        || !ledger.isHooked(Keys.typeOf(event.key()), origin, row.lsn())
+        || log.isErased(event.key())) {
+      return null;
+    }
+    try {
+      EventRecord record = event.record();
+      return new Entry(row.lsn(), event.key(), record.dot(), record.time());
+    } catch (WireException e) {
+      LOG.error("cannot read row {} of {}; its hook is not called", row.lsn(), origin, e);
+      return null;
+    }
+  }
+
+  /** Returns the next page of the log. */
+  List<LogRow> after(long lsn) {
+    return log.log(origin, lsn, LOG_PAGE, LOG_PAGE_BYTES);
+  }
+
+  /** Returns the events at these LSNs that still need a hook. */
+  List<Entry> at(List<Long> lsns) {
+    return lsns.stream()
+        .flatMap(lsn -> log.row(origin, lsn).stream())
+        .map(this::entry)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /** Finds the event that a retry is for; empty if none of its events waits any more. */
+  Optional<Found> first(Retry retry) {
+    // After a failure it is the very next row of the log, which avoids reading the entity's rows.
+    Optional<Found> next = log.row(origin, retry.after() + 1).map(row -> found(row, retry));
+    if (next.isPresent()) {
+      return next;
+    }
+    long position = retry.position();
+    while (true) {
+      List<LogRow> page = log.entityRows(retry.key(), position, ENTITY_PAGE);
+      if (page.isEmpty()) {
+        return Optional.empty();
+      }
+      for (LogRow row : page) {
+        position = row.position();
+        Found found = found(row, retry);
+        if (found != null) {
+          return Optional.of(found);
+        }
+      }
+    }
+  }
+
+  /** Returns at most so many of an entity's events that are earlier than {@code next} and open. */
+  List<Entry> openBefore(Entry next, HookProgress progress, int most) {
+    String key = next.key();
+    long done = progress.doneUpTo(key);
+    long position = log.row(origin, done + 1).map(row -> row.position() - 1).orElse(0L);
+    List<Entry> open = new ArrayList<>();
+    while (true) {
+      List<LogRow> page = log.entityRows(key, position, ENTITY_PAGE);
+      for (LogRow row : page) {
+        position = row.position();
+        Entry entry = row.origin().equals(origin) && row.lsn() > done ? entry(row) : null;
+        if (entry != null && (!entry.precedes(next) || open.size() == most)) {
+          return open;
+        }
+        if (entry != null && progress.isOpen(key, entry.lsn())) {
+          open.add(entry);
+        }
+      }
+      if (page.isEmpty()) {
+        return open;
+      }
+    }
+  }
+
+  private @Nullable Found found(LogRow row, Retry retry) {
+    boolean waits =
+        row.origin().equals(origin) && row.lsn() > retry.after() && row.lsn() <= retry.last();
+    Entry entry = waits ? entry(row) : null;
+    return entry != null && entry.key().equals(retry.key())
+        ? new Found(entry, row.position())
+        : null;
+  }
+}

@@ -1,0 +1,352 @@
+package dev.converge.pekko.entity.hooks;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.hooks.HookLedger.Report;
+import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the hooks of one {@link HookLane} for this node's log, for those of the members that it
+ * supersedes and, if it is the smallest voter, for those of retired replicas. Nodes exchange their
+ * {@link HookLedger}, so that a successor resumes where a replica stopped. Thread-safe.
+ */
+final class Hooks {
+  private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration ENTITY_LIMIT = Duration.ofSeconds(1);
+  private static final int TICKS_PER_EXCHANGE = 5;
+
+  // Together they stay below the five seconds that a stopping node gives its entities.
+  private static final Duration STOP_CALLS = Duration.ofSeconds(3);
+  private static final Duration STOP_EXCHANGE = Duration.ofMillis(500);
+
+  /** Own events stay in memory for their hook, but not when it lags by more rows than this. */
+  private static final long MAX_HELD_ROWS = 100_000;
+
+  private final EntityRuntime hosting;
+  private final HookLane lane;
+  private final String topic;
+  private final HookLedger ledger;
+  private final HookCalls calls;
+  private final OriginHooks own;
+  private final Map<ReplicaId, OriginHooks> logs = new ConcurrentHashMap<>();
+  private final AtomicBoolean exchanging = new AtomicBoolean();
+  private volatile @Nullable Report stored;
+  private volatile @Nullable ReplicaSet lastSet;
+  private volatile boolean stopped;
+
+  /**
+   * Completes when the logs that were handed over have stored their progress. Changed under the
+   * lock of {@link #logs}.
+   */
+  private volatile CompletionStage<Void> handedOver = CompletableFuture.completedFuture(null);
+
+  /** Used by {@link #tick} alone. */
+  private long ticks;
+
+  /** Resumes from the ledger's progress. Blocks shortly on the database. */
+  Hooks(EntityRuntime hosting, HookLedger ledger, HookCalls calls) {
+    this.hosting = hosting;
+    this.ledger = ledger;
+    this.calls = calls;
+    this.lane = calls.lane();
+    this.topic = lane.isNamed() ? "reactions/" + lane.id() : "final-hooks";
+    this.own = new OriginHooks(hosting, hosting.self(), calls, ledger);
+    logs.put(hosting.self(), own);
+    hosting.parts().peers().handle(topic, this::answer);
+    if (lane.isNamed()) {
+      hosting.parts().peers().handle(entityTopic(), this::answerEntity);
+    }
+  }
+
+  /** A question to the runner of a log about one entity. */
+  record EntityQuestion(String origin, String key) {}
+
+  /** The exact progress for that entity, and the lane's {@linkplain HookLedger#targets targets}. */
+  record EntityProgress(HookProgress progress, List<String> targets) {}
+
+  private String entityTopic() {
+    return "reactions-of-entity/" + lane.id();
+  }
+
+  HookLedger ledger() {
+    return ledger;
+  }
+
+  /** Returns whether this node runs the lane for a log, or another has reported that it does. */
+  boolean isRunFor(ReplicaId origin) {
+    return logs.containsKey(origin) || ledger.knows(origin);
+  }
+
+  /** Records that a call of this lane sends a command to an entity of a type. */
+  void sendsTo(String type) {
+    if (ledger.addTargets(List.of(type))) {
+      store();
+    }
+  }
+
+  /** Returns what this node knows of an entity's progress in a log; exact if it runs that log. */
+  HookProgress progressOf(ReplicaId origin, String key) {
+    OriginHooks log = logs.get(origin);
+    return log == null ? ledger.progress(origin) : log.with(queue -> queue.progressOf(key));
+  }
+
+  /**
+   * Works like {@link #progressOf}, but asks the log's runner. If that is down or runs release 3,
+   * the result is its last report, which may show calls as open that are done.
+   */
+  CompletionStage<HookProgress> askProgressOf(ReplicaId origin, String key) {
+    ReplicaSet set = hosting.parts().replicas().set();
+    ReplicaId runner = set == null ? origin : runnerOf(origin, set);
+    if (logs.containsKey(origin) || runner.equals(hosting.self())) {
+      return CompletableFuture.completedFuture(progressOf(origin, key));
+    }
+    byte[] question = PeerForms.write(new EntityQuestion(origin.toString(), key));
+    return hosting
+        .parts()
+        .peers()
+        .ask(runner.name(), entityTopic(), question, ENTITY_LIMIT)
+        .thenApply(
+            bytes -> {
+              EntityProgress answer = PeerForms.read(bytes, EntityProgress.class);
+              ledger.addTargets(answer.targets());
+              return answer.progress();
+            })
+        .exceptionally(error -> progressOf(origin, key));
+  }
+
+  private CompletionStage<byte[]> answerEntity(byte[] bytes) {
+    EntityQuestion question = PeerForms.read(bytes, EntityQuestion.class);
+    HookProgress progress = progressOf(ReplicaId.parse(question.origin()), question.key());
+    return CompletableFuture.completedFuture(
+        PeerForms.write(new EntityProgress(progress, List.copyOf(ledger.targets()))));
+  }
+
+  HookLane lane() {
+    return lane;
+  }
+
+  /** Returns the runners of this node's log and of the logs that it has taken over. */
+  Collection<OriginHooks> logs() {
+    return logs.values();
+  }
+
+  void committed(List<LogRow> rows) {
+    for (LogRow row : rows) {
+      OriginHooks hooks = logs.get(row.origin());
+      if (hooks != null) {
+        hooks.committed(row);
+      }
+      if (row.entry() instanceof LogEntry.Event event && hosting.isErased(event.key())) {
+        logs().forEach(log -> log.forget(event.key()));
+        ledger.forget(event.key());
+      }
+    }
+    if (!lane.awaitsFinality()) {
+      // The frontier does not advance while a member is down.
+      hosting.executor().execute(this::turn);
+    }
+  }
+
+  /** Signals that a joining node has received the cluster's history. */
+  void imported() {
+    ledger.imported(hosting.log().held());
+    store();
+  }
+
+  /** Starts the calls that are due; called when the frontier has moved. */
+  void turn() {
+    logs().forEach(OriginHooks::turn);
+  }
+
+  /** Runs due hooks, and stores and exchanges the progress; called every second. */
+  void tick() {
+    if (stopped) {
+      return;
+    }
+    turn();
+    logs().forEach(OriginHooks::saveIfIdle);
+    ReplicaSet set = hosting.parts().replicas().set();
+    if ((++ticks % TICKS_PER_EXCHANGE == 0 || !Objects.equals(set, lastSet))
+        && exchanging.compareAndSet(false, true)) {
+      lastSet = set;
+      var unused =
+          exchange(LIMIT)
+              .thenRunAsync(this::takeOver, hosting.blocking())
+              .whenComplete((done, error) -> exchanged(error));
+    }
+  }
+
+  private void exchanged(@Nullable Throwable error) {
+    exchanging.set(false);
+    if (error != null) {
+      LOG.info("hooks of retired replicas are postponed: {}", error.getMessage());
+    }
+  }
+
+  /** Returns the LSN after which own events stay in their entities' memory. */
+  long holdBehind() {
+    return Math.max(own.savedMark(), hosting.log().held().get(hosting.self()) - MAX_HELD_ROWS);
+  }
+
+  /** Returns whether a hook still needs any of an entity's rows up to {origin → LSN}. */
+  boolean needs(String key, VersionVector rows) {
+    for (Map.Entry<ReplicaId, Long> end : rows.entries().entrySet()) {
+      long lsn = end.getValue();
+      OriginHooks log = logs.get(end.getKey());
+      if (log == null
+          ? ledger.progress(end.getKey()).waits(key, lsn)
+          : log.with(queue -> queue.mark() < lsn || queue.failing().waits(key, lsn))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Lets running calls end, and stores the progress and sends it to the peers. */
+  CompletionStage<Void> stop() {
+    synchronized (this) {
+      stopped = true;
+    }
+    return all(logs(), OriginHooks::stop)
+        .completeOnTimeout(null, STOP_CALLS.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(drained -> all(logs(), OriginHooks::save))
+        .thenCompose(saved -> exchange(STOP_EXCHANGE))
+        .exceptionally(
+            error -> {
+              LOG.warn(
+                  "{} cannot store the progress of hooks; some will be called again",
+                  hosting.self(),
+                  error);
+              return null;
+            });
+  }
+
+  private static <T> CompletableFuture<Void> all(
+      Collection<T> items, Function<T, CompletionStage<?>> action) {
+    return CompletableFuture.allOf(
+        items.stream()
+            .map(item -> action.apply(item).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private byte[] report() {
+    ReplicaSet set = hosting.parts().replicas().set();
+    return PeerForms.write(ledger.report(set != null && set.contains(hosting.self())));
+  }
+
+  private CompletionStage<byte[]> answer(byte[] question) {
+    if (question.length > 0) { // 5a07fdc5 asks without a report
+      merge(question);
+    }
+    // A peer takes over a log right after this reply, which must therefore include all its calls.
+    ReplicaSet set = hosting.parts().replicas().set();
+    if (set != null) {
+      handOver(set);
+    }
+    return handedOver.thenApply(saved -> report());
+  }
+
+  /** Never fails: a peer without hooks does not answer. */
+  private CompletionStage<Void> exchange(Duration limit) {
+    PeerRequests peers = hosting.parts().peers();
+    byte[] report = report();
+    return all(
+        peers.peers(),
+        peer ->
+            peers
+                .ask(peer, topic, report, limit)
+                .thenAccept(this::merge)
+                .exceptionally(error -> null));
+  }
+
+  private void merge(byte[] report) {
+    try {
+      ledger.merge(PeerForms.readPartial(report, HookLedger.Report.class), hosting.self());
+      store();
+    } catch (WireException e) {
+      LOG.warn("cannot decode a peer's hook progress report: {}", e.getMessage());
+    }
+  }
+
+  private void store() {
+    synchronized (ledger) { // so that reports are written in order
+      Report report = ledger.report(true);
+      if (!report.equals(stored)) {
+        stored = report;
+        HookMarks.save(hosting.log(), lane, report)
+            .whenComplete((done, error) -> stored = error == null ? stored : null);
+      }
+    }
+  }
+
+  private synchronized void takeOver() {
+    store();
+    ReplicaSet set = hosting.parts().replicas().set();
+    if (stopped || set == null) {
+      return;
+    }
+    // Without progress of its own, a node must first hear from every member that could have some.
+    boolean hasAskedAll =
+        set.voters().stream()
+            .filter(member -> !member.equals(hosting.self()))
+            .allMatch(member -> hosting.parts().peers().peers().contains(member.name()));
+    handOver(set);
+    for (ReplicaId origin : hosting.log().held().entries().keySet()) {
+      if (runnerOf(origin, set).equals(hosting.self())
+          && !logs.containsKey(origin)
+          && (set.contains(origin) || hasAskedAll || ledger.knows(origin))) {
+        LOG.info(
+            "this node takes over {} of the former replica {}",
+            lane.isNamed() ? lane.shown() : "the hooks",
+            origin);
+        logs.put(origin, new OriginHooks(hosting, origin, calls, ledger));
+      }
+    }
+    turn();
+  }
+
+  /** Returns the replica that runs a log's hooks. A successor has its predecessor's progress. */
+  static ReplicaId runnerOf(ReplicaId origin, ReplicaSet set) {
+    return set.voters().stream()
+        .filter(voter -> set.contains(origin) && voter.name().equals(origin.name()))
+        .findFirst()
+        .orElse(set.voters().first());
+  }
+
+  /** Stops the logs that have another runner now; see {@link #handedOver}. */
+  private void handOver(ReplicaSet set) {
+    synchronized (logs) {
+      for (Map.Entry<ReplicaId, OriginHooks> running : List.copyOf(logs.entrySet())) {
+        ReplicaId origin = running.getKey();
+        if (!origin.equals(hosting.self()) && !runnerOf(origin, set).equals(hosting.self())) {
+          OriginHooks log = running.getValue();
+          logs.remove(origin);
+          CompletionStage<Void> saved =
+              log.stop().thenCompose(drained -> log.save()).exceptionally(error -> null);
+          handedOver = handedOver.thenCompose(earlier -> saved);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package dev.converge.pekko.entity.memory;
+
+import dev.converge.engine.fold.EntityModel;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.StaleCommands;
+import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.snapshot.CheckpointForm;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A type with what follows from the code of its entities: the schema that it knows, the form of its
+ * checkpoints. Made for each entity, as only an entity says its version.
+ *
+ * @param form writes checkpoints, and reads those that this code could have written; null if the
+ *     type stores none
+ * @param staleCommands the entity, if it decides commands from beyond the offline horizon
+ */
+public record EntityKind<C, E, S>(
+    EntityType<C, E, S> type,
+    EntityModel<S, E> model,
+    Schema<E> schema,
+    @Nullable CheckpointForm<S, E> form,
+    @Nullable StaleCommands<C, E, S> staleCommands) {
+  public static <C, E, S> EntityKind<C, E, S> of(
+      EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
+    Schema<E> schema = new Schema<>(type, entity.schemaVersion());
+    return new EntityKind<>(
+        type,
+        entity.model(),
+        schema,
+        type.states() == null
+            ? null
+            : new CheckpointForm<>(schema.complete(), StoredStates.current(type.states())),
+        staleCommandsOf(entity));
+  }
+
+  @SuppressWarnings("unchecked") // an entity implements it with its own type arguments
+  private static <C, E, S> @Nullable StaleCommands<C, E, S> staleCommandsOf(
+      ReplicatedEntity<C, E, S> entity) {
+    return entity instanceof StaleCommands<?, ?, ?> ? (StaleCommands<C, E, S>) entity : null;
+  }
+
+  /** Returns a reader that converts checkpoints of other code; null if the type stores none. */
+  public @Nullable CheckpointForm<S, E> convertingForm() {
+    StateCodec<S> states = type.states();
+    return states == null
+        ? null
+        : new CheckpointForm<>(schema, StoredStates.converting(states, model::emptyState));
+  }
+}

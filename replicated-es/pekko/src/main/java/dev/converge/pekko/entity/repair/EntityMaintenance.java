@@ -1,0 +1,327 @@
+package dev.converge.pekko.entity.repair;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.crdt.platform.Sha256;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.EntitiesStatus;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.RepairReport;
+import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.StateHash;
+import dev.converge.pekko.StoredStates;
+import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.entity.EntityMsg;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.HookRunner;
+import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.hooks.HookControl;
+import dev.converge.pekko.entity.hooks.HookProgress;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.WireException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after a node's entities: compares their states with peers', repairs, tells how they are.
+ */
+public final class EntityMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(EntityMaintenance.class);
+  private static final String TOPIC = "state-hash";
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Every compared entity is loaded at every node, and stays in memory until it is idle. */
+  private static final int BATCH = 200;
+
+  private static final int RECHECKS = 50;
+  private static final int AT_ONCE = 8;
+
+  private final EntityRuntime hosting;
+  private final Repair repair;
+  private final StateRepair states;
+  private final TypeExchange exchange;
+  private final ChangedTypes changed;
+
+  /** Guarded by itself. */
+  private final StateComparison comparison = new StateComparison();
+
+  /** Sets up maintenance for the entities of a node. */
+  public EntityMaintenance(EntityRuntime hosting) {
+    this.hosting = hosting;
+    this.repair = new Repair(hosting);
+    this.states = new StateRepair(hosting);
+    this.exchange = new TypeExchange(hosting.parts(), hosting.types().values());
+    this.changed = new ChangedTypes(hosting.parts(), hosting.types(), exchange);
+    hosting.parts().peers().handle(TOPIC, this::answer);
+  }
+
+  /**
+   * Repairs an entity's journal with peers' copies, and then folds it again.
+   *
+   * @param source the node whose state is adopted, which may be this one
+   */
+  public CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id, String source) {
+    return repair
+        .repair(type, id)
+        .thenCompose(
+            rows ->
+                rows.isWhole()
+                    ? states
+                        .refold(type, type.key(id), source)
+                        .thenApply(isChanged -> isChanged ? withState(rows, source) : rows)
+                    : CompletableFuture.completedFuture(rows));
+  }
+
+  private static RepairReport withState(RepairReport rows, String source) {
+    List<String> repaired = new ArrayList<>(rows.repaired());
+    repaired.add("the state, rebuilt from the history of " + source);
+    return new RepairReport(rows.type(), rows.id(), rows.checked(), repaired, rows.lost());
+  }
+
+  /** See {@link TypeExchange#setSettings}. */
+  public void setSettings(String type, String settings) {
+    exchange.setSettings(type, settings);
+  }
+
+  /** See {@link TypeExchange#refresh}. */
+  public CompletionStage<Void> exchangeTypes() {
+    return exchange.refresh();
+  }
+
+  /** Returns how the node's types fit its peers' and its data. */
+  public TypesStatus types() {
+    Map<String, String> incompatible = new TreeMap<>();
+    hosting.directory().incompatible.forEach((key, why) -> incompatible.put(Keys.shown(key), why));
+    return new TypesStatus(exchange.differences(), incompatible);
+  }
+
+  /**
+   * Returns whether compaction may make a checkpoint the only copy of the events before it. Runs
+   * the type's code, and may {@linkplain CompactionBase rewrite} the checkpoint.
+   */
+  public boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    if (type == null
+        || type.keepsHistory()
+        || !exchange.isAgreed(type.name())
+        || waitsForHook(type, key, checkpoint)) {
+      return false;
+    }
+    try {
+      return baseOf(type, key).prepare(checkpoint);
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      LOG.warn(
+          "skipping compaction of {} because preparing its snapshot threw {}", key, e.toString());
+      return false;
+    }
+  }
+
+  /** Returns {@link dev.converge.pekko.ReplicatedEntity#usesContext()}; true if it is unknown. */
+  public boolean usesContext(String key) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    try {
+      return type == null || type.factory().apply(Keys.idOf(key)).usesContext();
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      return true; // mayCompactTo reports the failure
+    }
+  }
+
+  private <C, E, S> CompactionBase<S, E> baseOf(EntityType<C, E, S> type, String key) {
+    return new CompactionBase<>(
+        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), hosting.parts());
+  }
+
+  private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredCheckpoint checkpoint) {
+    HookRunner hooks = hosting.hooks();
+    return hooks != null
+        && hooks.covers(type)
+        && hooks.needs(type, key, CheckpointHeader.read(checkpoint.bytes()).covered());
+  }
+
+  /** Returns the status of this node's entities. */
+  public EntitiesStatus status() {
+    EntityRuntime.Census census = hosting.census();
+    Map<String, String> damaged = new TreeMap<>();
+    hosting.directory().failing.forEach((key, why) -> damaged.put(Keys.shown(key), why));
+    hosting.directory().damaged.forEach((key, why) -> damaged.put(Keys.shown(key), why));
+    Map<String, String> differing;
+    synchronized (comparison) {
+      differing = comparison.differing();
+    }
+    HookControl hooks = new HookControl(hosting);
+    Map<String, String> hookFailures = new TreeMap<>();
+    for (String name : hooks.names()) {
+      String suffix = name.isEmpty() ? "" : " (" + name + ")";
+      for (HookProgress.Failing one : hooks.named(name).failing()) {
+        hookFailures.put(
+            Keys.shown(one.key()) + " " + one.event() + suffix, String.valueOf(one.error()));
+      }
+      hooks
+          .named(name)
+          .heldUp()
+          .forEach((key, why) -> hookFailures.put(Keys.shown(key) + suffix, why));
+    }
+    return new EntitiesStatus(
+        census.live(),
+        hosting.settings().maxLive(),
+        census.notSettled(),
+        damaged,
+        census.parked(),
+        differing,
+        census.late(),
+        hooks.waiting(),
+        hookFailures);
+  }
+
+  /** Returns the hash of an entity's state. */
+  public <S> CompletionStage<Optional<StateHash>> stateHash(EntityType<?, ?, S> type, String id) {
+    StateCodec<S> codec = type.states();
+    if (codec == null) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    CompletableFuture<Optional<StateHash>> answer = new CompletableFuture<>();
+    hosting.give(
+        type.key(id), new EntityMsg.Look<>(live -> Optional.of(hash(codec, live)), answer));
+    return answer.orTimeout(hosting.settings().askTimeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @SuppressWarnings("unchecked") // the entity of the codec's type
+  private static <S> StateHash hash(StateCodec<S> codec, LiveEntity<?, ?, ?> live) {
+    VersionVector version = live.version();
+    byte[] form = PeerForms.vector(version).getBytes(StandardCharsets.US_ASCII);
+    return new StateHash(
+        version, Sha256.of(form, StoredStates.canonical(codec, (S) live.state())), codec.version());
+  }
+
+  private CompletionStage<byte[]> answer(byte[] question) {
+    String key = PeerForms.read(question, RepairMessages.HashQuestion.class).key();
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    if (type == null || hosting.isErased(key)) {
+      return CompletableFuture.completedFuture(
+          PeerForms.write(RepairMessages.of((StateHash) null)));
+    }
+    return stateHash(type, Keys.idOf(key))
+        .thenApply(hash -> PeerForms.write(RepairMessages.of(hash.orElse(null))));
+  }
+
+  /**
+   * Compares the next entity, in the order of keys, with each peer that can be reached. To be
+   * called now and then: it costs a query, and wakes the entity here and there. Blocks on the
+   * database.
+   *
+   * @return completed when the answers are there, with the entity; empty at the end of a round
+   */
+  public CompletionStage<Optional<String>> compareNext() {
+    String key;
+    try {
+      synchronized (comparison) {
+        List<String> page = hosting.parts().rows().keys("", comparison.after(), 1);
+        key = comparison.next(page);
+      }
+    } catch (JournalException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return key == null
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : compare(key).thenApply(done -> Optional.of(key));
+  }
+
+  /**
+   * Compares a batch of the entities that are likely to differ: those of a type that has changed,
+   * and those that differed last time. Blocks on the database.
+   */
+  public CompletionStage<Void> compareBatch() {
+    List<String> keys = new ArrayList<>(changed.next(BATCH));
+    synchronized (comparison) {
+      for (String shown : comparison.toRecheck(RECHECKS)) {
+        int slash = shown.indexOf('/');
+        keys.add(Keys.key(shown.substring(0, slash), shown.substring(slash + 1)));
+      }
+    }
+    CompletableFuture<?>[] lanes = new CompletableFuture<?>[AT_ONCE];
+    Arrays.fill(lanes, CompletableFuture.completedFuture(null));
+    for (int i = 0; i < keys.size(); i++) {
+      String key = keys.get(i);
+      // An entity that fails reports that itself, and must not stop the others.
+      lanes[i % AT_ONCE] =
+          lanes[i % AT_ONCE].thenCompose(before -> compare(key)).exceptionally(error -> null);
+    }
+    return CompletableFuture.allOf(lanes);
+  }
+
+  private CompletionStage<Void> compare(String key) {
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    if (type == null || hosting.isErased(key)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return stateHash(type, Keys.idOf(key))
+        .thenCompose(own -> compareWithPeers(key, own.orElse(null)));
+  }
+
+  private CompletionStage<Void> compareWithPeers(String key, @Nullable StateHash own) {
+    PeerRequests peers = hosting.parts().peers();
+    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+    if (own == null) {
+      return all;
+    }
+    byte[] question = PeerForms.write(new RepairMessages.HashQuestion(key));
+    for (String peer : peers.peers()) {
+      CompletionStage<Void> asked =
+          peers
+              .ask(peer, TOPIC, question, LIMIT)
+              .handle(
+                  (answer, error) -> {
+                    if (error == null) {
+                      compare(key, own, peer, answer);
+                    }
+                    return null;
+                  });
+      all = all.thenCombine(asked, (one, two) -> null);
+    }
+    return all;
+  }
+
+  private void compare(String key, StateHash own, String peer, byte[] answer) {
+    try {
+      StateHash other =
+          RepairMessages.hash(PeerForms.read(answer, RepairMessages.HashAnswer.class));
+      if (other == null) {
+        return;
+      }
+      StateComparison.Outcome outcome;
+      synchronized (comparison) {
+        outcome = comparison.compared(Keys.shown(key), own, peer, other);
+      }
+      if (outcome == StateComparison.Outcome.DIFFERENT) {
+        LOG.error(
+            "the states of {} differ at equal versions: this node has {}, and {} has {}."
+                + " Compare the code and configuration of both nodes, then run 'converge repair'",
+            Keys.shown(key),
+            own,
+            peer,
+            other);
+      }
+    } catch (WireException e) {
+      LOG.warn("cannot decode the response of {} about {}: {}", peer, key, e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.converge.pekko.entity.repair;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.UnreadableException;
+import dev.converge.pekko.entity.repair.Refolding.Plan;
+import dev.converge.pekko.entity.storage.EntityErrors;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.PeerMessageCodec;
+import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Folds an entity again under the deployed code, from this node's earliest start or from a peer's
+ * checkpoint; and gives peers such checkpoints.
+ */
+final class StateRepair {
+  private static final String TOPIC = "checkpoint";
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final int MAX_BYTES = PeerMessageCodec.MAX_BYTES - 1_024;
+
+  private final EntityRuntime hosting;
+
+  /** See {@link Refolding#forPeer}. */
+  record Request(String key, @Nullable String compacted) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // read once
+  record Response(byte @Nullable [] checkpoint) {}
+
+  StateRepair(EntityRuntime hosting) {
+    this.hosting = hosting;
+    hosting
+        .parts()
+        .peers()
+        .handle(
+            TOPIC,
+            request -> CompletableFuture.supplyAsync(() -> respond(request), hosting.blocking()));
+  }
+
+  private byte[] respond(byte[] bytes) {
+    Request request = PeerForms.read(bytes, Request.class);
+    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(request.key()));
+    if (type == null || type.states() == null || hosting.isErased(request.key())) {
+      throw new EntityUnavailableException("the node keeps no snapshots of that entity", null);
+    }
+    VersionVector compacted =
+        request.compacted() == null ? null : PeerForms.vector(request.compacted());
+    byte[] response =
+        PeerForms.write(
+            new Response(refolding(type, request.key()).forPeer(compacted, hosting.frontier())));
+    if (response.length > MAX_BYTES) {
+      throw new EntityUnavailableException("the snapshot is too large for one message", null);
+    }
+    return response;
+  }
+
+  private <C, E, S> Refolding<S, E> refolding(EntityType<C, E, S> type, String key) {
+    return new Refolding<>(
+        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), hosting.parts());
+  }
+
+  /**
+   * Replaces an entity's checkpoints; on failure they are unchanged.
+   *
+   * @param source the node whose state is adopted, which may be this one
+   * @return whether the state changed
+   */
+  CompletionStage<Boolean> refold(EntityType<?, ?, ?> type, String key, String source) {
+    if (type.states() == null || hosting.isErased(key)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    Set<String> refolding = hosting.directory().refolding;
+    if (!refolding.add(key)) {
+      return CompletableFuture.failedFuture(
+          new EntityUnavailableException(
+              "a repair of " + Keys.shown(key) + " is already in progress; retry later", null));
+    }
+    // The first eviction ends a checkpoint write in progress. The second ends an actor that loaded
+    // the old checkpoints in between, and which writes none while the key is in the set.
+    return hosting
+        .repaired(key)
+        .thenApplyAsync(evicted -> replace(type, key, source), hosting.blocking())
+        .thenCompose(changed -> hosting.repaired(key).thenApply(evicted -> changed))
+        .whenComplete((changed, error) -> refolding.remove(key));
+  }
+
+  private boolean replace(EntityType<?, ?, ?> type, String key, String source) {
+    Refolding<?, ?> refolding = refolding(type, key);
+    AtomicBoolean changed = new AtomicBoolean();
+    try {
+      hosting
+          .checkpoints()
+          .replaceAll(
+              key,
+              () -> {
+                Plan plan =
+                    source.equals(hosting.self().name())
+                        ? refolding.fromOwnHistory()
+                        : fromPeer(refolding, key, source);
+                changed.set(plan.changesState());
+                return plan.checkpoint();
+              });
+      return changed.get();
+    } catch (JournalException | UnreadableException e) {
+      throw EntityErrors.unreadable(e);
+    }
+  }
+
+  private Plan fromPeer(Refolding<?, ?> refolding, String key, String peer) {
+    VersionVector compacted = refolding.compacted();
+    Request request = new Request(key, compacted == null ? null : PeerForms.vector(compacted));
+    try {
+      byte[] response =
+          hosting
+              .parts()
+              .peers()
+              .ask(peer, TOPIC, PeerForms.write(request), LIMIT)
+              .toCompletableFuture()
+              .join();
+      byte[] checkpoint = PeerForms.read(response, Response.class).checkpoint();
+      return checkpoint == null ? refolding.fromOwnHistory() : refolding.fromPeer(checkpoint);
+    } catch (CompletionException | WireException | UnreadableException e) {
+      throw new EntityUnavailableException(
+          Keys.shown(key)
+              + " is unchanged because "
+              + peer
+              + " did not provide a snapshot that this node can use: "
+              + Failures.cause(e).getMessage()
+              + ". Both nodes must be up and run the same code",
+          null);
+    }
+  }
+}

@@ -1,0 +1,290 @@
+package dev.converge.pekko.entity.storage;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.journal.HistoryMark;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.snapshot.CheckpointStore;
+import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.wire.LoggedEvent;
+import dev.converge.pekko.wire.WireException;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Access to one entity's stored checkpoints and rows. Blocks on the database and propagates its
+ * errors unchanged.
+ */
+public final class EntityStorage<S, E> {
+  private static final Logger LOG = LoggerFactory.getLogger(EntityStorage.class);
+  private static final int PAGE = 100;
+  private static final long PAGE_BYTES = 512 << 10;
+
+  private final String key;
+  private final EntityKind<?, E, S> kind;
+  private final ReplicaLog log;
+  private final CheckpointStore checkpoints;
+  private final BooleanSupplier mayWrite;
+
+  /**
+   * How to load an entity.
+   *
+   * @param needs what the memory must provide
+   * @param mayDefer whether it may start from a tentative checkpoint that late events have outdated
+   * @param maxRows the most rows to fold; more cause a {@link JournalFold.TooLongException}
+   * @param maxBytes the largest event or final checkpoint to decode; a larger one does too
+   * @param isWanted false once the load is to be cancelled
+   */
+  public record Load(
+      Collection<TailWanted> needs,
+      FoldLimits limits,
+      boolean mayDefer,
+      long maxRows,
+      int maxBytes,
+      BooleanSupplier isWanted) {
+    /** Returns a load of all events, however long it takes. */
+    public static Load complete(Collection<TailWanted> needs, FoldLimits limits) {
+      return new Load(needs, limits, false, Long.MAX_VALUE, Integer.MAX_VALUE, () -> true);
+    }
+  }
+
+  /** Creates an instance whose folds store no checkpoints. */
+  public EntityStorage(
+      String key, EntityKind<?, E, S> kind, ReplicaLog log, CheckpointStore checkpoints) {
+    this(key, kind, log, checkpoints, () -> false);
+  }
+
+  /**
+   * Creates an instance for a live entity.
+   *
+   * @param mayWrite false while the entity's checkpoints are being replaced
+   */
+  public EntityStorage(
+      String key,
+      EntityKind<?, E, S> kind,
+      ReplicaLog log,
+      CheckpointStore checkpoints,
+      BooleanSupplier mayWrite) {
+    this.key = key;
+    this.kind = kind;
+    this.log = log;
+    this.checkpoints = checkpoints;
+    this.mayWrite = mayWrite;
+  }
+
+  /** Returns the storage of an entity that need not be in memory. */
+  public static <C, E, S> EntityStorage<S, E> of(
+      EntityType<C, E, S> type, String key, ReplicaLog log, CheckpointStore checkpoints) {
+    EntityKind<C, E, S> kind = EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
+    return new EntityStorage<>(key, kind, log, checkpoints);
+  }
+
+  /** Loads the entity with all its events. */
+  public EntityMemory<S, E> load() {
+    return load(Load.complete(List.of(), FoldLimits.DEFAULT)).finish();
+  }
+
+  /**
+   * Folds the entity from the newest checkpoint of the deployed code that meets the needs and
+   * serves all rows behind it, or else from the {@linkplain #earliest earliest start}.
+   *
+   * @throws IncompatibleDataException if the deployed code cannot rebuild it
+   */
+  public JournalFold<S, E> load(Load load) {
+    StoredCheckpoint stored = checkpoints.newest(key).orElse(null);
+    if (stored != null && stored.bytes().length > load.maxBytes()) {
+      throw new JournalFold.TooLongException(false);
+    }
+    EntityCheckpoint<S, E> newest = stored == null ? nothing() : usable(stored);
+    JournalFold<S, E> fold = null;
+    if (newest != null && load.needs().isEmpty()) {
+      // With few rows to fold, a tentative checkpoint is not worth a query.
+      fold = new JournalFold<>(this, newest, null, List.of(), load.limits());
+      fold.limitEvents(load.maxBytes());
+      int few = Math.min(load.limits().fewEvents(), OrderedRows.FIRST_PAGE - 1);
+      if (fold.scan(few, load.isWanted())) {
+        fold.run(load.isWanted());
+        fold.memory().stateSize().loadedFrom(stored == null ? 0 : DecodedSize.of(stored.bytes()));
+      } else {
+        fold = null;
+      }
+    }
+    if (fold == null || !fold.wants().isEmpty()) {
+      List<HistoryMark> tentative =
+          checkpoints.marks(key).stream().filter(TentativeCheckpoints::isTentative).toList();
+      fold =
+          new FoldSearch<>(this, checkpoints.checkpoints(key), tentative, load.needs())
+              .find(place -> true, attempt(load, null));
+    }
+    if (newest != null) {
+      fold.memory().knowsFinal(newest.fold());
+    }
+    return fold;
+  }
+
+  /** Folds the entity from a start before which there is no other. */
+  public EntityMemory<S, E> load(EntityCheckpoint<S, E> earliest, FoldLimits limits) {
+    return new FoldSearch<>(this, List.of(), List.of(), List.of())
+        .fromEarliest(earliest, attempt(Load.complete(List.of(), limits), null))
+        .finish();
+  }
+
+  /**
+   * Folds from one checkpoint.
+   *
+   * @param upTo the dots of the last events to fold; null for all
+   * @return null if the checkpoint does not serve one of them
+   */
+  public @Nullable EntityMemory<S, E> load(
+      EntityCheckpoint<S, E> start, @Nullable VersionVector upTo, List<TailWanted> needs) {
+    JournalFold<S, E> fold =
+        new FoldSearch<>(this, List.of(), List.of(), needs)
+            .from(start, attempt(Load.complete(needs, FoldLimits.DEFAULT), upTo), false);
+    return fold == null ? null : fold.finish();
+  }
+
+  /**
+   * Folds a prefix of the total order from the newest checkpoint within it. If there is none and
+   * the entity is compacted, the result has more events.
+   *
+   * @param all the entity's checkpoints, newest first
+   */
+  public EntityMemory<S, E> loadUpTo(VersionVector upTo, List<StoredCheckpoint> all) {
+    return new FoldSearch<>(this, all, List.of(), List.of())
+        .find(
+            place -> upTo.covers(place.dots()),
+            attempt(Load.complete(List.of(), FoldLimits.DEFAULT), upTo))
+        .finish();
+  }
+
+  private FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo) {
+    return new FoldSearch.Attempt<>() {
+      @Override
+      public JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<TailWanted> needs) {
+        return new JournalFold<>(EntityStorage.this, start, upTo, needs, load.limits());
+      }
+
+      @Override
+      public void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start) {
+        if (load.mayDefer() && start.omissions() != null) {
+          fold.allowDeferral();
+        }
+        fold.limitEvents(load.maxBytes());
+        if (!fold.scan(load.maxRows(), load.isWanted())) {
+          throw new JournalFold.TooLongException(true);
+        }
+        fold.run(load.isWanted());
+      }
+    };
+  }
+
+  /**
+   * Returns the earliest start of a fold that misses no event: the empty state if the journal has
+   * the whole history, and otherwise the oldest checkpoint that can be read or converted.
+   *
+   * @throws IncompatibleDataException if there is none
+   */
+  public EntityCheckpoint<S, E> earliest() {
+    return earliest(checkpoints.checkpoints(key));
+  }
+
+  EntityCheckpoint<S, E> earliest(List<StoredCheckpoint> all) {
+    return FoldStart.isWhole(all, rows(), checkpoints::compactedLogs)
+        ? nothing()
+        : FoldStart.oldest(key, kind, all);
+  }
+
+  /** Returns the checkpoint before any event. */
+  public EntityCheckpoint<S, E> nothing() {
+    return EntityMemory.nothing(kind.model());
+  }
+
+  /** Returns a checkpoint, or null if the deployed code would not have written it. */
+  public @Nullable EntityCheckpoint<S, E> usable(StoredCheckpoint stored) {
+    if (kind.form() == null) {
+      return null;
+    }
+    try {
+      return kind.form().decode(stored.bytes());
+    } catch (WireException e) {
+      LOG.debug(
+          "skipping a snapshot of {} at position {}: {}", key, stored.position(), e.getMessage());
+      return null;
+    }
+  }
+
+  /** Returns whether a checkpoint of this memory may be stored now. */
+  boolean mayStore(EntityMemory<S, E> memory) {
+    return memory.mayStoreCheckpoint() && mayWrite.getAsBoolean();
+  }
+
+  /** Returns all rows in the journal's order; reads them page by page as they are iterated. */
+  public Iterable<LoggedEvent> rows() {
+    return rows(log, key, 0);
+  }
+
+  /** Works like {@link #rows()} for the rows behind a position. */
+  public static Iterable<LoggedEvent> rows(ReplicaLog log, String key, long after) {
+    // A page may be short because of a damaged row behind it, which the next one reports.
+    return () ->
+        new Iterator<>() {
+          private final ArrayDeque<LoggedEvent> page = new ArrayDeque<>();
+          private long position = after;
+
+          @Override
+          public boolean hasNext() {
+            for (long before = -1; page.isEmpty() && position > before; ) {
+              before = position;
+              for (LogRow row : log.entityRows(key, position, PAGE, PAGE_BYTES)) {
+                position = row.position();
+                if (row.entry() instanceof LogEntry.Event event) {
+                  page.add(LoggedEvent.of(row, event));
+                }
+              }
+            }
+            return !page.isEmpty();
+          }
+
+          @Override
+          public LoggedEvent next() {
+            if (!hasNext()) {
+              throw new NoSuchElementException();
+            }
+            return page.remove();
+          }
+        };
+  }
+
+  String key() {
+    return key;
+  }
+
+  EntityKind<?, E, S> kind() {
+    return kind;
+  }
+
+  ReplicaLog log() {
+    return log;
+  }
+
+  CheckpointStore checkpoints() {
+    return checkpoints;
+  }
+}

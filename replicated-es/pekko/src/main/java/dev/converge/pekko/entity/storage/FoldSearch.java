@@ -1,0 +1,160 @@
+package dev.converge.pekko.entity.storage;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.FoldException;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.UnreadableException;
+import dev.converge.pekko.entity.storage.Stretch.Place;
+import dev.converge.pekko.journal.HistoryMark;
+import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.wire.PeerForms;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the newest checkpoint from which an entity can be folded, by trying them. Checkpoints are
+ * not ordered by what they serve, so every failure adds to the needs that the next one must meet.
+ * Single-threaded; blocks on the database.
+ */
+final class FoldSearch<S, E> {
+  private static final Logger LOG = LoggerFactory.getLogger(FoldSearch.class);
+
+  /** A fold from one checkpoint. */
+  interface Attempt<S, E> {
+    /** Runs the fold, which the caller has made by {@link #create}, as far as it is needed. */
+    void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start);
+
+    /** Makes the fold. */
+    JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<TailWanted> needs);
+  }
+
+  /**
+   * A stored checkpoint that has not been decoded.
+   *
+   * @param bytes gives null if it is gone
+   * @param isCache whether the journal is still right if it turns out to be useless
+   */
+  private record Candidate(Place place, Supplier<byte @Nullable []> bytes, boolean isCache) {}
+
+  private final EntityStorage<S, E> storage;
+  private final List<StoredCheckpoint> checkpoints;
+  private final List<Candidate> candidates = new ArrayList<>();
+  private final Set<TailWanted> needs;
+
+  /**
+   * Prepares a search.
+   *
+   * @param checkpoints the entity's final ones, newest first
+   * @param marks the marks and tentative checkpoints to consider
+   */
+  FoldSearch(
+      EntityStorage<S, E> storage,
+      List<StoredCheckpoint> checkpoints,
+      List<HistoryMark> marks,
+      Collection<TailWanted> needs) {
+    this.storage = storage;
+    this.checkpoints = checkpoints;
+    this.needs = new LinkedHashSet<>(needs);
+    for (StoredCheckpoint stored : checkpoints) {
+      VersionVector dots = FoldStart.dotsOf(stored);
+      if (dots != null) {
+        candidates.add(new Candidate(Place.of(dots), stored::bytes, false));
+      }
+    }
+    for (HistoryMark mark : marks) {
+      candidates.add(
+          new Candidate(
+              Place.of(PeerForms.vector(mark.dots())),
+              () -> storage.checkpoints().checkpoint(storage.key(), mark).orElse(null),
+              true));
+    }
+    candidates.sort(Comparator.comparingLong(candidate -> -candidate.place().events()));
+  }
+
+  /**
+   * Returns a fold that is right as far as the attempt ran it.
+   *
+   * @param mayStartAt the places to consider; the earliest start always is
+   * @throws IncompatibleDataException if the deployed code cannot rebuild the entity
+   */
+  JournalFold<S, E> find(Predicate<Place> mayStartAt, Attempt<S, E> attempt) {
+    for (Candidate candidate : candidates) {
+      byte[] bytes = mayStartAt.test(candidate.place()) ? candidate.bytes().get() : null;
+      if (bytes == null) {
+        continue;
+      }
+      EntityCheckpoint<S, E> start = storage.usable(new StoredCheckpoint(bytes, 0));
+      // A tentative checkpoint may have been replaced since it was listed.
+      if (start == null
+          || !mayStartAt.test(Place.of(start.fold().vector()))
+          || !meets(start, needs)) {
+        continue;
+      }
+      try {
+        JournalFold<S, E> fold = from(start, attempt, false);
+        if (fold != null) {
+          fold.memory().stateSize().loadedFrom(DecodedSize.of(bytes));
+          return fold;
+        }
+      } catch (UnreadableException | IllegalArgumentException | FoldException e) {
+        if (!candidate.isCache()) {
+          throw e;
+        }
+        LOG.debug("skipping a history mark of {}: {}", storage.key(), e.getMessage());
+      }
+    }
+    return fromEarliest(storage.earliest(checkpoints), attempt);
+  }
+
+  /** Folds from a start before which there is no other, even if it does not serve every event. */
+  JournalFold<S, E> fromEarliest(EntityCheckpoint<S, E> earliest, Attempt<S, E> attempt) {
+    JournalFold<S, E> fold = from(earliest, attempt, false);
+    if (fold == null) {
+      LOG.error(
+          "no snapshot of {} is old enough for all its events, and the journal no"
+              + " longer starts at the first event; using the oldest snapshot, so replicas"
+              + " may diverge",
+          storage.key());
+      fold = from(earliest, attempt, true);
+    }
+    if (fold == null) {
+      throw new IllegalStateException("no fold of " + storage.key() + " satisfies " + needs);
+    }
+    fold.memory().startedAtEarliest(earliest);
+    return fold;
+  }
+
+  /** Folds from one start, again for as long as retaining more rivals helps. */
+  @Nullable JournalFold<S, E> from(
+      EntityCheckpoint<S, E> start, Attempt<S, E> attempt, boolean withoutTail) {
+    while (true) {
+      JournalFold<S, E> fold = attempt.create(start, needs);
+      fold.memory().acceptWithoutTail(withoutTail);
+      attempt.run(fold, start);
+      List<TailWanted> wants = fold.wants();
+      if (wants.isEmpty()) {
+        fold.memory().acceptWithoutTail(false);
+        return fold;
+      }
+      if (!needs.addAll(wants) || !meets(start, wants)) {
+        return null;
+      }
+    }
+  }
+
+  private static boolean meets(EntityCheckpoint<?, ?> start, Collection<TailWanted> needs) {
+    return needs.stream().allMatch(need -> need.isMetBy(start));
+  }
+}

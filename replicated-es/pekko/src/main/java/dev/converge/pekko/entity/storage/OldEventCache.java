@@ -1,0 +1,88 @@
+package dev.converge.pekko.entity.storage;
+
+import dev.converge.engine.replica.EntityReplica;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.storage.Stretch.Place;
+import dev.converge.pekko.entity.storage.Stretch.Wanted;
+import dev.converge.pekko.memory.MemoryBudget;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Answers queries about events that have left memory, and keeps each fold for a while, so that a
+ * reader of consecutive pages folds every event once. Thread-safe; blocks on the database.
+ */
+public final class OldEventCache {
+  private final KeptFolds<Stretch<?, ?>> stretches;
+  private final FoldLimits limits;
+  private final int spacing;
+
+  /** Separates the folds of this view from those of other journals. */
+  private final String prefix;
+
+  /**
+   * Creates the instance for a node.
+   *
+   * @param spacing at least so many events lie between two marks in a history
+   */
+  public OldEventCache(LongSupplier nanoTime, FoldLimits limits, int spacing, MemoryBudget budget) {
+    this(
+        new KeptFolds<Stretch<?, ?>>(
+            nanoTime,
+            budget.bytes(MemoryBudget.Cache.OLD_EVENTS),
+            stretch -> EntityMemory.BASE_BYTES + stretch.fold().bytes()),
+        limits,
+        spacing,
+        "");
+  }
+
+  private OldEventCache(
+      KeptFolds<Stretch<?, ?>> stretches, FoldLimits limits, int spacing, String prefix) {
+    this.stretches = stretches;
+    this.limits = limits;
+    this.spacing = spacing;
+    this.prefix = prefix;
+  }
+
+  /** Returns a cache for one journal, which competes with the other views for the same memory. */
+  public OldEventCache viewFor(String owner) {
+    return new OldEventCache(stretches, limits, spacing, owner + "/");
+  }
+
+  /**
+   * Asks something of old events.
+   *
+   * @param gone the end of what has left memory
+   * @param question asked of a replica that has the wanted events, and maybe more
+   */
+  @SuppressWarnings("unchecked") // an entity is always asked for with its own type
+  public <S, E, A> A look(
+      EntityStorage<S, E> storage,
+      Wanted wanted,
+      Place gone,
+      Function<EntityReplica<S, E>, A> question) {
+    OldEvents<S, E> old = new OldEvents<>(storage, limits, spacing);
+    return Objects.requireNonNull(
+        stretches.look(
+            prefix + storage.key(),
+            kept -> old.read((Stretch<S, E>) kept, wanted, gone),
+            stretch -> question.apply(((Stretch<S, E>) stretch).memory().replica())));
+  }
+
+  /** Evicts the folds that nobody has looked at for a while. */
+  public void forgetIdle() {
+    stretches.forgetIdle();
+  }
+
+  /** Clears the cache after the journal's contents were replaced. */
+  public void forgetAll() {
+    stretches.forgetAll(prefix);
+  }
+
+  /** Evicts an entity whose rows were repaired or removed. */
+  public void forget(String key) {
+    stretches.forget(prefix + key);
+  }
+}

@@ -1,0 +1,177 @@
+package dev.converge.pekko.entity.storage;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.engine.fold.IndexedFold;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.engine.replica.EntityReplica;
+import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.Trimmer;
+import dev.converge.pekko.entity.storage.Stretch.Place;
+import dev.converge.pekko.entity.storage.Stretch.Wanted;
+import dev.converge.pekko.journal.HistoryMark;
+import dev.converge.pekko.snapshot.CheckpointForm;
+import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.wire.PeerForms;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads events of an entity that have left memory, with their outcomes, in bounded memory.
+ *
+ * <p>A fold that begins at a checkpoint among those events, and takes in the next ones, says of
+ * each what a fold of all says; where an event had not seen enough of what the checkpoint covers,
+ * an older one is taken. A fold stores checkpoints of final events as marks on its way, so that the
+ * next one is short.
+ *
+ * <p>Blocks on the database; errors of it come through as they are.
+ */
+public final class OldEvents<S, E> {
+  /** The least number of events between two marks. */
+  public static final int SPACING = 1_000;
+
+  /** Larger marks are farther apart, in proportion. */
+  private static final int MARK_BYTES = 32_000;
+
+  /** The most heap for events that are not wanted, and stay only as rivals for a mark. */
+  private static final long MAX_STAYING_BYTES = 4 << 20;
+
+  private final EntityStorage<S, E> storage;
+  private final FoldLimits limits;
+  private final int least;
+
+  /**
+   * Creates a reader.
+   *
+   * @param spacing at least so many events lie between two marks
+   */
+  OldEvents(EntityStorage<S, E> storage, FoldLimits limits, int spacing) {
+    this.storage = storage;
+    this.limits = limits.withBatch(Math.min(limits.batch(), spacing));
+    this.least = spacing;
+  }
+
+  /**
+   * Returns a fold that has all wanted events in memory that the journal still has.
+   *
+   * @param kept an earlier result, to go on with if possible
+   * @param gone the end of what has left memory
+   */
+  Stretch<S, E> read(@Nullable Stretch<S, E> kept, Wanted wanted, Place gone) {
+    Stretch<S, E> found = kept != null && kept.reaches(wanted, gone) ? kept : null;
+    if (found != null) {
+      advance(found, wanted);
+    }
+    if (found == null || !found.fold().wants().isEmpty() || !found.isCurrent(gone)) {
+      found = search(wanted, gone);
+    }
+    EntityReplica<S, E> replica = found.memory().replica();
+    HybridTimestamp finalTime =
+        found
+            .end()
+            .finalTime()
+            .max(found.end().dots().equals(gone.dots()) ? gone.finalTime() : HybridTimestamp.ZERO);
+    // No further than it has folded, or the next events would count as having come too late.
+    HybridTimestamp latest = replica.latestTime();
+    replica.fold().markFinal(latest.compareTo(finalTime) < 0 ? latest : finalTime);
+    return found;
+  }
+
+  private Stretch<S, E> search(Wanted wanted, Place gone) {
+    String key = storage.key();
+    List<HistoryMark> marks = storage.checkpoints().marks(key);
+    List<Place> ends =
+        marks.stream()
+            .filter(mark -> !TentativeCheckpoints.isTentative(mark))
+            .map(mark -> Place.of(PeerForms.vector(mark.dots())))
+            .filter(place -> gone.dots().covers(place.dots()))
+            .toList();
+    List<Stretch<S, E>> tried = new ArrayList<>(1);
+    new FoldSearch<>(storage, storage.checkpoints().checkpoints(key), marks, List.of())
+        .find(
+            place -> gone.dots().covers(place.dots()) && wanted.isAfter(place),
+            new FoldSearch.Attempt<>() {
+              @Override
+              public JournalFold<S, E> create(
+                  EntityCheckpoint<S, E> start, Collection<TailWanted> needs) {
+                Place begin = Place.of(start.fold().vector());
+                Place end =
+                    ends.stream()
+                        .filter(
+                            place ->
+                                place.dots().covers(begin.dots()) && wanted.isBefore(place, begin))
+                        .findFirst()
+                        .orElse(gone);
+                JournalFold<S, E> fold =
+                    new JournalFold<>(storage, start, end.dots(), needs, limits);
+                tried.clear();
+                tried.add(new Stretch<>(fold, begin, end, new AtomicLong(begin.events() + least)));
+                return fold;
+              }
+
+              @Override
+              public void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start) {
+                fold.scan(Long.MAX_VALUE, () -> true);
+                advance(tried.get(0), wanted);
+              }
+            });
+    return tried.get(0);
+  }
+
+  /** Folds on until the wanted events are in memory, and evicts those before them. */
+  private void advance(Stretch<S, E> stretch, Wanted wanted) {
+    EntityReplica<S, E> replica = stretch.memory().replica();
+    IndexedFold<S, E> fold = replica.fold();
+    Trimmer<S, E> trimmer = stretch.memory().trimmer();
+    boolean isFull = false;
+    while (!isFull
+        && !wanted.isBefore(Place.of(replica.vector()), stretch.begin())
+        && stretch.fold().step()) {
+      int unwanted = 0;
+      // The last batch stays, so that a mark retains the rivals of the events that follow it.
+      long staying = Math.min(limits.batch(), 1 + MAX_STAYING_BYTES / trimmer.eventBytes());
+      while (unwanted < fold.size() - staying
+          && !wanted.startsAt(fold.released() + unwanted, fold.eviction().dotAt(unwanted))) {
+        unwanted++;
+      }
+      stretch.fold().trim(unwanted);
+      markIfDue(stretch);
+      isFull = wanted.isFull(fold.released() + fold.size(), trimmer.payloadBytes());
+    }
+  }
+
+  private void markIfDue(Stretch<S, E> stretch) {
+    CheckpointForm<S, E> form = storage.kind().form();
+    JournalFold<S, E> fold = stretch.fold();
+    IndexedFold<S, E> events = fold.memory().replica().fold();
+    if (form == null
+        || events.released() < stretch.nextMark().get()
+        || events.eviction().time().compareTo(stretch.end().finalTime()) > 0
+        || fold.memory().hasDeferred()
+        || !fold.memory().parked().isEmpty()
+        || !fold.memory().mayStoreCheckpoint()) {
+      return;
+    }
+    EntityCheckpoint<S, E> checkpoint = fold.memory().thinCheckpoint(fold.position());
+    byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
+    stretch.nextMark().set(events.released() + spacing(bytes, least));
+    // Not awaited: a mark is only a cache.
+    storage.checkpoints().saveMark(storage.key(), markOf(checkpoint), bytes);
+  }
+
+  /** Returns the place of a checkpoint. */
+  public static HistoryMark markOf(EntityCheckpoint<?, ?> checkpoint) {
+    return new HistoryMark(
+        checkpoint.fold().size(),
+        checkpoint.position(),
+        PeerForms.vector(checkpoint.fold().vector()));
+  }
+
+  /** Returns the number of events to leave between this mark and its neighbours. */
+  public static int spacing(byte[] mark, int least) {
+    return (int) Math.max(least, (long) least * mark.length / MARK_BYTES);
+  }
+}

@@ -1,0 +1,125 @@
+package dev.converge.pekko.entity.hooks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.Board;
+import dev.converge.pekko.entity.hooks.HookLedger.Report;
+import dev.converge.pekko.wire.PeerForms;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The stored and sent progress of hooks, between this release and 5a07fdc5. */
+class HookFormatsTest {
+  private static final ReplicaId N1 = new ReplicaId("n1", 1);
+  private static final ReplicaId N2 = new ReplicaId("n2", 2);
+
+  /** Never change these bytes: nodes have stored them. */
+  private static final String LEDGER =
+      "bf64646f6e65bf646e327e320bff66737461727473bf65626f6172646a41514543626a49434251ff646c6f"
+          + "6773bf646e327e32bf6873657175656e636507677363616e6e6564146770656e64696e678113676661"
+          + "696c696e6781bf636b657967626f6172647c626561667465720b646c6173740f6777616974696e6703"
+          + "656576656e74666e327e323a34656572726f726774696d656f75746573696e63651903e8ffffffff";
+
+  private static final HookProgress PROGRESS =
+      new HookProgress(
+          7,
+          20,
+          List.of(19L),
+          List.of(new HookProgress.Failing("board|b", 11, 15, 3, "n2~2:4", "timeout", 1_000)));
+
+  /** The form as 5a07fdc5 declares it. */
+  record Released(Map<String, Long> done) {}
+
+  private static HookLedger ledger(VersionVector start) {
+    HookLedger ledger = new HookLedger(null);
+    ledger.deploy(
+        List.of(Board.TYPE.withFinalHook(CompletableFuture::completedFuture)),
+        HookLane.UNNAMED,
+        start);
+    return ledger;
+  }
+
+  @Test
+  void the_stored_ledger_is_read_and_the_previous_release_finds_safe_marks_in_it() {
+    HookLedger written = ledger(VersionVector.empty().with(N2, 5));
+    written.put(N2, PROGRESS);
+    byte[] bytes = PeerForms.write(written.complete());
+    assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(LEDGER);
+
+    HookLedger read =
+        new HookLedger(
+            PeerForms.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
+    assertThat(read.progress(N2)).isEqualTo(PROGRESS);
+    assertThat(read.isHooked("board", N2, 5)).isFalse();
+    assertThat(read.isHooked("board", N2, 6)).isTrue();
+    assertThat(PeerForms.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
+  }
+
+  @Test
+  void the_targets_of_a_reaction_are_stored_and_adopted_by_peers() {
+    String stored = LEDGER.substring(0, LEDGER.length() - 2) + "6774617267657473816573746f636bff";
+    HookLedger written =
+        new HookLedger(
+            PeerForms.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
+    assertThat(written.targets()).isEmpty();
+    written.addTargets(List.of("stock"));
+    assertThat(HexFormat.of().formatHex(PeerForms.write(written.complete()))).isEqualTo(stored);
+
+    HookLedger peer = ledger(VersionVector.empty());
+    peer.merge(PeerForms.readPartial(HexFormat.of().parseHex(stored), HookLedger.Report.class), N1);
+    assertThat(peer.targets()).containsExactly("stock");
+    assertThat(peer.progress(N2)).isEqualTo(PROGRESS);
+  }
+
+  @Test
+  void the_progress_of_reactions_in_a_backup_is_restored_next_to_that_of_unnamed_hooks() {
+    String lane = "6a66696e616c2f6d61696c";
+    String backup =
+        LEDGER.substring(0, LEDGER.length() - 2)
+            + "697265616374696f6e73bf"
+            + lane
+            + LEDGER
+            + "ffff";
+    byte[] bytes = HexFormat.of().parseHex(backup);
+    Map<String, String> states = new TreeMap<>();
+    HookMarks.states(bytes)
+        .forEach((name, value) -> states.put(name, HexFormat.of().formatHex(value)));
+
+    assertThat(states)
+        .hasSize(3)
+        .containsEntry("final-hooks-of-others", LEDGER)
+        .containsEntry("reactions", "bf6776657273696f6e01656c616e657381" + lane + "ff")
+        .containsEntry("reactions/final/mail", LEDGER);
+    assertThat(PeerForms.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
+  }
+
+  @Test
+  void a_node_that_joined_later_resumes_from_the_mark_of_a_peer_of_the_previous_release() {
+    HookLedger joined = ledger(VersionVector.empty().with(N2, 50));
+    joined.merge(
+        PeerForms.readPartial(
+            PeerForms.write(new Released(Map.of("n2~2", 30L))), HookLedger.Report.class),
+        N1);
+    assertThat(joined.progress(N2).doneUpTo()).isEqualTo(30);
+    assertThat(joined.isHooked("board", N2, 31)).isTrue();
+  }
+
+  @Test
+  void a_node_that_joined_later_adopts_the_start_of_its_peers_and_does_not_change_it() {
+    HookLedger old = ledger(VersionVector.empty().with(N2, 10));
+    HookLedger joined = ledger(VersionVector.empty());
+    old.merge(joined.report(false), N1);
+    joined.imported(VersionVector.empty().with(N2, 50));
+    Report report = joined.report(true);
+    joined.merge(old.report(true), new ReplicaId("n0", 3));
+    old.merge(report, N1);
+    assertThat(joined.progress(N2).doneUpTo()).isEqualTo(10);
+    assertThat(old.progress(N2).doneUpTo()).isEqualTo(10);
+  }
+}
