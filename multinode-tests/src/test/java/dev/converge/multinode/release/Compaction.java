@@ -3,10 +3,10 @@ package dev.converge.multinode.release;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.ReplicaHome;
-import dev.converge.pekko.journal.CompactionReport;
 import dev.converge.pekko.journal.DatabaseAddress;
-import dev.converge.pekko.journal.JournalArchive;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.history.CompactionReport;
+import dev.converge.pekko.journal.history.JournalArchive;
 import java.nio.file.Path;
 
 /**

@@ -9,7 +9,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.history.HistoryFile;
 import dev.converge.node.history.Replay;
-import dev.converge.pekko.journal.JournalArchive;
+import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.wire.LogRow;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package dev.converge.pekko;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
-import dev.converge.pekko.journal.CheckpointRule;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.CheckpointRule;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;

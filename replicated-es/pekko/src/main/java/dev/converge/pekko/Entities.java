@@ -11,7 +11,7 @@ import dev.converge.pekko.entity.hooks.HookLanes;
 import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.merge.IdMerge;
 import dev.converge.pekko.merge.MergedStatus;

@@ -1,6 +1,6 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.sql.IdOrder;
 
 /**
  * The identity of an entity. Keys are ordered by type, then by id in {@link IdOrder}.

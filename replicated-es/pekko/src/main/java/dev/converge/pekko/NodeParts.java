@@ -6,7 +6,7 @@ import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.journal.DamagedRowException;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.TimeSpan;
+import dev.converge.pekko.journal.history.TimeSpan;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.trace.WriteTraces;

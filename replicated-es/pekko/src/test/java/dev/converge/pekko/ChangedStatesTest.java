@@ -16,7 +16,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

@@ -15,7 +15,7 @@ import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.TypesStatus.Difference;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.converge.crdt.platform.Sha256;
 import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Json;
 import dev.converge.node.store.StoreRow;
-import dev.converge.pekko.journal.ExportedPage;
+import dev.converge.pekko.journal.history.ExportedPage;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

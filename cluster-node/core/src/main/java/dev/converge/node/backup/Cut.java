@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.store.StoreRow;
-import dev.converge.pekko.journal.ExportedPage;
+import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import java.io.IOException;
 import java.nio.file.Path;

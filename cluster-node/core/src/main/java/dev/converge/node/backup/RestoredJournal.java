@@ -1,7 +1,7 @@
 package dev.converge.node.backup;
 
-import dev.converge.pekko.journal.ExportedPage;
 import dev.converge.pekko.journal.JournalDatabase;
+import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.converge.node.backup;
 
-import dev.converge.pekko.journal.ExportedPage;
+import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.Keys;
 import java.util.ArrayList;

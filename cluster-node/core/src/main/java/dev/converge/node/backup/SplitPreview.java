@@ -1,7 +1,7 @@
 package dev.converge.node.backup;
 
 import dev.converge.node.store.StoreRow;
-import dev.converge.pekko.journal.ExportedPage;
+import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.Keys;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.converge.node.changes;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.IdOrder;
 import dev.converge.pekko.journal.RowListener;
+import dev.converge.pekko.sql.IdOrder;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;

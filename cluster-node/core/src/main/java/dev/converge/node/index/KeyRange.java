@@ -1,6 +1,6 @@
 package dev.converge.node.index;
 
-import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.sql.IdOrder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -15,7 +15,7 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.LogEntry;

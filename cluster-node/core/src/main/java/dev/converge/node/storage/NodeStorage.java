@@ -17,7 +17,7 @@ import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.UnfinishedRestore;
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.membership.BootId;
 import dev.converge.pekko.membership.ReplicasSettings;
 import dev.converge.pekko.partition.PartitionId;

@@ -5,7 +5,7 @@ import dev.converge.node.lifecycle.StartupException;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
-import dev.converge.pekko.journal.UnfinishedRestore;
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Failures;

@@ -14,7 +14,7 @@ import dev.converge.node.store.bucket.HeapRoom;
 import dev.converge.node.store.bucket.IdleKeys;
 import dev.converge.node.store.bucket.KeyIndex;
 import dev.converge.node.store.bucket.Page;
-import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.sql.IdOrder;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -16,7 +16,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.PartitionTables;
+import dev.converge.pekko.journal.tables.PartitionTables;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.SQLException;
 import java.time.Duration;

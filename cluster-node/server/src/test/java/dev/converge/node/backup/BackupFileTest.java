@@ -20,7 +20,7 @@ import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.UnfinishedRestore;
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.io.ByteArrayInputStream;

@@ -15,7 +15,7 @@ import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.store.StoreRow;
 import dev.converge.pekko.EntityKey;
-import dev.converge.pekko.journal.ExportedPage;
+import dev.converge.pekko.journal.history.ExportedPage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;

@@ -17,7 +17,7 @@ import dev.converge.node.store.StoreLimits;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.UnfinishedRestore;
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.LogRow;
 import java.io.ByteArrayInputStream;

@@ -25,7 +25,7 @@ import dev.converge.node.region.TestPostgres;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.UnfinishedRestore;
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.io.PrintWriter;

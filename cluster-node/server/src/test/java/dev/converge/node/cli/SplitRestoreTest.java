@@ -26,7 +26,7 @@ import dev.converge.node.lifecycle.ClockedCluster;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import dev.converge.node.lifecycle.TestClock;
 import dev.converge.node.storage.NodeStorage;
-import dev.converge.pekko.journal.JournalArchive;
+import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.Erased;

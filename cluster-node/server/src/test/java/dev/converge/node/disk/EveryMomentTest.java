@@ -10,7 +10,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;

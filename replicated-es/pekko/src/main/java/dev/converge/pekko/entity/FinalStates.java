@@ -15,7 +15,7 @@ import dev.converge.pekko.entity.storage.FoldStart;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.snapshot.CheckpointStore;

@@ -2,7 +2,7 @@ package dev.converge.pekko.feed;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.journal.TimeSpan;
+import dev.converge.pekko.journal.history.TimeSpan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

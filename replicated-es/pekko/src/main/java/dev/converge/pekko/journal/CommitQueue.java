@@ -2,6 +2,8 @@ package dev.converge.pekko.journal;
 
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.database.Standby;
+import dev.converge.pekko.journal.write.Job;
+import dev.converge.pekko.journal.write.LogHead;
 import dev.converge.pekko.threads.Backoff;
 import dev.converge.pekko.wire.LogRow;
 import java.sql.BatchUpdateException;

@@ -2,6 +2,8 @@ package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.CommitQueue.Part;
 import dev.converge.pekko.journal.database.WriteLock;
+import dev.converge.pekko.journal.write.Job;
+import dev.converge.pekko.threads.CommitPace;
 import dev.converge.pekko.threads.Daemon;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,10 +1,12 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.ErasedEntities.Stage;
 import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.journal.history.MarkSql;
+import dev.converge.pekko.journal.index.ErasedEntities;
+import dev.converge.pekko.journal.index.ErasedEntities.Stage;
 import dev.converge.pekko.threads.SerialExecutor;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

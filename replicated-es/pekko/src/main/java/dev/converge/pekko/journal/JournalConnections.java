@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The access of a journal to its database: opens it, creates its tables and the replica's identity,
  * and replaces dead connections. Every write transaction checks the owner. Thread-safe.
  */
-final class JournalConnections implements AutoCloseable {
+public final class JournalConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalConnections.class);
 
   private final DatabaseAddress address;
@@ -127,21 +127,21 @@ final class JournalConnections implements AutoCloseable {
     return found;
   }
 
-  DatabaseAddress address() {
+  public DatabaseAddress address() {
     return address;
   }
 
-  Backend backend() {
+  public Backend backend() {
     return address.backend();
   }
 
   /** Returns the connections for reading. */
-  DataSource pool() {
+  public DataSource pool() {
     return readers;
   }
 
   /** Returns the access for writes beside the committer, such as compaction. */
-  WriteAccess writing() {
+  public WriteAccess writing() {
     return writing;
   }
 
@@ -237,7 +237,7 @@ final class JournalConnections implements AutoCloseable {
   }
 
   /** Replaces all connections once they are idle, if they may be the cause of an error. */
-  void renew(Exception why) {
+  public void renew(Exception why) {
     if (!(why instanceof SQLException sql) || needsRenewal(sql)) {
       renew(pools.writers());
       renew(pools.readers());

@@ -12,11 +12,25 @@ import dev.converge.pekko.journal.database.FileScrubber;
 import dev.converge.pekko.journal.database.SpaceReturn;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.journal.history.CheckpointRule;
+import dev.converge.pekko.journal.history.CompactionReport;
+import dev.converge.pekko.journal.history.ExportedPage;
+import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.JournalArchive;
+import dev.converge.pekko.journal.history.LogTimes;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.TimeSpan;
+import dev.converge.pekko.journal.index.EntityIndex;
+import dev.converge.pekko.journal.index.ErasedEntities;
+import dev.converge.pekko.journal.index.RecentRuns;
+import dev.converge.pekko.journal.index.StoredKeys;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.journal.write.HandOver;
+import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.EventRecord;
@@ -620,7 +634,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return connections.read(what, query);
   }
 
-  JournalConnections connections() {
+  public JournalConnections connections() {
     return connections;
   }
 
@@ -642,7 +656,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
 
   /**
    * Returns the persistence ids that start with {@code prefix} and come after {@code after}, in
-   * {@link IdOrder}.
+   * {@code IdOrder}.
    *
    * @param limit at least 1
    */

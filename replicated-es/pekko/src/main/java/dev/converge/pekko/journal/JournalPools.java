@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.converge.pekko.threads.PauseWatch;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

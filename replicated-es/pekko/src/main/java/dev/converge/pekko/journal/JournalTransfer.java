@@ -1,8 +1,11 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.journal.index.EntityIndex;
+import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
+import dev.converge.pekko.journal.write.Importing;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,8 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.database.Statements;
+import dev.converge.pekko.journal.write.HeadRow;
+import dev.converge.pekko.threads.PauseWatch;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

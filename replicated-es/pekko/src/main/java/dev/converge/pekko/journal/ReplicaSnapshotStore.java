@@ -1,6 +1,8 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.journal.write.Job;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import java.sql.Connection;

@@ -9,6 +9,8 @@ import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.write.HeadRow;
+import dev.converge.pekko.journal.write.LogHead;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -119,7 +121,7 @@ final class SharedStatements {
     return sql.append(' ').toString();
   }
 
-  /** Returns the parameters of {@link #EVENTS}: the values that {@link LogInserts} binds. */
+  /** Returns the parameters of {@link #EVENTS}: the values that {@code LogInserts} binds. */
   private Object[] events(List<PositionedRow> all) {
     List<PositionedRow> rows = all.stream().filter(row -> row.plain() == null).toList();
     int count = rows.size();

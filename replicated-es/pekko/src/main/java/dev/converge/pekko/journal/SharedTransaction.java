@@ -7,6 +7,8 @@ import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.Timeline;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.database.WriteLock;
+import dev.converge.pekko.journal.write.HeadRow;
+import dev.converge.pekko.journal.write.Job;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

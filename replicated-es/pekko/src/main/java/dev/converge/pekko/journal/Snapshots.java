@@ -2,6 +2,10 @@ package dev.converge.pekko.journal;
 
 import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
+import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.MarkSql;
+import dev.converge.pekko.journal.history.SnapshotSql;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.journal.row.RowCheck;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.ConvergeSerializer;

@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * The owner and commit count of {@link Tables} on a server: one row, which each transaction locks
  * first. A process that was the owner before is refused, as by the journal. Thread-safe.
  */
-final class TablesOwner {
-  static final String TABLE =
+public final class TablesOwner {
+  public static final String TABLE =
       "CREATE TABLE IF NOT EXISTS \"tables_owner\" (\"id\" INTEGER PRIMARY KEY, \"owner\" BIGINT"
           + " NOT NULL, \"commits\" BIGINT NOT NULL)";
 
@@ -28,7 +28,7 @@ final class TablesOwner {
   private boolean hasLost;
 
   /** A way to run and commit a write transaction. */
-  interface Transaction<T> {
+  public interface Transaction<T> {
     T commit(WriteAccess.Work<T> work) throws SQLException;
   }
 
@@ -37,7 +37,7 @@ final class TablesOwner {
    *
    * @return the number of the previous owner; 0 if there was none
    */
-  synchronized long claim(Connection connection) throws SQLException {
+  public synchronized long claim(Connection connection) throws SQLException {
     long step = ThreadLocalRandom.current().nextLong(1, 1L << 32);
     Statements.update(
         connection, "INSERT INTO \"tables_owner\" VALUES (1, 0, 0) ON CONFLICT DO NOTHING");
@@ -51,7 +51,7 @@ final class TablesOwner {
     return owner - step;
   }
 
-  synchronized long number() {
+  public synchronized long number() {
     return owner;
   }
 
@@ -60,7 +60,7 @@ final class TablesOwner {
    *
    * @throws FencedException if another process is the owner
    */
-  <T> T write(Transaction<T> transaction, Tables.Work<T> work) throws SQLException {
+  public <T> T write(Transaction<T> transaction, Tables.Work<T> work) throws SQLException {
     long[] number = {0};
     T result =
         transaction.commit(
@@ -80,7 +80,7 @@ final class TablesOwner {
   }
 
   /** Looks whether all is as it was; errors as above. */
-  void look(Connection connection) throws SQLException {
+  public void look(Connection connection) throws SQLException {
     look(connection, READ);
   }
 
@@ -112,7 +112,7 @@ final class TablesOwner {
   }
 
   /** Returns whether the database lacked commits that it had confirmed, since the last call. */
-  synchronized boolean takeLost() {
+  public synchronized boolean takeLost() {
     boolean lost = hasLost;
     hasLost = false;
     return lost;

@@ -3,7 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
-import dev.converge.pekko.journal.ExportedPage;
+import dev.converge.pekko.journal.history.ExportedPage;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -1,6 +1,6 @@
 package dev.converge.pekko.merge;
 
-import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.sql.IdOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

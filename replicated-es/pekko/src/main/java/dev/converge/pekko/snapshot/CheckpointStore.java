@@ -1,9 +1,9 @@
 package dev.converge.pekko.snapshot;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.journal.HistoryMark;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

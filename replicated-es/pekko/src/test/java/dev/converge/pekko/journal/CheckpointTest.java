@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -13,7 +13,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
+import dev.converge.pekko.journal.history.CheckpointRule;
+import dev.converge.pekko.journal.history.CompactionReport;
+import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.JournalArchive;
+import dev.converge.pekko.journal.history.SnapshotSql;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.wire.LogRow;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

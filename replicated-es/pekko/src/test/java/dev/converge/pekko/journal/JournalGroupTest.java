@@ -20,6 +20,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.journal.row.Row;
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.LogEntry;

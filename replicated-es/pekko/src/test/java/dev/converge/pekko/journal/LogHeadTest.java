@@ -17,6 +17,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.Row;
+import dev.converge.pekko.journal.write.LogHead;
 import dev.converge.pekko.wire.EventHead;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;

@@ -2,6 +2,7 @@ package dev.converge.pekko.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.pekko.journal.database.H2Backend;
 import dev.converge.pekko.journal.database.SqliteBackend;
+import dev.converge.pekko.journal.index.EntityPositions;
+import dev.converge.pekko.journal.index.EntityRuns;
+import dev.converge.pekko.journal.index.PersistenceIds;
 import dev.converge.pekko.wire.LogRow;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class Samples {
   public static final ReplicaId SELF = new ReplicaId("node-1", 1);
   public static final ReplicaId TWO = new ReplicaId("node-2", 1);
-  static final ReplicaId THREE = new ReplicaId("node-3", 1);
+  public static final ReplicaId THREE = new ReplicaId("node-3", 1);
   public static final VersionVector NOTHING = VersionVector.empty();
 
   private Samples() {}

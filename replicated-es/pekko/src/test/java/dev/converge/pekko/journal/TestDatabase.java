@@ -92,7 +92,7 @@ public final class TestDatabase {
   }
 
   /** Runs a statement behind the journal's back. */
-  void run(String sql) throws SQLException {
+  public void run(String sql) throws SQLException {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
@@ -127,7 +127,7 @@ public final class TestDatabase {
             + " pid <> pg_backend_pid()");
   }
 
-  long number(String sql) throws SQLException {
+  public long number(String sql) throws SQLException {
     try (Connection connection = connect();
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(sql)) {

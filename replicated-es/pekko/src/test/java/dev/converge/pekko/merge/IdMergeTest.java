@@ -2,7 +2,7 @@ package dev.converge.pekko.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.sql.IdOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;

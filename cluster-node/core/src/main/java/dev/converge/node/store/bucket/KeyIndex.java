@@ -1,6 +1,6 @@
 package dev.converge.node.store.bucket;
 
-import dev.converge.pekko.journal.IdOrder;
+import dev.converge.pekko.sql.IdOrder;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;

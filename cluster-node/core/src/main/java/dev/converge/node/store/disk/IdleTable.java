@@ -3,7 +3,7 @@ package dev.converge.node.store.disk;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingLimits;
-import dev.converge.pekko.journal.TableAccess;
+import dev.converge.pekko.journal.tables.TableAccess;
 import dev.converge.pekko.sql.ColumnTypes;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,6 +1,6 @@
 package dev.converge.node.store.share;
 
-import dev.converge.pekko.journal.PartitionTables;
+import dev.converge.pekko.journal.tables.PartitionTables;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -8,7 +8,7 @@ import dev.converge.node.store.StoreDatabase;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.PartitionTables;
+import dev.converge.pekko.journal.tables.PartitionTables;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,7 +15,7 @@ import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.Stretch.Place;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
 import dev.converge.pekko.wire.LoggedEvent;

@@ -18,7 +18,7 @@ import dev.converge.pekko.entity.hooks.HookControl;
 import dev.converge.pekko.entity.hooks.HookProgress;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.snapshot.CheckpointHeader;

@@ -10,7 +10,7 @@ import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.journal.DamagedRowException;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.wire.WireException;
 import java.util.Collection;

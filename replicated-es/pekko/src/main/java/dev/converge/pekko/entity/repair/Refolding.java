@@ -15,7 +15,7 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.FoldStart;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointHeader;

@@ -6,7 +6,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.UnreadableException;
-import dev.converge.pekko.journal.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.CheckpointHeader;

@@ -9,7 +9,7 @@ import dev.converge.pekko.entity.memory.TailWanted;
 import dev.converge.pekko.entity.memory.Trimmer;
 import dev.converge.pekko.entity.storage.Stretch.Place;
 import dev.converge.pekko.entity.storage.Stretch.Wanted;
-import dev.converge.pekko.journal.HistoryMark;
+import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
 import dev.converge.pekko.wire.PeerForms;

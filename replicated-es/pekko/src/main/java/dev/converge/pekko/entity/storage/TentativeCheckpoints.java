@@ -3,7 +3,7 @@ package dev.converge.pekko.entity.storage;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.journal.HistoryMark;
+import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.EntityCheckpoint;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Board;
-import dev.converge.pekko.journal.HistoryMark;
+import dev.converge.pekko.journal.history.HistoryMark;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;

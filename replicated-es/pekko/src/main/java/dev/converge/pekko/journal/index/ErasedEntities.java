@@ -1,0 +1,256 @@
+package dev.converge.pekko.journal.index;
+
+import dev.converge.pekko.journal.database.Statements;
+import dev.converge.pekko.wire.EventOrder;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.EventRecordCodec;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The set of erased entities. The table {@code erased_entity} has their records; memory has a hash
+ * of each key, because every write and read asks, and must get an answer while the database is
+ * away. Only the commit thread adds; any thread may read.
+ *
+ * <p>What an entity's rows say is not handed out from the moment that it stands here, also while
+ * they are still being overwritten.
+ */
+public final class ErasedEntities {
+  /** The progress of an erasure. The numbers are part of the storage format. */
+  public enum Stage {
+    /** Rows and checkpoints may still be there. */
+    DECIDED(0),
+    /** The contents are gone from the journal; an archive may still have rows compacted earlier. */
+    IN_JOURNAL(1),
+    /** Nothing is left. */
+    DONE(2);
+
+    private final int code;
+
+    Stage(int code) {
+      this.code = code;
+    }
+  }
+
+  /** The number of records that are cached, and of keys in one answer. */
+  public static final int PAGE = 1_000;
+
+  private volatile KeyHashes all = new KeyHashes();
+
+  /** The entities at {@link Stage#DECIDED}. */
+  private final Set<String> decided = ConcurrentHashMap.newKeySet();
+
+  /** The first record of recently erased entities. Guarded by itself. */
+  private final Map<String, EventRecord> records = new LinkedHashMap<>();
+
+  /** False only if no entity is at {@link Stage#IN_JOURNAL}. */
+  private volatile boolean mayBeInArchive;
+
+  private volatile Runnable told = () -> {};
+
+  /** Runs {@code task} whenever there is something to overwrite. */
+  public void onDecided(Runnable task) {
+    told = task;
+  }
+
+  public boolean contains(String key) {
+    return all.contains(key);
+  }
+
+  /** Returns the first record of an entity's erasure, if it is cached. */
+  public @Nullable EventRecord cached(String key) {
+    synchronized (records) {
+      return records.get(key);
+    }
+  }
+
+  private void cache(String key, EventRecord record) {
+    synchronized (records) {
+      records.put(key, record);
+      if (records.size() > PAGE) {
+        records.remove(records.keySet().iterator().next());
+      }
+    }
+  }
+
+  /** Reads the first record of an entity's erasure; null while only erased rows have come. */
+  public static @Nullable EventRecord stored(Connection connection, String key)
+      throws SQLException {
+    try (PreparedStatement query =
+        connection.prepareStatement(
+            "SELECT \"record\" FROM \"erased_entity\" WHERE \"persistence_id\" = ?")) {
+      query.setString(1, key);
+      try (ResultSet row = query.executeQuery()) {
+        byte[] record = row.next() ? row.getBytes(1) : null;
+        return record == null ? null : EventRecordCodec.decode(record);
+      }
+    }
+  }
+
+  /** Returns whether the contents of some entity are still being overwritten. */
+  public boolean hasDecided() {
+    return !decided.isEmpty();
+  }
+
+  /** Returns the entities whose contents are still to be overwritten, sorted. */
+  public Set<String> decided() {
+    synchronized (decided) {
+      return new TreeSet<>(decided);
+    }
+  }
+
+  /** Returns up to ten pages of the entities at {@link Stage#IN_JOURNAL}, sorted. One caller. */
+  public Set<String> inArchive(DataSource source) throws SQLException {
+    Set<String> keys = new TreeSet<>();
+    if (!mayBeInArchive) {
+      return keys;
+    }
+    mayBeInArchive = false; // before the query, which may miss an entity that advances meanwhile
+    boolean isEmpty = false;
+    try (Connection connection = source.getConnection();
+        PreparedStatement query =
+            connection.prepareStatement(
+                "SELECT \"persistence_id\" FROM \"erased_entity\" WHERE \"stage\" = ? LIMIT ?")) {
+      query.setInt(1, Stage.IN_JOURNAL.code);
+      query.setInt(2, 10 * PAGE);
+      try (ResultSet rows = query.executeQuery()) {
+        while (rows.next()) {
+          keys.add(rows.getString(1));
+        }
+      }
+      isEmpty = keys.isEmpty();
+    } finally {
+      if (!isEmpty) {
+        mayBeInArchive = true;
+      }
+    }
+    return keys;
+  }
+
+  /** Returns the first of two records in the order of all events; the same at every replica. */
+  public static @Nullable EventRecord first(@Nullable EventRecord a, @Nullable EventRecord b) {
+    return a == null || b == null
+        ? (a == null ? b : a)
+        : EventOrder.OF_RECORDS.compare(a, b) <= 0 ? a : b;
+  }
+
+  /** Reads all again; what is overwritten may be there again, if the database has gone back. */
+  public void read(Connection connection) throws SQLException {
+    KeyHashes found = new KeyHashes();
+    Set<String> unfinished = new HashSet<>();
+    try (PreparedStatement query =
+        connection.prepareStatement(
+            "SELECT \"persistence_id\", \"stage\" FROM \"erased_entity\"")) {
+      query.setFetchSize(PAGE);
+      try (ResultSet rows = query.executeQuery()) {
+        while (rows.next()) {
+          found.add(rows.getString(1));
+          if (rows.getInt(2) <= Stage.DECIDED.code) {
+            unfinished.add(rows.getString(1));
+          }
+        }
+      }
+    }
+    replace(found, unfinished);
+    if (hasDecided()) {
+      told.run();
+    }
+  }
+
+  private void replace(KeyHashes keys, Set<String> unfinished) {
+    synchronized (decided) {
+      decided.addAll(unfinished);
+      decided.retainAll(unfinished);
+      all = keys;
+    }
+    mayBeInArchive = true;
+    synchronized (records) {
+      records.clear();
+    }
+  }
+
+  /**
+   * Writes what a batch erases.
+   *
+   * @param erasing by entity the first record in the batch, if one is in it; is changed to the
+   *     first of all records
+   */
+  public void write(Connection connection, Map<String, @Nullable EventRecord> erasing)
+      throws SQLException {
+    for (Map.Entry<String, @Nullable EventRecord> one : erasing.entrySet()) {
+      EventRecord former = contains(one.getKey()) ? stored(connection, one.getKey()) : null;
+      EventRecord record = first(former, one.getValue());
+      one.setValue(record);
+      byte[] bytes = record == null ? null : EventRecordCodec.encode(record);
+      if (!contains(one.getKey())) {
+        Statements.update(
+            connection,
+            "INSERT INTO \"erased_entity\" (\"persistence_id\", \"record\", \"stage\")"
+                + " VALUES (?, ?, ?)",
+            one.getKey(),
+            bytes,
+            Stage.DECIDED.code);
+      } else if (bytes != null) {
+        Statements.update(
+            connection,
+            "UPDATE \"erased_entity\" SET \"record\" = ? WHERE \"persistence_id\" = ?",
+            bytes,
+            one.getKey());
+      }
+    }
+  }
+
+  /** Records that the {@link #write written} erasures are committed. */
+  public void written(Map<String, @Nullable EventRecord> erasing) {
+    if (erasing.isEmpty()) {
+      return;
+    }
+    erasing.forEach(
+        (key, record) -> {
+          if (record != null) {
+            cache(key, record);
+          }
+          if (!contains(key)) {
+            // In this order, under the lock that the eraser takes to list them: it must read rows
+            // without contents, and nobody may see the entity erased with nothing left to do.
+            synchronized (decided) {
+              decided.add(key);
+              all.add(key);
+            }
+          }
+        });
+    told.run();
+  }
+
+  /** Resets the state after all rows were dropped. */
+  public void clear() {
+    replace(new KeyHashes(), Set.of());
+  }
+
+  /** Writes that an entity has come to a stage. */
+  public static void write(Connection connection, String key, Stage stage) throws SQLException {
+    Statements.update(
+        connection,
+        "UPDATE \"erased_entity\" SET \"stage\" = ? WHERE \"persistence_id\" = ?",
+        stage.code,
+        key);
+  }
+
+  /** Records an entity's committed advance to a stage. */
+  public void reached(String key, Stage stage) {
+    if (stage == Stage.IN_JOURNAL) {
+      mayBeInArchive = true;
+    }
+    decided.remove(key);
+  }
+}

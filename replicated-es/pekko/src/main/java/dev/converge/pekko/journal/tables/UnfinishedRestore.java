@@ -1,0 +1,74 @@
+package dev.converge.pekko.journal.tables;
+
+import dev.converge.pekko.journal.DatabaseAddress;
+import dev.converge.pekko.journal.Dialect;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.journal.ReplicaLog;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A mark in a journal that is being filled from a backup. It goes with the last of the rows, so a
+ * journal that has it is not to be used, and may be filled anew.
+ */
+public final class UnfinishedRestore {
+  private static final String STATE = "restore";
+  private static final String READ =
+      "SELECT \"content\" FROM \"converge_state\" WHERE \"name\" = '" + STATE + "'";
+
+  private UnfinishedRestore() {}
+
+  /** Sets the mark. */
+  public static CompletionStage<Void> begin(ReplicaLog journal) {
+    return journal.putState(STATE, new byte[] {1});
+  }
+
+  /** Returns the named values that clear the mark, to be stored with the last rows. */
+  public static Map<String, byte[]> end() {
+    return Map.of(STATE, new byte[0]);
+  }
+
+  /** Returns whether the journal has the mark. */
+  public static boolean isIn(ReplicaLog journal) {
+    return journal.state(STATE).filter(mark -> mark.length > 0).isPresent();
+  }
+
+  /**
+   * Returns whether a backup may be put there: there is no journal and no store, or only what an
+   * earlier attempt has left. Looks without opening, as that would take the database over from a
+   * node that runs.
+   *
+   * @throws JournalException if the database cannot be read
+   */
+  public static boolean isPossibleAt(DatabaseAddress address) {
+    if (address.dialect() == Dialect.SQLITE && !Files.exists(address.file())) {
+      return false; // what is there waits to be carried over
+    }
+    try (Connection connection = address.connect()) {
+      if (address.schema() != null && connection.getSchema() == null) {
+        return true; // the schema does not exist yet
+      }
+      if (!hasTable(connection, "converge_state")) {
+        return !hasTable(connection, "store_part");
+      }
+      try (PreparedStatement query = connection.prepareStatement(READ);
+          ResultSet row = query.executeQuery()) {
+        return row.next() && row.getBytes(1).length > 0;
+      }
+    } catch (SQLException e) {
+      throw new JournalException("cannot read " + address + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static boolean hasTable(Connection connection, String name) throws SQLException {
+    try (ResultSet tables =
+        connection.getMetaData().getTables(null, connection.getSchema(), name, null)) {
+      return tables.next();
+    }
+  }
+}

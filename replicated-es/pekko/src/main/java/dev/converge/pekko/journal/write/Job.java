@@ -1,0 +1,270 @@
+package dev.converge.pekko.journal.write;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.journal.history.HistoryMark;
+import dev.converge.pekko.journal.history.MarkSql;
+import dev.converge.pekko.journal.history.SnapshotSql;
+import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.Snapshot;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/** A job queued for the commit thread. Each has an outcome of its own. */
+public interface Job {
+  /** Describes the job for error messages. */
+  String what();
+
+  /** Estimates the bytes that the job writes. */
+  long bytes();
+
+  /**
+   * Returns whether the job must be flushed before it completes, even if events need not be: peers
+   * rely on promises and votes surviving a power loss.
+   */
+  default boolean isForced() {
+    return false;
+  }
+
+  /**
+   * Adds to a batch what is to be written, or nothing of it.
+   *
+   * @return to be run after the commit
+   * @throws RuntimeException if it is refused
+   */
+  Runnable plan(Batch batch);
+
+  /** Returns the future that is completed with the result. */
+  CompletableFuture<?> done();
+
+  /** Fails a job that was not carried out. */
+  default void fail(RuntimeException why) {
+    done().completeExceptionally(why);
+  }
+
+  /** Rows of logs. */
+  record Store(List<LogRow> rows, CompletableFuture<Void> done) implements Job {
+    @Override
+    public String what() {
+      return rows.size() + " rows from a peer";
+    }
+
+    @Override
+    public long bytes() {
+      long sum = 0;
+      for (LogRow row : rows) {
+        sum += EntryForm.of(row.entry()).payload().length;
+      }
+      return sum;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      batch.take(batch.head().store(rows));
+      return () -> done.complete(null);
+    }
+  }
+
+  /** An own row that is no event. */
+  record Append(BiFunction<Promise, VersionVector, LogEntry> make, CompletableFuture<LogRow> done)
+      implements Job {
+    @Override
+    public String what() {
+      return "a record of this replica";
+    }
+
+    @Override
+    public boolean isForced() {
+      return true;
+    }
+
+    @Override
+    public long bytes() {
+      return 256;
+    }
+
+    @Override
+    public Runnable plan(Batch batch) {
+      LogHead.Step step = batch.head().append(make);
+      batch.take(step);
+      LogRow row = step.rows().get(0).listed();
+      return () -> done.complete(row);
+    }
+  }
+
+  /** A promise. */
+  record Promising(HybridTimestamp time, CompletableFuture<Promise> done) implements Job {
+    @Override
+    public String what() {
+      return "a watermark";
+    }
+
+    @Override
+    public boolean isForced() {
+      return true;
+    }
+
+    @Override
+    public long bytes() {
+      return 16;
+    }
+
+    @Override
+    public Runnable plan(Batch batch) {
+      batch.take(batch.head().promising(time));
+      Promise promise = batch.head().asPromise();
+      return () -> done.complete(promise);
+    }
+  }
+
+  /** A small named value. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Put(String name, byte[] value, CompletableFuture<Void> done) implements Job {
+    @Override
+    public String what() {
+      return "the value '" + name + "'";
+    }
+
+    @Override
+    public boolean isForced() {
+      return true;
+    }
+
+    @Override
+    public long bytes() {
+      return value.length;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      batch.put(name, value);
+      return () -> done.complete(null);
+    }
+  }
+
+  /** A snapshot. */
+  record Save(Snapshot snapshot, CompletableFuture<Void> done) implements Job {
+    @Override
+    public String what() {
+      return "a snapshot of " + snapshot.persistenceId();
+    }
+
+    @Override
+    public long bytes() {
+      return snapshot.payload().length;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      batch.save(snapshot);
+      return () -> done.complete(null);
+    }
+  }
+
+  /** A place in an entity's history; of an erased one nothing is stored. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Mark(String persistenceId, HistoryMark mark, byte[] content, CompletableFuture<Void> done)
+      implements Job {
+    @Override
+    public String what() {
+      return "a history mark of " + persistenceId;
+    }
+
+    @Override
+    public long bytes() {
+      return content.length;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      if (!batch.isErased(persistenceId)) {
+        batch.also(connection -> MarkSql.save(connection, persistenceId, mark, content));
+      }
+      return () -> done.complete(null);
+    }
+  }
+
+  /** Replaces all checkpoints and marks of an entity; of an erased one nothing is stored. */
+  record Replace(String persistenceId, Optional<Snapshot> checkpoint, CompletableFuture<Void> done)
+      implements Job {
+    @Override
+    public String what() {
+      return "the snapshots of " + persistenceId;
+    }
+
+    @Override
+    public boolean isForced() {
+      return true;
+    }
+
+    @Override
+    public long bytes() {
+      return checkpoint.map(one -> one.payload().length).orElse(16);
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      if (!batch.isErased(persistenceId)) {
+        batch.also(
+            connection -> {
+              SnapshotSql.deleteCheckpoints(connection, persistenceId);
+              MarkSql.erase(connection, persistenceId);
+              if (checkpoint.isPresent()) {
+                SnapshotSql.save(connection, checkpoint.get());
+              }
+            });
+      }
+      return () -> done.complete(null);
+    }
+  }
+
+  /** A commit without contents, which finds out whether the database takes writes again. */
+  record Probe(CompletableFuture<Void> done) implements Job {
+    @Override
+    public String what() {
+      return "a test write";
+    }
+
+    @Override
+    public long bytes() {
+      return 16;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      batch.also(connection -> {}); // a batch that is not empty updates the head
+      return () -> done.complete(null);
+    }
+  }
+
+  /** Lets go of the checkpoints before one. */
+  record Prune(String persistenceId, long base, CompletableFuture<Void> done) implements Job {
+    @Override
+    public String what() {
+      return "the compaction of " + persistenceId;
+    }
+
+    @Override
+    public long bytes() {
+      return 16;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // the one value that Void has
+    public Runnable plan(Batch batch) {
+      batch.prune(this);
+      return () -> done.complete(null);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package dev.converge.pekko.journal.write;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.journal.row.PositionedRow;
+import dev.converge.pekko.wire.EventHead;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ends of all logs of a node. One row of the database holds the own part, and every transaction
+ * that writes locks that row first, so the order of positions and of log numbers is the order of
+ * the commits, and there are no gaps.
+ *
+ * <p>Immutable; decides without a database what a commit may do.
+ *
+ * @param self this replica
+ * @param nextPosition the place of the next row in this node's journal, from 1
+ * @param nextLsn the number of the next row in the own log, from 1
+ * @param others {origin → LSN} that is held of other logs; never has {@code self}
+ * @param promise no own event that is as old as this, or older, will be committed any more
+ */
+public record LogHead(
+    ReplicaId self,
+    long nextPosition,
+    long nextLsn,
+    VersionVector others,
+    HybridTimestamp promise) {
+
+  /**
+   * The result of one step: the new head and the rows to write.
+   *
+   * @param head the head afterwards
+   * @param rows to be written, in order
+   */
+  public record Step(LogHead head, List<PositionedRow> rows) {}
+
+  /** Returns the head of empty logs. */
+  static LogHead start(ReplicaId self) {
+    return new LogHead(self, 1, 1, VersionVector.empty(), HybridTimestamp.ZERO);
+  }
+
+  /** Returns the ends of all logs: {origin → LSN}. */
+  public VersionVector held() {
+    return others.with(self, nextLsn - 1);
+  }
+
+  /** Returns a copy in which another replica's log reaches {@code lsn}. */
+  LogHead holding(ReplicaId origin, long lsn) {
+    return new LogHead(self, nextPosition, nextLsn, others.with(origin, lsn), promise);
+  }
+
+  /** Returns the promise as it can be given now. */
+  public Promise asPromise() {
+    return new Promise(nextLsn - 1, promise);
+  }
+
+  /**
+   * Appends rows of other logs, or lost ones of the own, each the next of its log; held ones are
+   * skipped. Never fenced, however old. O(rows · origins).
+   *
+   * @throws IllegalArgumentException if a row does not fit
+   */
+  public Step store(List<LogRow> rows) {
+    long position = nextPosition;
+    VersionVector held = held();
+    VersionVector fits = VersionVector.empty();
+    ReplicaId origin = self;
+    long last = nextLsn - 1;
+    List<PositionedRow> placed = new ArrayList<>(rows.size());
+    for (LogRow row : rows) {
+      if (!row.origin().equals(origin)) {
+        held = held.with(origin, last);
+        origin = row.origin();
+        last = held.get(origin);
+      }
+      if (row.lsn() < 1) {
+        throw misfit(row, "the rows of a log start at 1");
+      }
+      if (row.lsn() <= last) {
+        continue;
+      }
+      if (row.lsn() != last + 1) {
+        throw misfit(row, "the next row of that log is " + (last + 1));
+      }
+      if (!row.after().equals(fits)) {
+        held = held.with(origin, last);
+        if (!held.covers(row.after())) {
+          throw misfit(row, "it depends on " + row.after() + ", but this node holds " + held);
+        }
+        fits = row.after();
+      }
+      last = row.lsn();
+      placed.add(placed(row, position++));
+    }
+    held = held.with(origin, last);
+    // 'others' without the own log: taken from the old one, so that it stays what it was if it may.
+    VersionVector rest = others;
+    for (PositionedRow stored : placed) {
+      ReplicaId of = stored.origin();
+      if (of != null && !of.equals(self)) {
+        rest = rest.with(of, held.get(of));
+      }
+    }
+    return new Step(new LogHead(self, position, held.get(self) + 1, rest, promise), placed);
+  }
+
+  private static PositionedRow placed(LogRow row, long position) {
+    if (!(row.entry() instanceof LogEntry.Event event)) {
+      return PositionedRow.of(row.at(position), HybridTimestamp.ZERO);
+    }
+    EventHead head;
+    try {
+      EventRecord known = event.known();
+      head =
+          known == null
+              ? EventHead.of(event.encoded())
+              : new EventHead(known.dot(), known.time(), known.schemaVersion());
+    } catch (IllegalArgumentException e) {
+      throw misfit(row, e.getMessage());
+    }
+    if (!head.dot().replica().equals(row.origin())) {
+      throw misfit(row, "its event belongs to " + head.dot().replica());
+    }
+    return PositionedRow.of(row.at(position), head.time());
+  }
+
+  private static IllegalArgumentException misfit(LogRow row, @Nullable String why) {
+    return new IllegalArgumentException(
+        "row " + row.lsn() + " of " + row.origin() + " cannot be stored now: " + why);
+  }
+
+  /** Appends one local row that is not an event. */
+  public Step append(BiFunction<Promise, VersionVector, LogEntry> make) {
+    LogEntry entry = make.apply(asPromise(), held());
+    if (entry instanceof LogEntry.Event) {
+      throw new IllegalArgumentException(
+          "an event must be written by its entity and cannot be appended directly");
+    }
+    LogRow row = new LogRow(self, nextLsn, others, entry, nextPosition);
+    return new Step(
+        new LogHead(self, nextPosition + 1, nextLsn + 1, others, promise),
+        List.of(PositionedRow.of(row, HybridTimestamp.ZERO)));
+  }
+
+  /** Returns the head once all of another replica's rows were taken in. */
+  LogHead imported(VersionVector theirs, long next) {
+    if (theirs.get(self) > 0) {
+      throw new IllegalArgumentException(
+          "cannot initialize " + self + " from a replica that already holds its rows: " + theirs);
+    }
+    return new LogHead(self, Math.max(nextPosition, next), nextLsn, theirs, promise);
+  }
+
+  /** Returns the head once {@code time} is promised too; promises never go back. */
+  public LogHead promising(HybridTimestamp time) {
+    return new LogHead(self, nextPosition, nextLsn, others, promise.max(time));
+  }
+}
