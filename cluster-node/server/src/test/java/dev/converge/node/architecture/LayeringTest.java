@@ -250,7 +250,7 @@ class LayeringTest {
             "dev.converge.node.sync.mqtt",
             "dev.converge.node.telemetry",
             "dev.converge.node.timer",
-            "dev.converge.pekko.membership",
+            "dev.converge.pekko.membership..",
             "dev.converge.pekko.peer",
             "dev.converge.pekko.replication")
         .should()

@@ -1,5 +1,7 @@
 package dev.converge.node.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -33,13 +35,14 @@ class PackageCirclesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"dev.converge.pekko.journal", "dev.converge.node.store"})
-  void the_subpackages_of_journal_and_store_are_used_by_their_parent_only(String parent) {
+  void the_internal_subpackages_of_journal_and_store_are_used_by_their_parent_only(String parent) {
     noClasses()
         .that()
         .resideOutsideOfPackage(parent + "..")
         .should()
-        .dependOnClassesThat()
-        .resideInAPackage(parent + ".*")
+        .dependOnClassesThat(
+            resideInAPackage(parent + ".*")
+                .and(resideOutsideOfPackages("..journal.history", "..journal.tables")))
         .check(classes(Entities.class, ConvergeNode.class, Main.class, MqttGatewayProvider.class));
   }
 

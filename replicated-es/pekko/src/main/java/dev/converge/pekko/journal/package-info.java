@@ -6,8 +6,9 @@
  * <p>The replica id is created together with the database, so an empty database is always a new
  * writer.
  *
- * <p>{@code journal.database} contains the underlying connections and locks, and {@code
- * journal.row} the row formats. Both are internal to this package.
+ * <p>Four subpackages are internal to this one: {@code database} has the connections and locks,
+ * {@code row} the row formats, {@code index} the indexes by entity, and {@code write} the contents
+ * of a transaction. {@code history} and {@code tables} are also used from outside.
  */
 @NullMarked
 package dev.converge.pekko.journal;

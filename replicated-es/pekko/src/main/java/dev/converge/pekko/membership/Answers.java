@@ -2,7 +2,8 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.membership.JoinForms.Answer;
+import dev.converge.pekko.membership.codec.JoinForms;
+import dev.converge.pekko.membership.codec.JoinForms.Answer;
 import dev.converge.pekko.wire.WireException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,6 +2,8 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.membership.codec.FormReader;
+import dev.converge.pekko.membership.codec.FormWriter;
 import dev.converge.pekko.wire.WireException;
 import java.util.Set;
 import java.util.TreeSet;

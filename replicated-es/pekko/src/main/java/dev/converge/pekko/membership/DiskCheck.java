@@ -1,5 +1,7 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.pekko.membership.codec.FormReader;
+import dev.converge.pekko.membership.codec.FormWriter;
 import dev.converge.pekko.wire.WireException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -11,6 +11,8 @@ import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Step;
+import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.Message;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;

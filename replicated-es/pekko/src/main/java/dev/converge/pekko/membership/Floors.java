@@ -3,6 +3,8 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.frontier.StableHistory;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;

@@ -4,6 +4,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Step;
+import dev.converge.pekko.membership.codec.Greeting;
+import dev.converge.pekko.membership.codec.MembershipForms;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

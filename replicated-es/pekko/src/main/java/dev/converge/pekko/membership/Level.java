@@ -1,6 +1,8 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.membership.codec.FormReader;
+import dev.converge.pekko.membership.codec.FormWriter;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.WireException;
 import java.util.Collection;

@@ -3,6 +3,8 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
+import dev.converge.pekko.membership.codec.Greeting;
+import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;

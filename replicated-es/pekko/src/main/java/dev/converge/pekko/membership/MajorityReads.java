@@ -3,6 +3,8 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.membership.codec.FormReader;
+import dev.converge.pekko.membership.codec.FormWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,8 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.pekko.membership.frontier.Frontiers;
+import dev.converge.pekko.membership.frontier.Marks;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;

@@ -5,6 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.membership.codec.Greeting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,10 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.membership.codec.FormReader;
+import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.Greeting;
+import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.wire.WireException;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,6 +6,7 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaLife;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.codec.MembershipForms;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;

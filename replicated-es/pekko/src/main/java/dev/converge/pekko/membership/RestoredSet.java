@@ -4,6 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.history.ExportedPage;
+import dev.converge.pekko.membership.codec.MembershipForms;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.converge.pekko.membership.codec.FormWriter;
 import org.junit.jupiter.api.Test;
 
 class CopiedJournalTest {

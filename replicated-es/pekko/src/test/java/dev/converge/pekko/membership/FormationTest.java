@@ -7,6 +7,8 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Step;
 import dev.converge.pekko.membership.Formation.Effect;
 import dev.converge.pekko.membership.Formation.Input;
+import dev.converge.pekko.membership.codec.Greeting;
+import dev.converge.pekko.membership.codec.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
+import dev.converge.pekko.membership.codec.MembershipForms;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -2,6 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.membership.codec.MembershipForms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.frontier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

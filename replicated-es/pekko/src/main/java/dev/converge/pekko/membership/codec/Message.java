@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.codec;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.MembershipMessage;
@@ -8,7 +8,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** A membership message between two nodes; it may be lost, duplicated or late. */
-sealed interface Message {
+public sealed interface Message {
   int FORM = 1;
 
   /**

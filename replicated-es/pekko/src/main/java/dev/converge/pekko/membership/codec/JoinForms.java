@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.codec;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.EpochChange;
@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /** The messages between a joining replica and the members that admit it. */
-final class JoinForms {
-  static final String JOIN = "join";
-  static final String EXPORT = "export";
-  static final String FORMER = "former";
+public final class JoinForms {
+  public static final String JOIN = "join";
+  public static final String EXPORT = "export";
+  public static final String FORMER = "former";
   private static final int FORM = 1;
 
   private JoinForms() {}
@@ -26,8 +26,8 @@ final class JoinForms {
    *     does
    * @param addresses where the sender is found
    */
-  record Ask(List<EpochChange> former, Map<String, String> addresses) {
-    byte[] encode() {
+  public record Ask(List<EpochChange> former, Map<String, String> addresses) {
+    public byte[] encode() {
       return FormWriter.write(
           FORM,
           out ->
@@ -35,7 +35,7 @@ final class JoinForms {
                   .list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue())));
     }
 
-    static Ask decode(byte[] bytes) {
+    public static Ask decode(byte[] bytes) {
       return FormReader.read(
           "a join request",
           FORM,
@@ -45,7 +45,7 @@ final class JoinForms {
   }
 
   /** The reply to a join request. */
-  sealed interface Answer {
+  public sealed interface Answer {
     /**
      * "Not yet".
      *
@@ -93,30 +93,30 @@ final class JoinForms {
     }
   }
 
-  static byte[] cursor(byte[] cursor) {
+  public static byte[] cursor(byte[] cursor) {
     return FormWriter.write(FORM, out -> out.bytes(cursor));
   }
 
-  static byte[] readCursor(byte[] bytes) {
+  public static byte[] readCursor(byte[] bytes) {
     return FormReader.read("a page request", FORM, bytes, FormReader::bytes);
   }
 
-  static byte[] page(ExportPage page) {
+  public static byte[] page(ExportPage page) {
     return FormWriter.write(
         FORM, out -> out.bytes(page.body()).bytes(page.cursor()).vector(page.held()));
   }
 
-  static ExportPage readPage(byte[] bytes) {
+  public static ExportPage readPage(byte[] bytes) {
     return FormReader.read(
         "a snapshot page", FORM, bytes, in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
   }
 
   /** Encodes rows of a former incarnation's database, without their positions. */
-  static byte[] rows(List<LogRow> rows) {
+  public static byte[] rows(List<LogRow> rows) {
     return FormWriter.write(FORM, out -> out.list(rows, JoinForms::writeRow));
   }
 
-  static List<LogRow> readRows(byte[] bytes) {
+  public static List<LogRow> readRows(byte[] bytes) {
     return FormReader.read("rows", FORM, bytes, in -> in.list(JoinForms::readRow));
   }
 

@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.frontier;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -12,13 +12,13 @@ import java.util.TreeMap;
  * the others, each replica's oldest and newest wait; so under a steady stream some promise is
  * always passed on. Single-threaded, mutable.
  */
-final class RelayedPromises {
+public final class RelayedPromises {
   private final Map<ReplicaId, Promise> vouched = new TreeMap<>();
   private final Map<ReplicaId, Promise> oldest = new HashMap<>();
   private final Map<ReplicaId, Promise> newest = new HashMap<>();
 
   /** Records a promise, whichever peer relayed it. */
-  void heard(ReplicaId replica, Promise promise, VersionVector held) {
+  public void heard(ReplicaId replica, Promise promise, VersionVector held) {
     Promise known = vouched.get(replica);
     if (known != null && promise.time().compareTo(known.time()) <= 0) {
       return;
@@ -32,7 +32,7 @@ final class RelayedPromises {
   }
 
   /** Accepts the promises whose logs are now held. */
-  void stored(VersionVector held) {
+  public void stored(VersionVector held) {
     for (ReplicaId replica : oldest.keySet().toArray(new ReplicaId[0])) {
       Promise first = oldest.get(replica);
       Promise last = newest.get(replica);
@@ -49,7 +49,7 @@ final class RelayedPromises {
   }
 
   /** Returns each replica's newest promise whose log is held. */
-  Map<ReplicaId, Promise> promises() {
+  public Map<ReplicaId, Promise> promises() {
     return vouched;
   }
 
@@ -57,7 +57,7 @@ final class RelayedPromises {
    * Returns each replica's newest promise, whether or not its log is held: its latest known clock
    * reading.
    */
-  Map<ReplicaId, Promise> newest() {
+  public Map<ReplicaId, Promise> newest() {
     Map<ReplicaId, Promise> all = new TreeMap<>(vouched);
     newest.forEach(
         (replica, promise) ->

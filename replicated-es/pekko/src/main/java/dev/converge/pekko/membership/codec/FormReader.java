@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.codec;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Reads what {@link FormWriter} wrote, and takes it as hostile: anything unexpected is a {@link
  * WireException}, and nothing is allocated on the word of a count alone.
  */
-final class FormReader {
+public final class FormReader {
   /** More entries than any list has. */
   private static final int MAX_LIST = 100_000;
 
@@ -35,7 +35,7 @@ final class FormReader {
    * @param what names it in errors
    * @throws WireException if the bytes are anything else, or have more behind it
    */
-  static <T> T read(String what, int form, byte[] bytes, Function<FormReader, T> body) {
+  public static <T> T read(String what, int form, byte[] bytes, Function<FormReader, T> body) {
     try (JsonParser p = FormWriter.FACTORY.createParser(bytes)) {
       FormReader in = new FormReader(p);
       in.expect(JsonToken.START_ARRAY, what);
@@ -80,7 +80,7 @@ final class FormReader {
     }
   }
 
-  long number() {
+  public long number() {
     expect(JsonToken.VALUE_NUMBER_INT, "a number");
     try {
       return p.getLongValue();
@@ -89,7 +89,7 @@ final class FormReader {
     }
   }
 
-  boolean flag() {
+  public boolean flag() {
     JsonToken token = next();
     if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) {
       throw new WireException("expected true or false, found " + token, null);
@@ -105,7 +105,7 @@ final class FormReader {
     return text;
   }
 
-  @Nullable String textOrNull() {
+  public @Nullable String textOrNull() {
     JsonToken token = next();
     if (token == JsonToken.VALUE_NULL) {
       return null;
@@ -129,19 +129,19 @@ final class FormReader {
     }
   }
 
-  HybridTimestamp time() {
+  public HybridTimestamp time() {
     return HybridTimestamp.ofPacked(number());
   }
 
-  ReplicaId replica() {
+  public ReplicaId replica() {
     return new ReplicaId(text(), number());
   }
 
-  <T> @Nullable T maybe(Function<FormReader, T> form) {
+  public <T> @Nullable T maybe(Function<FormReader, T> form) {
     return flag() ? form.apply(this) : null;
   }
 
-  <T> List<T> list(Function<FormReader, T> form) {
+  public <T> List<T> list(Function<FormReader, T> form) {
     long size = number();
     if (size < 0 || size > MAX_LIST) {
       throw new WireException("invalid list size " + size, null);
@@ -153,7 +153,7 @@ final class FormReader {
     return list;
   }
 
-  TreeSet<ReplicaId> replicas() {
+  public TreeSet<ReplicaId> replicas() {
     TreeSet<ReplicaId> replicas = new TreeSet<>();
     for (ReplicaId replica : list(FormReader::replica)) {
       if (!replicas.add(replica)) {
@@ -163,7 +163,7 @@ final class FormReader {
     return replicas;
   }
 
-  VersionVector vector() {
+  public VersionVector vector() {
     Map<ReplicaId, Long> entries = new TreeMap<>();
     for (Map.Entry<ReplicaId, Long> e : list(in -> Map.entry(in.replica(), in.number()))) {
       if (entries.put(e.getKey(), e.getValue()) != null) {

@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.codec;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.wire.WireException;
@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * @param configured the names that it is configured with, its own among them
  * @param addresses where others find replicas ({@code host:port} by name), as far as it was told
  */
-record Greeting(
+public record Greeting(
     State state,
     NavigableSet<ReplicaId> first,
     NavigableSet<String> configured,
@@ -24,7 +24,7 @@ record Greeting(
   private static final int FORM = 1;
 
   /** A node's membership status. */
-  enum State {
+  public enum State {
     UNFORMED(1),
     JOINING(2),
     FORMED(3);
@@ -45,7 +45,7 @@ record Greeting(
     }
   }
 
-  Greeting {
+  public Greeting {
     first = Collections.unmodifiableNavigableSet(new TreeSet<>(first));
     configured = Collections.unmodifiableNavigableSet(new TreeSet<>(configured));
     addresses = Collections.unmodifiableMap(new TreeMap<>(addresses));
@@ -55,7 +55,7 @@ record Greeting(
     }
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     return FormWriter.write(FORM, this::write);
   }
 
@@ -66,7 +66,7 @@ record Greeting(
         .list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue()));
   }
 
-  static Greeting decode(byte[] bytes) {
+  public static Greeting decode(byte[] bytes) {
     return FormReader.read("a handshake", FORM, bytes, Greeting::read);
   }
 
@@ -77,7 +77,7 @@ record Greeting(
     return new Greeting(state, first, configured, addresses(in));
   }
 
-  static Map<String, String> addresses(FormReader in) {
+  public static Map<String, String> addresses(FormReader in) {
     Map<String, String> addresses = new TreeMap<>();
     in.list(i -> addresses.put(name(i.text()), i.text()));
     return addresses;

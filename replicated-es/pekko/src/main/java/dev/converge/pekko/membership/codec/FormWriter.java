@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.codec;
 
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Writes small values as one CBOR array that begins with the version of its form. Equal values give
  * equal bytes. For one thread; {@link FormReader} reads it.
  */
-final class FormWriter {
+public final class FormWriter {
   static final CBORFactory FACTORY = new CBORFactory();
 
   private final CBORGenerator g;
@@ -33,7 +33,7 @@ final class FormWriter {
   }
 
   /** Returns the bytes of what {@code body} writes. */
-  static byte[] write(int form, Consumer<FormWriter> body) {
+  public static byte[] write(int form, Consumer<FormWriter> body) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(128);
     try (CBORGenerator g = FACTORY.createGenerator(out)) {
       g.writeStartArray();
@@ -55,32 +55,32 @@ final class FormWriter {
     return this;
   }
 
-  FormWriter number(long number) {
+  public FormWriter number(long number) {
     return run(() -> g.writeNumber(number));
   }
 
-  FormWriter flag(boolean flag) {
+  public FormWriter flag(boolean flag) {
     return run(() -> g.writeBoolean(flag));
   }
 
-  FormWriter text(@Nullable String text) {
+  public FormWriter text(@Nullable String text) {
     return run(() -> g.writeString(text));
   }
 
-  FormWriter bytes(byte[] bytes) {
+  public FormWriter bytes(byte[] bytes) {
     return run(() -> g.writeBinary(bytes));
   }
 
-  FormWriter time(HybridTimestamp time) {
+  public FormWriter time(HybridTimestamp time) {
     return number(time.packed());
   }
 
-  FormWriter replica(ReplicaId replica) {
+  public FormWriter replica(ReplicaId replica) {
     return text(replica.name()).number(replica.incarnation());
   }
 
   /** Writes an optional value. */
-  <T> FormWriter maybe(@Nullable T value, BiConsumer<FormWriter, T> form) {
+  public <T> FormWriter maybe(@Nullable T value, BiConsumer<FormWriter, T> form) {
     flag(value != null);
     if (value != null) {
       form.accept(this, value);
@@ -88,17 +88,17 @@ final class FormWriter {
     return this;
   }
 
-  <T> FormWriter list(Collection<T> values, BiConsumer<FormWriter, T> form) {
+  public <T> FormWriter list(Collection<T> values, BiConsumer<FormWriter, T> form) {
     number(values.size());
     values.forEach(value -> form.accept(this, value));
     return this;
   }
 
-  FormWriter replicas(Collection<ReplicaId> replicas) {
+  public FormWriter replicas(Collection<ReplicaId> replicas) {
     return list(replicas, FormWriter::replica);
   }
 
-  FormWriter vector(VersionVector vector) {
+  public FormWriter vector(VersionVector vector) {
     Map<ReplicaId, Long> entries = vector.entries();
     return list(entries.entrySet(), (out, e) -> out.replica(e.getKey()).number(e.getValue()));
   }

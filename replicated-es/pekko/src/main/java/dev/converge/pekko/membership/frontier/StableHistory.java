@@ -1,6 +1,8 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.frontier;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.pekko.membership.codec.FormReader;
+import dev.converge.pekko.membership.codec.FormWriter;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,7 +13,7 @@ import java.util.List;
  * a node that restarts more often than the horizon would otherwise never raise its floor.
  * Single-threaded.
  */
-final class StableHistory {
+public final class StableHistory {
   private static final int FORMAT = 1;
 
   /** Limits the number of samples; with a horizon of 30 days there is one for each hour. */
@@ -22,7 +24,7 @@ final class StableHistory {
   private final long horizonMillis;
   private final Deque<Sample> samples = new ArrayDeque<>();
 
-  StableHistory(Duration horizon) {
+  public StableHistory(Duration horizon) {
     this.horizonMillis = horizon.toMillis();
   }
 
@@ -32,7 +34,7 @@ final class StableHistory {
    *
    * @return whether the history has changed
    */
-  boolean add(long millis, VersionVector stable) {
+  public boolean add(long millis, VersionVector stable) {
     Sample last = samples.peekLast();
     VersionVector before = last == null ? VersionVector.empty() : last.stable();
     if (before.covers(stable)) {
@@ -47,7 +49,7 @@ final class StableHistory {
   }
 
   /** Returns what has been stable for the whole horizon, and drops the samples before that. */
-  VersionVector beyondHorizon(long now) {
+  public VersionVector beyondHorizon(long now) {
     Sample newest = null;
     while (!samples.isEmpty() && now - samples.getFirst().millis() >= horizonMillis) {
       newest = samples.removeFirst();
@@ -60,13 +62,13 @@ final class StableHistory {
     return newest.stable();
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     return FormWriter.write(
         FORMAT, out -> out.list(samples, (o, one) -> o.number(one.millis()).vector(one.stable())));
   }
 
   /** Returns whether the samples reach back over the whole horizon. */
-  boolean isComplete(long now) {
+  public boolean isComplete(long now) {
     return !samples.isEmpty() && now - samples.getFirst().millis() >= horizonMillis;
   }
 
@@ -76,7 +78,7 @@ final class StableHistory {
    *
    * @throws dev.converge.pekko.wire.WireException if the bytes are damaged
    */
-  void load(byte[] bytes) {
+  public void load(byte[] bytes) {
     List<Sample> read =
         FormReader.read(
             "the stable frontier history",

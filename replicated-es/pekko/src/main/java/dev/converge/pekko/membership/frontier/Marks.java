@@ -1,10 +1,13 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.frontier;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.codec.FormReader;
+import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.MembershipForms;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A summary of the non-event rows so far: the joins and each replica's newest floor.
  * Single-threaded, mutable. Stored now and then, so that a start reads few rows.
  */
-final class Marks {
+public final class Marks {
   private static final int FORM = 1;
   private static final int PAGE = 1_000;
 
@@ -26,7 +29,7 @@ final class Marks {
   private final Map<ReplicaId, VersionVector> floors = new TreeMap<>();
 
   /** Reads on from where these end; blocks on the database. */
-  void load(ReplicaLog log) {
+  public void load(ReplicaLog log) {
     List<LogRow> rows;
     do {
       rows = log.marks(position, PAGE);
@@ -40,7 +43,7 @@ final class Marks {
    * @return the join record in it, if it is one that was not known
    * @throws dev.converge.pekko.wire.WireException if it is damaged
    */
-  @Nullable JoinRecord take(LogRow row) {
+  public @Nullable JoinRecord take(LogRow row) {
     position = Math.max(position, row.position());
     if (row.entry() instanceof LogEntry.Floor floor) {
       floors.merge(row.origin(), floor.seen(), VersionVector::merge);
@@ -55,7 +58,7 @@ final class Marks {
   }
 
   /** Returns the record that lets a replica in; null if it has not come. O(joins). */
-  @Nullable JoinRecord recordOf(ReplicaId joiner) {
+  public @Nullable JoinRecord recordOf(ReplicaId joiner) {
     for (JoinRecord join : joins) {
       if (join.joiner().equals(joiner)) {
         return join;
@@ -70,7 +73,7 @@ final class Marks {
   }
 
   /** Returns each replica's floor. */
-  Map<ReplicaId, VersionVector> floors() {
+  public Map<ReplicaId, VersionVector> floors() {
     return floors;
   }
 
@@ -78,7 +81,7 @@ final class Marks {
    * Returns the positions that all future events of a replica count as seen. A replica that has
    * joined follows its sponsor for the rows that it began with, as it cannot know their age.
    */
-  VersionVector floorOf(ReplicaId replica) {
+  public VersionVector floorOf(ReplicaId replica) {
     VersionVector floor = floors.getOrDefault(replica, VersionVector.empty());
     JoinRecord join = recordOf(replica);
     Admission admission = join == null ? null : join.change().admission();
@@ -88,11 +91,11 @@ final class Marks {
   }
 
   /** Returns the place in this node's journal up to which rows are in here. */
-  long position() {
+  public long position() {
     return position;
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     return FormWriter.write(
         FORM,
         out ->
@@ -101,7 +104,7 @@ final class Marks {
                 .list(floors.entrySet(), (o, e) -> o.replica(e.getKey()).vector(e.getValue())));
   }
 
-  static Marks decode(byte[] bytes) {
+  public static Marks decode(byte[] bytes) {
     return FormReader.read(
         "the join and floor records",
         FORM,

@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.codec;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Admission;
@@ -20,14 +20,14 @@ import dev.converge.pekko.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes of what {@link Membership} stores and sends, and of join records; form 1 of each. */
-final class MembershipForms {
+public final class MembershipForms {
   private static final int FORM = 1;
 
   private MembershipForms() {}
 
   // What is stored
 
-  static byte[] durable(Membership.Durable durable) {
+  public static byte[] durable(Membership.Durable durable) {
     return FormWriter.write(
         FORM,
         out -> {
@@ -40,7 +40,7 @@ final class MembershipForms {
         });
   }
 
-  static Membership.Durable durable(byte[] bytes) {
+  public static Membership.Durable durable(byte[] bytes) {
     return FormReader.read(
         "the replica set state",
         FORM,
@@ -59,20 +59,20 @@ final class MembershipForms {
         });
   }
 
-  static byte[] joinRecord(JoinRecord record) {
+  public static byte[] joinRecord(JoinRecord record) {
     return FormWriter.write(FORM, out -> writeJoin(out, record));
   }
 
-  static JoinRecord joinRecord(byte[] bytes) {
+  public static JoinRecord joinRecord(byte[] bytes) {
     return FormReader.read("a join record", FORM, bytes, MembershipForms::readJoin);
   }
 
-  static void writeJoin(FormWriter out, JoinRecord record) {
+  public static void writeJoin(FormWriter out, JoinRecord record) {
     writeChange(out, record.change());
     out.time(record.time()).vector(record.holds());
   }
 
-  static JoinRecord readJoin(FormReader in) {
+  public static JoinRecord readJoin(FormReader in) {
     return new JoinRecord(readChange(in), in.time(), in.vector());
   }
 

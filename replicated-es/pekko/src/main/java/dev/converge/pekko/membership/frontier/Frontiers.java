@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.frontier;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The final, stable and floor frontiers. Rebuilt from storage at start-up and then updated
  * incrementally. Single-threaded.
  */
-final class Frontiers {
+public final class Frontiers {
   private static final Logger LOG = LoggerFactory.getLogger(Frontiers.class);
 
   private final MemberFrontiers members;
@@ -31,7 +31,7 @@ final class Frontiers {
   private final Map<ReplicaId, Long> cutOffs = new HashMap<>();
 
   /** Restores the frontiers from the stored state. */
-  Frontiers(Membership membership, Marks marks, VersionVector held, Promise own) {
+  public Frontiers(Membership membership, Marks marks, VersionVector held, Promise own) {
     Membership.Durable durable = membership.durable();
     this.members = new MemberFrontiers(durable.self(), durable.first());
     durable.first().members().forEach(member -> floors.join(member, VersionVector.empty()));
@@ -48,7 +48,7 @@ final class Frontiers {
     members.fence(membership.fenced());
   }
 
-  void joined(JoinRecord record) {
+  public void joined(JoinRecord record) {
     try {
       members.joined(record);
       // No floor passes the sponsor's before the record is known, and the joiner starts from that.
@@ -59,11 +59,11 @@ final class Frontiers {
     }
   }
 
-  void floor(ReplicaId origin, VersionVector seen) {
+  public void floor(ReplicaId origin, VersionVector seen) {
     floors.confirmed(origin, seen);
   }
 
-  void received(VersionVector held) {
+  public void received(VersionVector held) {
     held.forEach(
         (origin, lsn) -> {
           if (members.isKnown(origin)) {
@@ -78,7 +78,7 @@ final class Frontiers {
         });
   }
 
-  void promised(ReplicaId replica, Promise promise) {
+  public void promised(ReplicaId replica, Promise promise) {
     try {
       members.promised(replica, promise);
     } catch (IllegalArgumentException e) {
@@ -86,38 +86,38 @@ final class Frontiers {
     }
   }
 
-  void confirmed(ReplicaId from, long epoch, VersionVector held) {
+  public void confirmed(ReplicaId from, long epoch, VersionVector held) {
     members.confirmed(from, epoch, held);
   }
 
-  void fence(Collection<ReplicaId> replicas) {
+  public void fence(Collection<ReplicaId> replicas) {
     members.fence(replicas);
   }
 
-  void began(ReplicaSet set, EpochChange change, VersionVector held) {
+  public void began(ReplicaSet set, EpochChange change, VersionVector held) {
     members.began(set, change);
     change.retired().forEach(replica -> cutOffs.put(replica, change.cutOff(replica)));
     received(held);
   }
 
-  boolean isKnown(ReplicaId replica) {
+  public boolean isKnown(ReplicaId replica) {
     return members.isKnown(replica);
   }
 
-  VersionVector safe() {
+  public VersionVector safe() {
     return members.safe();
   }
 
-  List<ReplicaId> heldBackBy() {
+  public List<ReplicaId> heldBackBy() {
     return members.heldBackBy();
   }
 
-  Frontier now() {
+  public Frontier now() {
     return new Frontier(members.finalTime(), members.stable(), floors.vector(), repeats.closed());
   }
 
   /** Advances the {@link RepeatWindow}; call it periodically with the rows that were received. */
-  void tick(HybridTimestamp now, VersionVector held) {
+  public void tick(HybridTimestamp now, VersionVector held) {
     repeats.advance(now, members.finalTime(), held, members.stable());
   }
 }

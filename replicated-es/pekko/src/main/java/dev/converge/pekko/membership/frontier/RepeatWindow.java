@@ -1,4 +1,4 @@
-package dev.converge.pekko.membership;
+package dev.converge.pekko.membership.frontier;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
