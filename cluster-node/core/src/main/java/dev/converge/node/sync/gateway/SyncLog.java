@@ -14,8 +14,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 /** The log of sessions. Each line has the session's id, which the device logs too. */
 final class SyncLog {
   /** The manual gives this name. */
-  private static final Logger LOG =
-      LoggerFactory.getLogger("dev.converge.node.sync.Gateway");
+  private static final Logger LOG = LoggerFactory.getLogger("dev.converge.node.sync.Gateway");
 
   private static final int LONGEST = 300;
 

@@ -75,7 +75,7 @@ final class WriteValidator {
   private final PartStore parts;
 
   /**
-   * Creates the admission for the devices of a node.
+   * Creates the validator for the devices of a node.
    *
    * @param earlier how long a write waits for others of the device on which it was made
    */
