@@ -36,7 +36,7 @@ final class WorkerPartitions extends LocalPartitions {
   /** Changed while holding this. */
   private final Set<Integer> assigned = ConcurrentHashMap.newKeySet();
 
-  private volatile Optional<Region> region = Optional.empty();
+  private volatile Optional<Region> member = Optional.empty();
 
   /**
    * Creates the partitions, none assigned; {@code journals} takes the lease before it opens one.
@@ -54,12 +54,12 @@ final class WorkerPartitions extends LocalPartitions {
 
   /** Cannot be a constructor argument, because the region is created to host these partitions. */
   void belongTo(Region owner) {
-    region = Optional.of(owner);
+    member = Optional.of(owner);
   }
 
   @Override
   public Optional<Region> region() {
-    return region;
+    return member;
   }
 
   /** See {@link Hosting#assign}. */
