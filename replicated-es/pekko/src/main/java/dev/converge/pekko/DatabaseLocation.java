@@ -1,10 +1,10 @@
 package dev.converge.pekko;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.journal.AtticName;
 import dev.converge.pekko.journal.DatabaseAddress;
 import dev.converge.pekko.journal.DatabaseFile;
 import dev.converge.pekko.journal.Dialect;
+import dev.converge.pekko.journal.FormerIncarnationName;
 import dev.converge.pekko.journal.FormerSchemas;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.JournalGroup;
@@ -97,7 +97,7 @@ interface DatabaseLocation {
     }
 
     private static OptionalLong number(Path place) {
-      return AtticName.incarnation(place.getFileName().toString());
+      return FormerIncarnationName.incarnation(place.getFileName().toString());
     }
 
     @Override

@@ -6,9 +6,9 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.PeerForms;
 import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class ConflictWatch {
   private final Set<String> conflicted = new ConcurrentSkipListSet<>();
 
   /** Guarded by this. What finds no room in it stays in the logs. */
-  private final LookQueue toLook = new LookQueue();
+  private final ConflictCheckQueue toCheck = new ConflictCheckQueue();
 
   /** {origin → LSN}: rows up to here were put on the list, or need not be; guarded by this. */
   private VersionVector scanned = VersionVector.empty();
@@ -61,12 +61,12 @@ final class ConflictWatch {
         .ifPresent(
             bytes -> {
               try {
-                Conflicts stored = PeerForms.readPartial(bytes, Conflicts.class);
-                scanned = PeerForms.vector(stored.scanned());
+                Conflicts stored = CborRecords.readPartial(bytes, Conflicts.class);
+                scanned = CborRecords.vector(stored.scanned());
                 stored.keys().stream()
                     .filter(key -> !hosting.isErased(key))
                     .forEach(key -> conflicted.add(key));
-                stored.notLoaded().stream().filter(this::escalates).forEach(toLook::add);
+                stored.notLoaded().stream().filter(this::escalates).forEach(toCheck::add);
               } catch (WireException e) {
                 LOG.warn(
                     "cannot read the progress of the conflict scan; scanning from the beginning: {}",
@@ -97,7 +97,7 @@ final class ConflictWatch {
   /** Queues a check of an entity that left memory, possibly with unprocessed rows. */
   synchronized void unseen(String key) {
     if (escalates(key)) {
-      toLook.add(key);
+      toCheck.add(key);
     }
   }
 
@@ -108,10 +108,10 @@ final class ConflictWatch {
     if (row.entry() instanceof LogEntry.Event event
         && escalates(event.key())
         && hosting.directory().slot(event.key()) == null) {
-      if (!toLook.hasRoom()) {
+      if (!toCheck.hasRoom()) {
         return;
       }
-      toLook.add(event.key());
+      toCheck.add(event.key());
     }
     scanned = scanned.with(row.origin(), row.lsn());
   }
@@ -129,7 +129,7 @@ final class ConflictWatch {
       }
       ticks++;
       changed |= watches && ticks % SAVE_EACH == 0 && !saved.equals(scanned);
-      if (!changed && toLook.isEmpty() && (!watches || scanned.covers(hosting.log().held()))) {
+      if (!changed && toCheck.isEmpty() && (!watches || scanned.covers(hosting.log().held()))) {
         return;
       }
       busy = true;
@@ -154,7 +154,7 @@ final class ConflictWatch {
     List<String> keys;
     synchronized (this) {
       upTo = scanned;
-      keys = toLook.next(ticks);
+      keys = toCheck.next(ticks);
     }
     for (String key : keys) {
       CompletableFuture<Boolean> looked = new CompletableFuture<>();
@@ -164,16 +164,17 @@ final class ConflictWatch {
     }
     List<String> notLoaded;
     synchronized (this) {
-      if (!toLook.hasTriedAll() || !changed) {
+      if (!toCheck.hasTriedAll() || !changed) {
         return;
       }
       changed = false;
-      notLoaded = toLook.failed();
+      notLoaded = toCheck.failed();
     }
     List<String> names = List.copyOf(conflicted);
     hosting
         .log()
-        .putState(STATE, PeerForms.write(new Conflicts(PeerForms.vector(upTo), names, notLoaded)))
+        .putState(
+            STATE, CborRecords.write(new Conflicts(CborRecords.vector(upTo), names, notLoaded)))
         .whenComplete(
             (done, error) -> {
               synchronized (this) {
@@ -188,7 +189,7 @@ final class ConflictWatch {
     if (!isOver) {
       LOG.debug("the conflict scan of {} failed and will be retried", key, error);
     }
-    toLook.ended(key, isOver, ticks);
+    toCheck.ended(key, isOver, ticks);
     changed = true;
   }
 
@@ -198,7 +199,7 @@ final class ConflictWatch {
       long after;
       synchronized (this) {
         after = scanned.get(end.getKey());
-        if (after >= end.getValue() || !toLook.hasRoom()) {
+        if (after >= end.getValue() || !toCheck.hasRoom()) {
           continue;
         }
       }
@@ -206,7 +207,7 @@ final class ConflictWatch {
         List<LogRow> page = hosting.log().log(end.getKey(), after, PAGE, PAGE_BYTES);
         synchronized (this) {
           for (LogRow row : page) {
-            if (row.lsn() > scanned.get(row.origin()) && toLook.hasRoom()) {
+            if (row.lsn() > scanned.get(row.origin()) && toCheck.hasRoom()) {
               // Rows in front of it were compacted away.
               scanned = scanned.with(row.origin(), row.lsn() - 1);
               scan(row);

@@ -8,8 +8,8 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
-import dev.converge.pekko.entity.memory.TailWanted;
-import dev.converge.pekko.entity.memory.TailWantedException;
+import dev.converge.pekko.entity.memory.RefoldNeed;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.memory.Unsettled;
 import dev.converge.pekko.entity.storage.EntityErrors;
@@ -65,8 +65,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private final EntityAlarms alarms;
   private final Refolder<S, E> refolder;
   private final PostponedWork postponed = new PostponedWork();
-  private final Publishing<S> publishing;
-  private final Checkpointing<S, E> checkpointing;
+  private final ChangePublisher<S> publisher;
+  private final SnapshotSchedule<S, E> snapshots;
 
   /** Null while it loads for the first time. */
   private @Nullable LiveEntity<C, E, S> live;
@@ -85,7 +85,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private @Nullable Runnable minting;
 
   /** A batch being written, and whether the next command needs a fold of the journal. */
-  private record Storing<C, E, S>(Batch<C, E, S> batch, boolean wantsFold) {}
+  private record Storing<C, E, S>(WorkBatch<C, E, S> batch, boolean wantsFold) {}
 
   private EntityActor(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot, ActorState state) {
@@ -104,8 +104,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
                 key, kind, host.log(), host.checkpoints(), () -> !host.isRefolding(key)),
             host,
             slot);
-    this.publishing = new Publishing<>(key, state, host);
-    this.checkpointing = new Checkpointing<>(key, kind, host);
+    this.publisher = new ChangePublisher<>(key, state, host);
+    this.snapshots = new SnapshotSchedule<>(key, kind, host);
     refolder.start(List.of(), true);
   }
 
@@ -194,7 +194,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     refolder.ended();
     JournalFold<S, E> fold = (JournalFold<S, E>) loaded.fold();
     EntityMemory<S, E> memory = fold.finish();
-    checkpointing.loaded(fold, live != null);
+    snapshots.loaded(fold, live != null);
     if (live == null) {
       live = new LiveEntity<>(kind, id, entity, memory, host.clock(), host::level);
     } else {
@@ -245,7 +245,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   /** Discards the memory if a decision in it needed omitted rivals; returns whether it did. */
   private boolean reloadIfInexact(LiveEntity<C, E, S> present) {
-    TailWanted missed = present.memory().missed();
+    RefoldNeed missed = present.memory().missed();
     if (missed != null) {
       LOG.info(
           "reloading {} because a decision needs concurrent events that were evicted"
@@ -257,7 +257,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   }
 
   /** Discards the memory and loads it again; a long fold in progress will do for that. */
-  private void discard(List<TailWanted> needs) {
+  private void discard(List<RefoldNeed> needs) {
     live = null;
     if (refolder.isIdle()) {
       refolder.start(needs, true);
@@ -283,7 +283,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       return;
     }
     batch = postponed.admit(batch, present.memory(), !refolder.isIdle(), host::ownFloor);
-    Batch<C, E, S> commit = new Batch<>(key, present, publishing);
+    WorkBatch<C, E, S> commit = new WorkBatch<>(key, present, publisher);
     boolean wanted = false;
     int size = Math.min(batch.size(), batchLimit);
     if (size < batch.size()) {
@@ -328,11 +328,12 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   }
 
   /** Decides a piece of work; returns false if it needs a fold of the journal first. */
-  private boolean deal(LiveEntity<C, E, S> present, Batch<C, E, S> commit, EntityMsg.Work work) {
+  private boolean deal(
+      LiveEntity<C, E, S> present, WorkBatch<C, E, S> commit, EntityMsg.Work work) {
     try {
       commit.deal(work);
       return true;
-    } catch (TailWantedException e) {
+    } catch (RefoldNeededException e) {
       if (!present.memory().cannotMeet(e.wanted())) {
         refolder.wantedBy(work, e.wanted());
         postponed.arrived(work, present.memory());
@@ -402,7 +403,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   }
 
   private void end(
-      LiveEntity<C, E, S> present, Batch<C, E, S> commit, Frontier frontier, boolean wanted) {
+      LiveEntity<C, E, S> present, WorkBatch<C, E, S> commit, Frontier frontier, boolean wanted) {
     if (!stopping) {
       present.knows(frontier);
     }
@@ -442,7 +443,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     EntityMemory<S, E> memory = present.memory();
     try {
       memory.trim(refolder.tailBytes());
-      checkpointing.trimmed(memory);
+      snapshots.trimmed(memory);
     } catch (FoldException e) {
       alarms.folded(e);
     }
@@ -529,7 +530,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         if (waitsFor != null && waitsFor.isMovedBy(frontier)) {
           present.advance(frontier, host.holdBehind(kind.type()));
         }
-        checkpointing.settled(present.memory(), frontier);
+        snapshots.settled(present.memory(), frontier);
         alarms.reportConflicts(present, !refolder.isIdle());
         state.cameTooLate = present.cameTooLate();
       } catch (FoldException e) {
@@ -538,7 +539,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     state.parked = present.memory().parked().count();
     state.unsettled = present.unsettled();
-    publishing.changed(present);
+    publisher.changed(present);
     // The frontier may have moved while this was not yet to be seen.
     Frontier now = host.frontier();
     if (!now.equals(frontier)) {
@@ -553,7 +554,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     state.clean = true;
     if (live != null && state.reason == null && refolder.isIdle() && !live.memory().hasDeferred()) {
-      checkpointing.leaves(live.memory());
+      snapshots.leaves(live.memory());
     }
     hasStopped = true;
   }

@@ -24,7 +24,7 @@ final class EntityHandle {
   final String key;
   final Inbox inbox = new Inbox();
   final EntityStatus status;
-  final Residents.Entry cacheEntry;
+  final EntityCache.Entry cacheEntry;
   final Wakeups.Entry wakeupEntry = new Wakeups.Entry();
 
   /** The futures of unanswered requests. */
@@ -51,7 +51,7 @@ final class EntityHandle {
   EntityHandle(String key, ActorState state) {
     this.key = key;
     this.status = state;
-    this.cacheEntry = new Residents.Entry(state);
+    this.cacheEntry = new EntityCache.Entry(state);
   }
 
   /** Returns the idle time in nanoseconds. */

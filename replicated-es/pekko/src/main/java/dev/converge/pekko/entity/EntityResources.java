@@ -51,7 +51,7 @@ public final class EntityResources implements AutoCloseable {
   private final ExecutorService hookPool = Daemon.onDemand("converge-hooks");
   private final SharedAccount hookAccount = new SharedAccount();
   private final OldEventCache allOldEvents;
-  private final ResidentGroup residents = new ResidentGroup();
+  private final EntityCacheGroup caches = new EntityCacheGroup();
   private final Map<Duration, Ticker> tickers = new ConcurrentHashMap<>();
   private final AtomicLong openings = new AtomicLong();
   private volatile @Nullable Router router;
@@ -88,8 +88,8 @@ public final class EntityResources implements AutoCloseable {
     return budget;
   }
 
-  ResidentGroup residents() {
-    return residents;
+  EntityCacheGroup caches() {
+    return caches;
   }
 
   /** Returns the number of periodic tasks of all runtimes. */

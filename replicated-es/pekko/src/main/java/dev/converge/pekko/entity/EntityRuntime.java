@@ -14,10 +14,10 @@ import dev.converge.pekko.Erasure;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.entity.storage.OldEventCache;
-import dev.converge.pekko.entity.storage.Stretch.Place;
-import dev.converge.pekko.entity.storage.Stretch.Wanted;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -82,7 +82,7 @@ public final class EntityRuntime implements EntityHost {
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
   private final EntityResources.View shared;
-  private final ResidentGroup residents;
+  private final EntityCacheGroup caches;
   private final Executor executor;
   private final Registry.Directory directory;
   private final CompletableFuture<Done> stopped;
@@ -118,7 +118,7 @@ public final class EntityRuntime implements EntityHost {
     this.types = new TreeMap<>(types);
     this.settings = settings;
     this.shared = resources.open(system, partition);
-    this.residents = resources.residents();
+    this.caches = resources.caches();
     this.executor = system.executionContext();
     this.wakeups = new Wakeups(Scheduler.on(executor).delayed(QUIET));
     this.oldEvents = shared.oldEvents;
@@ -133,10 +133,11 @@ public final class EntityRuntime implements EntityHost {
     this.preloader = new Preloader(this::hasCheckpoints, this::preload, executor);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
-    Residents.Limits limits = new Residents.Limits(settings.maxLive(), bytes, settings.idleTime());
+    EntityCache.Limits limits =
+        new EntityCache.Limits(settings.maxLive(), bytes, settings.idleTime());
     this.registry =
         system.systemActorOf(
-            Registry.create(this::actor, this::unseen, limits, residents, directory),
+            Registry.create(this::actor, this::unseen, limits, caches, directory),
             shared.registryName,
             Props.empty());
     // The listener first: what is committed from now on is handed out, what is held now was before.
@@ -266,9 +267,9 @@ public final class EntityRuntime implements EntityHost {
     EntityHandle slot = directory.slot(key);
     if (slot == null
         || slot.cacheEntry.isLeaving()
-        || directory.underway.any(key)
+        || directory.inFlight.any(key)
         || !slot.give(work)) {
-      directory.underway.sent(key);
+      directory.inFlight.sent(key);
       if (!tell(new Registry.Deliver(key, work))) {
         directory.turnAway(work);
       }
@@ -509,7 +510,7 @@ public final class EntityRuntime implements EntityHost {
     if (bytes <= SMALL_ENTITY_BYTES) {
       return true;
     }
-    long followed = residents.followedBytes(SMALL_ENTITY_BYTES);
+    long followed = caches.followedBytes(SMALL_ENTITY_BYTES);
     return followed == 0 || followed + bytes <= budget.bytes(Share.ENTITIES) / 2;
   }
 
@@ -524,7 +525,7 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public long tailBytes() {
-    long each = budget.bytes(Share.EVENTS) / Math.max(1, residents.unsettled());
+    long each = budget.bytes(Share.EVENTS) / Math.max(1, caches.unsettled());
     return Math.max(MIN_TAIL_BYTES, Math.min(MAX_TAIL_BYTES, each));
   }
 

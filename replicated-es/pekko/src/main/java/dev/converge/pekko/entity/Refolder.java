@@ -1,7 +1,7 @@
 package dev.converge.pekko.entity;
 
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.JournalFold;
@@ -47,11 +47,11 @@ final class Refolder<S, E> {
   private final EntityHandle slot;
 
   /** What {@link #command} has asked for so far; a checkpoint must meet all of it. */
-  private final Set<TailWanted> commandNeeds = new LinkedHashSet<>();
+  private final Set<RefoldNeed> commandNeeds = new LinkedHashSet<>();
 
   private EntityMsg.@Nullable Work command;
   private Phase phase = Phase.IDLE;
-  private List<TailWanted> needs = List.of();
+  private List<RefoldNeed> needs = List.of();
   private boolean isLoad;
 
   /**
@@ -88,7 +88,7 @@ final class Refolder<S, E> {
   }
 
   /** Records what a command needs of the next folds, until it is answered. */
-  void wantedBy(EntityMsg.Work work, TailWanted wanted) {
+  void wantedBy(EntityMsg.Work work, RefoldNeed wanted) {
     if (work != command) {
       commandNeeds.clear();
     }
@@ -102,7 +102,7 @@ final class Refolder<S, E> {
    * @param ofRows what stored events need
    * @param isLoad whether the entity has no memory, so that one with deferred events will do
    */
-  void start(Collection<TailWanted> ofRows, boolean isLoad) {
+  void start(Collection<RefoldNeed> ofRows, boolean isLoad) {
     if (command != null && command.answer().isDone()) {
       command = null;
       commandNeeds.clear();

@@ -43,8 +43,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private final Consumer<String> unseen;
   private final int maxLive;
   private final Directory directory;
-  private final Residents residents;
-  private final ResidentGroup group;
+  private final EntityCache cache;
+  private final EntityCacheGroup group;
   private boolean isStopping;
 
   /** The repairs that wait for their entity to leave memory. */
@@ -116,7 +116,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     /** The live entities that have something to do when the frontier moves. */
     final Set<EntityHandle> unsettled = ConcurrentHashMap.newKeySet();
 
-    final InFlightCounts underway = new InFlightCounts();
+    final InFlightCounts inFlight = new InFlightCounts();
 
     /** The entities that need immediate frontier updates. */
     final Set<EntityHandle> waiting = ConcurrentHashMap.newKeySet();
@@ -153,8 +153,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       ActorContext<Msg> context,
       BiFunction<EntityHandle, ActorState, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
-      Residents.Limits limits,
-      ResidentGroup group,
+      EntityCache.Limits limits,
+      EntityCacheGroup group,
       Directory directory) {
     super(context);
     this.unseen = unseen;
@@ -162,8 +162,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     this.directory = directory;
     this.group = group;
     ActorRef<Msg> self = context.getSelf();
-    Residents.Owner owner =
-        new Residents.Owner() {
+    EntityCache.Owner owner =
+        new EntityCache.Owner() {
           @Override
           public Mailbox.@Nullable Actor actor(EntityHandle slot, ActorState state) {
             return entities.apply(slot, state);
@@ -179,8 +179,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
             self.tell(new Balance());
           }
         };
-    this.residents = new Residents(limits, group, directory, context.getExecutionContext(), owner);
-    group.join(residents);
+    this.cache = new EntityCache(limits, group, directory, context.getExecutionContext(), owner);
+    group.join(cache);
   }
 
   /**
@@ -191,8 +191,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   static Behavior<Msg> create(
       BiFunction<EntityHandle, ActorState, Mailbox.@Nullable Actor> entities,
       Consumer<String> unseen,
-      Residents.Limits limits,
-      ResidentGroup group,
+      EntityCache.Limits limits,
+      EntityCacheGroup group,
       Directory directory) {
     return Behaviors.setup(
         context -> new Registry(context, entities, unseen, limits, group, directory));
@@ -215,8 +215,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onDeliver(Deliver deliver) {
     deliver(deliver.key(), deliver.message());
-    directory.underway.arrived(deliver.key());
-    residents.balance();
+    directory.inFlight.arrived(deliver.key());
+    cache.balance();
     return this;
   }
 
@@ -237,7 +237,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         work.answer().completeExceptionally(new IncompatibleDataException(incompatibility, null));
         return;
       }
-      slot = residents.admit(key);
+      slot = cache.admit(key);
       if (slot == null) {
         refuse(
             work,
@@ -250,28 +250,28 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     if (!slot.cacheEntry.isLeaving() && slot.give(work)) {
       return;
     }
-    if (residents.hold(slot, work)) {
-      directory.underway.sent(key);
+    if (cache.hold(slot, work)) {
+      directory.inFlight.sent(key);
     } else {
       refuse(work, "too many concurrent requests for this entity; retry later");
     }
   }
 
   private Behavior<Msg> onBalance(Balance balance) {
-    residents.balanceAsAsked();
+    cache.balanceAsAsked();
     return this;
   }
 
   private Behavior<Msg> onReplaced(Replaced replaced) {
     directory.incompatible.clear();
-    directory.slots.values().forEach(residents::leave);
+    directory.slots.values().forEach(cache::leave);
     return this;
   }
 
   private Behavior<Msg> onSweep(Sweep sweep) {
     Frontier frontier = sweep.frontier().get();
-    residents.expire();
-    residents.balance();
+    cache.expire();
+    cache.balance();
     for (EntityHandle slot : directory.unsettled) {
       if (!slot.cacheEntry.isLeaving()) {
         slot.frontierMoved(frontier);
@@ -283,7 +283,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   private Behavior<Msg> onStopped(Stopped stopped) {
     EntityHandle slot = stopped.slot();
     ActorState state = stopped.state();
-    List<EntityMsg.Work> held = residents.removed(slot, state);
+    List<EntityMsg.Work> held = cache.removed(slot, state);
     slot.inbox.close();
     RuntimeException reason = state.reason;
     boolean goesOn = state.fenced || (state.clean && reason == null);
@@ -320,9 +320,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     again.forEach(work -> deliver(slot.key, work));
     for (EntityMsg.Work work : held) {
       deliver(slot.key, work);
-      directory.underway.arrived(slot.key);
+      directory.inFlight.arrived(slot.key);
     }
-    residents.balance();
+    cache.balance();
     closeIfStopped();
     return this;
   }
@@ -365,7 +365,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       return this;
     }
     repairs.add(repaired);
-    residents.leave(slot);
+    cache.leave(slot);
     return this;
   }
 
@@ -377,7 +377,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
 
   private Behavior<Msg> onStopAll(StopAll stop) {
     isStopping = true;
-    directory.slots.values().forEach(residents::leave);
+    directory.slots.values().forEach(cache::leave);
     closeIfStopped();
     return this;
   }
@@ -392,9 +392,9 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** Also stops the entities, which are still there if the actor system terminates. */
   private Behavior<Msg> onPostStop() {
     directory.isClosed = true;
-    group.leave(residents);
+    group.leave(cache);
     try {
-      residents.abort();
+      cache.abort();
     } finally {
       directory.terminated.complete(Done.getInstance());
     }

@@ -1,12 +1,11 @@
 /**
- * The live entities of a node. One idea: rows of the journal are the node's, whoever wrote them; an
- * entity in memory is a view of its rows, and adds own ones.
+ * The runtime of a node's live entities. The journal belongs to the node; an entity in memory is a
+ * view of its rows, and appends its own.
  *
- * <p>{@link dev.converge.pekko.entity.EntityRuntime} hands rows, work and frontiers to {@code
- * EntityActor}s, which {@code Registry} wakes and lets go. An actor's {@code LiveEntity} is the
- * user's entity over {@code EntityMemory}, the engine's replica with the places of its events;
- * {@code EntityStorage} reads what has left memory. {@code Hooks}, {@code ConflictWatch} and {@link
- * dev.converge.pekko.entity.repair.EntityMaintenance} look after all entities.
+ * <p>{@link dev.converge.pekko.entity.EntityRuntime} passes rows, requests and frontiers to the
+ * {@code EntityActor}s, which {@code Registry} starts and {@code EntityCache} evicts. The runtime
+ * builds on the subpackages {@code command}, {@code storage} and {@code memory}. The subpackages
+ * {@code hooks} and {@code repair} build on the runtime.
  */
 @NullMarked
 package dev.converge.pekko.entity;

@@ -173,7 +173,7 @@ public final class FormerSchemas {
             try (ResultSet rows = query.executeQuery()) {
               while (rows.next()) {
                 String name = rows.getString(1);
-                AtticName.incarnation(name.substring(prefix.length()))
+                FormerIncarnationName.incarnation(name.substring(prefix.length()))
                     .ifPresent(incarnation -> found.put(incarnation, address.inSchema(name)));
               }
             }

@@ -23,7 +23,7 @@ import dev.converge.pekko.journal.history.TimeSpan;
 import dev.converge.pekko.journal.index.EntityIndex;
 import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.index.RecentRuns;
-import dev.converge.pekko.journal.index.StoredKeys;
+import dev.converge.pekko.journal.index.StoredKeyFilter;
 import dev.converge.pekko.journal.row.EntryForm;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -84,7 +84,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final JournalTransfer transfer;
   private final CompletableFuture<Throwable> ended;
   private final ErasedEntities erased = new ErasedEntities();
-  private final StoredKeys keys;
+  private final StoredKeyFilter keys;
   private final FileScrubber scrubber;
   private final Eraser eraser;
   private final RowRepair repair;

@@ -8,10 +8,10 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
-import dev.converge.pekko.membership.codec.JoinForms;
-import dev.converge.pekko.membership.codec.JoinForms.Answer;
-import dev.converge.pekko.membership.codec.MembershipForms;
-import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.codec.JoinCodec;
+import dev.converge.pekko.membership.codec.JoinCodec.Answer;
+import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Admissions {
   private final MembershipContext shell;
   private final Epochs epochs;
   private final Proposals proposals;
-  private final Marks marks;
+  private final LogSummary summary;
   private final Predicate<ReplicaId> isAlive;
   private final Set<ReplicaId> writing = new HashSet<>();
 
@@ -45,12 +45,12 @@ final class Admissions {
       MembershipContext shell,
       Epochs epochs,
       Proposals proposals,
-      Marks marks,
+      LogSummary summary,
       Predicate<ReplicaId> isAlive) {
     this.shell = shell;
     this.epochs = epochs;
     this.proposals = proposals;
-    this.marks = marks;
+    this.summary = summary;
     this.isAlive = isAlive;
   }
 
@@ -86,10 +86,10 @@ final class Admissions {
   }
 
   private Answer admitted(ReplicaId joiner) {
-    JoinRecord record = marks.recordOf(joiner);
+    JoinRecord record = summary.recordOf(joiner);
     if (record != null) {
       return shell.log.held().covers(record.holds())
-          ? new Answer.LetIn(record, MembershipForms.durable(epochs.membership().durable()))
+          ? new Answer.LetIn(record, MembershipCodec.durable(epochs.membership().durable()))
           : waits("this node has not yet received all data that the sponsor held");
     }
     ReplicaId sponsor = sponsorOf(joiner);
@@ -116,7 +116,7 @@ final class Admissions {
       Admission admission = change.admission();
       if (admission != null
           && admission.sponsor().equals(shell.self())
-          && marks.recordOf(admission.joiner()) == null
+          && summary.recordOf(admission.joiner()) == null
           && writing.add(admission.joiner())) {
         write(change, admission.joiner());
       }
@@ -129,7 +129,7 @@ final class Admissions {
             (promise, held) -> {
               shell.clock.observe(promise.time());
               return new LogEntry.Join(
-                  MembershipForms.joinRecord(
+                  MembershipCodec.joinRecord(
                       JoinRecord.write(change, promise, shell.clock.now(), held)));
             }),
         row -> LOG.info("{} is joining; its join record is row {} of this log", joiner, row.lsn()),
@@ -146,12 +146,12 @@ final class Admissions {
       answer.completeExceptionally(new MembershipException(joiner + " is not a member"));
       return answer;
     }
-    byte[] cursor = JoinForms.readCursor(question);
+    byte[] cursor = JoinCodec.readCursor(question);
     shell.blocking(
         () -> {
           try {
             answer.complete(
-                JoinForms.page(shell.log.exportPage(cursor, shell.settings.pageBytes())));
+                JoinCodec.page(shell.log.exportPage(cursor, shell.settings.pageBytes())));
           } catch (RuntimeException e) {
             answer.completeExceptionally(e);
           }

@@ -2,8 +2,8 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -121,10 +121,10 @@ final class AutoRetirement {
   }
 
   static byte[] encode(Set<ReplicaId> silent) {
-    return FormWriter.write(FORM, out -> out.replicas(silent));
+    return VersionedWriter.write(FORM, out -> out.replicas(silent));
   }
 
   static Set<ReplicaId> decode(byte[] bytes) {
-    return FormReader.read("silent members", FORM, bytes, FormReader::replicas);
+    return VersionedReader.read("silent members", FORM, bytes, VersionedReader::replicas);
   }
 }

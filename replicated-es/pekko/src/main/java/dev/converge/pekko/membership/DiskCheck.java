@@ -1,7 +1,7 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -112,12 +112,12 @@ final class DiskCheck {
   }
 
   private static byte[] encode(@Nullable String id, boolean clean) {
-    return FormWriter.write(FORM, out -> out.text(id).flag(clean));
+    return VersionedWriter.write(FORM, out -> out.text(id).flag(clean));
   }
 
   private static Last decode(byte[] bytes) {
     try {
-      return FormReader.read(
+      return VersionedReader.read(
           "the last boot record", FORM, bytes, in -> new Last(in.textOrNull(), in.flag()));
     } catch (WireException e) {
       LOG.warn("{}; assuming that the disk lost no commits", e.getMessage());

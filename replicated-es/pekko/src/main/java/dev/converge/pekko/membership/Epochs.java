@@ -11,7 +11,7 @@ import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Step;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -134,7 +134,7 @@ final class Epochs {
     }
     closing.addAll(more);
     shell.then(
-        shell.log.putState(STATE, MembershipForms.durable(membership.durable())),
+        shell.log.putState(STATE, MembershipCodec.durable(membership.durable())),
         stored -> apply(input),
         this::failed);
   }
@@ -186,7 +186,7 @@ final class Epochs {
       carryOut(step);
     } else {
       shell.then(
-          shell.log.putState(STATE, MembershipForms.durable(step.state().durable())),
+          shell.log.putState(STATE, MembershipCodec.durable(step.state().durable())),
           stored -> carryOut(step),
           this::failed);
     }
@@ -223,7 +223,7 @@ final class Epochs {
   }
 
   void say(ReplicaId to, MembershipMessage message) {
-    shell.link.send(to.name(), Message.encode(new Message.About(to, message)));
+    shell.link.send(to.name(), Message.encode(new Message.EpochMessage(to, message)));
   }
 
   private void carryOut(MembershipEffect effect) {

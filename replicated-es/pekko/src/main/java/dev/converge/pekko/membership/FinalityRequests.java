@@ -2,8 +2,8 @@ package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ final class FinalityRequests {
     }
     HybridTimestamp now = shell.clock.now();
     self.promiseWanted(now);
-    byte[] request = FormWriter.write(FORM, out -> out.time(now));
+    byte[] request = VersionedWriter.write(FORM, out -> out.time(now));
     for (ReplicaId other : self.set().voters()) {
       if (!other.equals(shell.self())) {
         // The promise arrives over the link. If the peer is away or too old, callers ask again.
@@ -57,6 +57,6 @@ final class FinalityRequests {
 
   /** Returns the time that a peer's request asks for. */
   static HybridTimestamp decode(byte[] request) {
-    return FormReader.read("a watermark request", FORM, request, FormReader::time);
+    return VersionedReader.read("a watermark request", FORM, request, VersionedReader::time);
   }
 }

@@ -3,7 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.membership.frontier.StableHistory;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.WireException;
@@ -28,7 +28,7 @@ final class Floors {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final MembershipContext shell;
-  private final Marks marks;
+  private final LogSummary summary;
   private final StableHistory history;
   private VersionVector announced;
   private VersionVector events;
@@ -37,11 +37,11 @@ final class Floors {
   private boolean hasInherited;
 
   /** Blocks shortly on the database. */
-  Floors(MembershipContext shell, Marks marks) {
+  Floors(MembershipContext shell, LogSummary summary) {
     this.shell = shell;
-    this.marks = marks;
-    this.announced = marks.floors().getOrDefault(shell.self(), VersionVector.empty());
-    this.own = marks.floorOf(shell.self());
+    this.summary = summary;
+    this.announced = summary.floors().getOrDefault(shell.self(), VersionVector.empty());
+    this.own = summary.floorOf(shell.self());
     // Events from before this start need a floor too, even if no new one is ever written.
     this.events = shell.log.held();
     this.history = new StableHistory(shell.settings.floorLag());
@@ -82,7 +82,7 @@ final class Floors {
       inherit();
     }
     VersionVector next =
-        own.merge(marks.floorOf(shell.self()))
+        own.merge(summary.floorOf(shell.self()))
             .merge(history.beyondHorizon(shell.clock.wallMillis().getAsLong()));
     if (!busy && isNews(next)) {
       own = next;

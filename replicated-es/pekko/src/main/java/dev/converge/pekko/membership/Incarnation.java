@@ -8,9 +8,9 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaLife;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.membership.codec.Greeting;
-import dev.converge.pekko.membership.codec.MembershipForms;
-import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.codec.NodeDescription;
+import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
@@ -48,10 +48,10 @@ final class Incarnation {
   private final Peers peers;
   private final Confirmations confirmations;
   private final DiskCheck disk;
-  private final LevelKeeper level;
+  private final FormatVersionTracker level;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
-  private Marks marks = new Marks();
-  private @Nullable FormationDriver unformed;
+  private LogSummary summary = new LogSummary();
+  private @Nullable BootstrapDriver unformed;
   private @Nullable Joining joining;
   private volatile @Nullable Member member;
   private volatile Frontier frontier = Frontier.NONE;
@@ -68,23 +68,23 @@ final class Incarnation {
     this.peers = new Peers(shell, this::state, this::first);
     this.confirmations = new Confirmations(shell, new KnownSet());
     this.disk = new DiskCheck(shell);
-    this.level = new LevelKeeper(shell);
+    this.level = new FormatVersionTracker(shell);
   }
 
   /** Reads what is stored, and begins; blocks on the database. */
   void start() {
     ReplicaLog log = shell.log;
     Optional<byte[]> end = log.state(LostEventRecovery.OVER);
-    Optional<Membership.Durable> stored = log.state(Epochs.STATE).map(MembershipForms::durable);
-    Formation.Durable formation =
-        log.state(FormationDriver.STATE)
-            .map(Formation.Durable::decode)
-            .orElse(Formation.Durable.NONE);
+    Optional<Membership.Durable> stored = log.state(Epochs.STATE).map(MembershipCodec::durable);
+    Bootstrap.Durable bootstrap =
+        log.state(BootstrapDriver.STATE)
+            .map(Bootstrap.Durable::decode)
+            .orElse(Bootstrap.Durable.NONE);
     List<EpochChange> former = new ArrayList<>();
     for (ReplicaLog attic : attics) {
       attic
           .state(Epochs.STATE)
-          .map(MembershipForms::durable)
+          .map(MembershipCodec::durable)
           .filter(durable -> durable.changes().size() > former.size())
           .ifPresent(
               durable -> {
@@ -92,8 +92,8 @@ final class Incarnation {
                 former.addAll(durable.changes());
               });
     }
-    marks = log.state(MARKS).map(Marks::decode).orElseGet(Marks::new);
-    marks.load(log);
+    summary = log.state(MARKS).map(LogSummary::decode).orElseGet(LogSummary::new);
+    summary.load(log);
     peers.load();
     level.load();
     DiskCheck.Finding found = disk.check();
@@ -102,7 +102,7 @@ final class Incarnation {
     if (found != DiskCheck.Finding.UNSURE && choice == null) {
       succeeded.complete(false);
     }
-    new Answers(shell, peers, () -> member).register();
+    new RequestHandlers(shell, peers, () -> member).register();
     shell.run(
         () -> {
           peers.start();
@@ -110,19 +110,19 @@ final class Incarnation {
             comeBack();
           } else if (stored.isPresent()) {
             formed(stored.get(), found);
-          } else if (formation.joining() || !attics.isEmpty()) {
+          } else if (bootstrap.joining() || !attics.isEmpty()) {
             join(former);
           } else {
-            form(formation, former);
+            form(bootstrap, former);
           }
           shell.later(shell.settings.retryInterval(), this::tick);
         });
   }
 
   private void tick() {
-    FormationDriver open = unformed;
+    BootstrapDriver open = unformed;
     if (open != null) {
-      open.take(new Formation.Input.Tick());
+      open.take(new Bootstrap.Input.Tick());
     }
     if (member != null) {
       member.tick();
@@ -139,13 +139,13 @@ final class Incarnation {
 
   // From one phase to the next
 
-  private void form(Formation.Durable stored, List<EpochChange> former) {
-    FormationDriver open =
-        new FormationDriver(
+  private void form(Bootstrap.Durable stored, List<EpochChange> former) {
+    BootstrapDriver open =
+        new BootstrapDriver(
             shell,
             peers,
             stored,
-            new FormationDriver.Listener() {
+            new BootstrapDriver.Listener() {
               @Override
               public void formed(Membership.Durable durable) {
                 unformed = null;
@@ -176,7 +176,7 @@ final class Incarnation {
     refusal = "this replica is joining an existing replica set";
     shell.then(
         // Behind what was handed to the journal before.
-        shell.log.putState(FormationDriver.STATE, new Formation.Durable(null, null, true).encode()),
+        shell.log.putState(BootstrapDriver.STATE, new Bootstrap.Durable(null, null, true).encode()),
         stored -> {
           if (shell.log.held().get(shell.self()) > 0) {
             over(0);
@@ -199,9 +199,9 @@ final class Incarnation {
             peers::addresses,
             new Joining.Listener() {
               @Override
-              public void joined(JoinRecord record, Membership.Durable durable, Marks news) {
+              public void joined(JoinRecord record, Membership.Durable durable, LogSummary news) {
                 joining = null;
-                marks = news;
+                summary = news;
                 shell.host.imported();
                 begin(durable, DiskCheck.Finding.SURE, record);
               }
@@ -217,7 +217,7 @@ final class Incarnation {
   }
 
   private void formed(Membership.Durable durable, DiskCheck.Finding found) {
-    JoinRecord record = marks.recordOf(shell.self());
+    JoinRecord record = summary.recordOf(shell.self());
     boolean isNew = record != null && shell.log.promise().time().compareTo(record.time()) < 0;
     begin(durable, found, isNew ? record : null);
   }
@@ -229,7 +229,7 @@ final class Incarnation {
             shell,
             peers,
             durable,
-            marks,
+            summary,
             found,
             record,
             choice == null ? null : choice.successor(),
@@ -349,7 +349,7 @@ final class Incarnation {
 
   private void publish(@Nullable Member now) {
     if (now == null) {
-      FormationDriver open = unformed;
+      BootstrapDriver open = unformed;
       refusal =
           open != null
               ? open.refusesWrites()
@@ -367,10 +367,10 @@ final class Incarnation {
     }
   }
 
-  Greeting.State state() {
+  NodeDescription.State state() {
     return member != null
-        ? Greeting.State.FORMED
-        : unformed != null ? Greeting.State.UNFORMED : Greeting.State.JOINING;
+        ? NodeDescription.State.FORMED
+        : unformed != null ? NodeDescription.State.UNFORMED : NodeDescription.State.JOINING;
   }
 
   /** Returns the members of this replica's set; empty if there is none. */
@@ -384,7 +384,7 @@ final class Incarnation {
 
   // What has come over the link
 
-  void heard(ReplicaId replica, Greeting said) {
+  void heard(ReplicaId replica, NodeDescription said) {
     peers.heard(replica, said);
     if (unformed != null) {
       unformed.heard(replica, said);
@@ -396,7 +396,7 @@ final class Incarnation {
     if (member != null && !shell.isOver()) {
       member.stored(rows);
     } else {
-      rows.forEach(row -> marks.take(row));
+      rows.forEach(row -> summary.take(row));
     }
     confirmations.settle();
   }
@@ -465,7 +465,7 @@ final class Incarnation {
     return member;
   }
 
-  @Nullable FormationDriver unformed() {
+  @Nullable BootstrapDriver unformed() {
     return unformed;
   }
 
@@ -482,7 +482,7 @@ final class Incarnation {
     return level.status(members());
   }
 
-  LevelKeeper level() {
+  FormatVersionTracker level() {
     return level;
   }
 

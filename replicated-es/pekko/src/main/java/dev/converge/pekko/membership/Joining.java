@@ -8,10 +8,10 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
-import dev.converge.pekko.membership.codec.JoinForms;
-import dev.converge.pekko.membership.codec.JoinForms.Answer;
-import dev.converge.pekko.membership.codec.MembershipForms;
-import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.codec.JoinCodec;
+import dev.converge.pekko.membership.codec.JoinCodec.Answer;
+import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class Joining {
   /** A listener for the outcome of the join. */
   interface Listener {
     /** Signals that the import is stored and this replica is a member. */
-    void joined(JoinRecord record, Membership.Durable membership, Marks marks);
+    void joined(JoinRecord record, Membership.Durable membership, LogSummary summary);
 
     /** Signals that this incarnation can never be admitted. */
     void tooLate();
@@ -89,9 +89,9 @@ final class Joining {
       return;
     }
     String peer = reachable.get(Math.floorMod(turn++, reachable.size()));
-    byte[] question = new JoinForms.Ask(former, addresses.get()).encode();
+    byte[] question = new JoinCodec.Ask(former, addresses.get()).encode();
     shell.then(
-        shell.link.ask(peer, JoinForms.JOIN, question, LIMIT),
+        shell.link.ask(peer, JoinCodec.JOIN, question, LIMIT),
         answer -> answered(peer, answer),
         error -> {
           status = peer + " did not respond: " + error.getMessage();
@@ -142,7 +142,7 @@ final class Joining {
             shell.run(
                 () ->
                     shell.then(
-                        shell.link.ask(peer, JoinForms.FORMER, JoinForms.rows(rows), LIMIT),
+                        shell.link.ask(peer, JoinCodec.FORMER, JoinCodec.rows(rows), LIMIT),
                         taken -> LOG.info("{} accepted the rows of a former incarnation", peer),
                         error ->
                             LOG.info(
@@ -160,7 +160,7 @@ final class Joining {
       return;
     }
     importing = true;
-    Membership.Durable sponsor = MembershipForms.durable(letIn.membership());
+    Membership.Durable sponsor = MembershipCodec.durable(letIn.membership());
     LOG.info("{} was admitted by {} and is copying its data", shell.self(), peer);
     shell.then(
         shell.log.importBegin(),
@@ -184,10 +184,10 @@ final class Joining {
 
   private void nextPage(Import from, byte[] cursor) {
     shell.then(
-        shell.link.ask(from.peer(), JoinForms.EXPORT, JoinForms.cursor(cursor), LIMIT),
+        shell.link.ask(from.peer(), JoinCodec.EXPORT, JoinCodec.cursor(cursor), LIMIT),
         bytes -> {
           try {
-            take(from, JoinForms.readPage(bytes));
+            take(from, JoinCodec.readPage(bytes));
           } catch (WireException e) {
             failed(e);
           }
@@ -223,7 +223,7 @@ final class Joining {
     }
     Membership.Durable membership =
         Membership.joining(self, Membership.of(from.sponsor()), held).durable();
-    Map<String, byte[]> states = Map.of(Epochs.STATE, MembershipForms.durable(membership));
+    Map<String, byte[]> states = Map.of(Epochs.STATE, MembershipCodec.durable(membership));
     shell.clock.observe(from.record().time());
     shell.then(
         // First the promise: a command that was in progress comes before it, or not at all.
@@ -238,9 +238,9 @@ final class Joining {
   private void joined(JoinRecord record, Membership.Durable membership) {
     shell.blocking(
         () -> {
-          Marks marks = new Marks();
+          LogSummary summary = new LogSummary();
           try {
-            marks.load(shell.log);
+            summary.load(shell.log);
           } catch (JournalException | WireException e) {
             LOG.warn("cannot read the copied data yet: {}", e.toString());
             shell.run(
@@ -248,7 +248,7 @@ final class Joining {
                     shell.later(shell.settings.retryInterval(), () -> joined(record, membership)));
             return;
           }
-          shell.run(() -> listener.joined(record, membership, marks));
+          shell.run(() -> listener.joined(record, membership, summary));
         });
   }
 }

@@ -3,8 +3,8 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
-import dev.converge.pekko.membership.codec.Greeting;
 import dev.converge.pekko.membership.codec.Message;
+import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.wire.Forms;
 import dev.converge.pekko.wire.LogRow;
@@ -68,7 +68,7 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
       long ownLsn,
       long sameUpTo,
       byte[] greeting) {
-    Greeting said = Peers.decode(peer, greeting);
+    NodeDescription said = Peers.decode(peer, greeting);
     if (said == null || shell.isOver()) {
       return;
     }
@@ -119,7 +119,7 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
 
   private void came(String peer, ReplicaId from, Message said) {
     Peers peers = incarnation.peers();
-    FormationDriver unformed = incarnation.unformed();
+    BootstrapDriver unformed = incarnation.unformed();
     Member member = incarnation.member();
     if (said instanceof Message.Hello hello) {
       incarnation.heard(from, hello.greeting());
@@ -127,13 +127,13 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
         peers.say(peer, new Message.Hello(peers.greeting(), false));
       }
     } else if (said instanceof Message.PledgeAsk ask && unformed != null) {
-      unformed.take(new Formation.Input.PledgeAsked(from, ask.members()));
+      unformed.take(new Bootstrap.Input.PledgeAsked(from, ask.members()));
     } else if (said instanceof Message.Pledge pledge && unformed != null) {
-      unformed.take(new Formation.Input.Pledged(from, pledge.founder()));
-    } else if (said instanceof Message.About about
+      unformed.take(new Bootstrap.Input.Pledged(from, pledge.founder()));
+    } else if (said instanceof Message.EpochMessage change
         && member != null
-        && about.to().equals(shell.self())) {
-      member.came(from, about.message());
+        && change.to().equals(shell.self())) {
+      member.came(from, change.message());
     }
   }
 

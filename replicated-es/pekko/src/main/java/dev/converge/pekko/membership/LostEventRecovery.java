@@ -8,8 +8,8 @@ import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -59,11 +59,11 @@ final class LostEventRecovery {
   }
 
   static byte[] over(long after) {
-    return FormWriter.write(FORM, out -> out.number(after));
+    return VersionedWriter.write(FORM, out -> out.number(after));
   }
 
   static long readOver(byte[] bytes) {
-    return FormReader.read("the end of an incarnation", FORM, bytes, FormReader::number);
+    return VersionedReader.read("the end of an incarnation", FORM, bytes, VersionedReader::number);
   }
 
   /** Writes are accepted: begins, if there is anything to bring back. */

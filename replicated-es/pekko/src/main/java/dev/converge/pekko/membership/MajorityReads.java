@@ -3,8 +3,8 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,7 +139,7 @@ final class MajorityReads {
 
   /** Encodes this replica's answer. */
   static byte[] encode(ReplicaId self, VersionVector held) {
-    return FormWriter.write(FORM, out -> out.replica(self).vector(held));
+    return VersionedWriter.write(FORM, out -> out.replica(self).vector(held));
   }
 
   /** Returns the replica that answered, and therefore takes part in decisions. */
@@ -153,7 +153,7 @@ final class MajorityReads {
   }
 
   private static Held decode(byte[] bytes) {
-    return FormReader.read(
+    return VersionedReader.read(
         "the log positions of a replica", FORM, bytes, in -> new Held(in.replica(), in.vector()));
   }
 }

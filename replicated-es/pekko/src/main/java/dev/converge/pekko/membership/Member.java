@@ -14,10 +14,10 @@ import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.ReplicaLife;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.membership.codec.Greeting;
+import dev.converge.pekko.membership.codec.NodeDescription;
 import dev.converge.pekko.membership.frontier.Frontiers;
-import dev.converge.pekko.membership.frontier.Marks;
-import dev.converge.pekko.membership.frontier.RelayedPromises;
+import dev.converge.pekko.membership.frontier.LogSummary;
+import dev.converge.pekko.membership.frontier.RelayedWatermarks;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -62,10 +62,10 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   private final AutoRetirement autoRetirement;
   private final Admissions door;
   private final Succession succession;
-  private final Promises promises;
+  private final WatermarkPublisher promises;
   private final Floors floors;
   private final LostEventRecovery carryBack;
-  private final RelayedPromises vouched = new RelayedPromises();
+  private final RelayedWatermarks vouched = new RelayedWatermarks();
   private final BaseFetch base;
   private final List<String> notes = new ArrayList<>();
   private final @Nullable JoinRecord joins;
@@ -89,13 +89,13 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
    * @param disk what is known of the database
    * @param joins the record of this replica, if it begins with it
    * @param successor the one that an earlier process has chosen
-   * @param level the present {@link Level}
+   * @param level the present {@link ClusterFormatVersion}
    */
   Member(
       MembershipContext shell,
       Peers peers,
       Membership.Durable stored,
-      Marks marks,
+      LogSummary summary,
       DiskCheck.Finding disk,
       @Nullable JoinRecord joins,
       @Nullable ReplicaId successor,
@@ -114,7 +114,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     this.epochs = new Epochs(shell, stored, this);
     this.applied = shell.log.held();
     this.promised = shell.log.promise();
-    this.frontiers = new Frontiers(epochs.membership(), marks, applied, promised);
+    this.frontiers = new Frontiers(epochs.membership(), summary, applied, promised);
     TreeSet<ReplicaId> others = new TreeSet<>(epochs.set().members());
     others.removeIf(member -> member.name().equals(shell.self().name()));
     this.lifetime =
@@ -130,16 +130,16 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
         new Proposals(
             shell,
             epochs,
-            replica -> marks.recordOf(replica) != null || stored.first().contains(replica),
+            replica -> summary.recordOf(replica) != null || stored.first().contains(replica),
             peers::isAlive);
     this.autoRetirement = new AutoRetirement(shell, epochs, proposals, peers, () -> accepts);
-    this.succession = new Succession(shell, epochs, marks, peers::isAlive, level, successor);
-    this.door = new Admissions(shell, epochs, proposals, marks, peers::isAlive);
-    this.promises = new Promises(shell, this::promised);
-    this.floors = new Floors(shell, marks);
+    this.succession = new Succession(shell, epochs, summary, peers::isAlive, level, successor);
+    this.door = new Admissions(shell, epochs, proposals, summary, peers::isAlive);
+    this.promises = new WatermarkPublisher(shell, this::promised);
+    this.floors = new Floors(shell, summary);
     this.carryBack = new LostEventRecovery(shell, attics, epochs::membership);
     this.base = new BaseFetch(shell, epochs);
-    this.markRows = new MembershipRecords(shell, marks, epochs, frontiers);
+    this.markRows = new MembershipRecords(shell, summary, epochs, frontiers);
   }
 
   void start() {
@@ -232,7 +232,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     TreeSet<ReplicaId> gone = new TreeSet<>(lifetime.awaited());
     gone.removeIf(
         replica -> {
-          Formation.Peer now = peers.met(replica.name());
+          Bootstrap.Peer now = peers.met(replica.name());
           // A later incarnation that belongs to the set may be a successor, which answers for it.
           return now == null
               || now.id().incarnation() <= replica.incarnation()
@@ -398,8 +398,9 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       Map<ReplicaId, Promise> promised,
       long ownLsn,
       long sameUpTo,
-      Greeting greeting) {
-    boolean isOther = greeting.state() == Greeting.State.FORMED && !peers.isOfSameSet(replica);
+      NodeDescription greeting) {
+    boolean isOther =
+        greeting.state() == NodeDescription.State.FORMED && !peers.isOfSameSet(replica);
     if (isOther || over) {
       return;
     }

@@ -5,7 +5,7 @@ import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.pekko.membership.frontier.Frontiers;
-import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
@@ -20,13 +20,14 @@ final class MembershipRecords {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipRecords.class);
 
   private final MembershipContext shell;
-  private final Marks marks;
+  private final LogSummary summary;
   private final Epochs epochs;
   private final Frontiers frontiers;
 
-  MembershipRecords(MembershipContext shell, Marks marks, Epochs epochs, Frontiers frontiers) {
+  MembershipRecords(
+      MembershipContext shell, LogSummary summary, Epochs epochs, Frontiers frontiers) {
     this.shell = shell;
-    this.marks = marks;
+    this.summary = summary;
     this.epochs = epochs;
     this.frontiers = frontiers;
   }
@@ -46,7 +47,7 @@ final class MembershipRecords {
   /** Handles a join or floor row. */
   void take(LogRow row) {
     try {
-      JoinRecord join = marks.take(row);
+      JoinRecord join = summary.take(row);
       if (join != null) {
         shell.clock.observe(join.time());
         epochs.offer(
@@ -64,7 +65,7 @@ final class MembershipRecords {
   /** Keeps what was taken. */
   void store() {
     shell.then(
-        shell.log.putState(Incarnation.MARKS, marks.encode()),
+        shell.log.putState(Incarnation.MARKS, summary.encode()),
         stored -> {},
         error ->
             LOG.debug(

@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.membership.codec.Greeting;
+import dev.converge.pekko.membership.codec.NodeDescription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +55,7 @@ final class Operators {
 
   ReplicasStatus status(
       @Nullable Member member,
-      Greeting.State state,
+      NodeDescription.State state,
       @Nullable String refusal,
       List<String> notes,
       ReplicasStatus.Forms forms) {
@@ -81,10 +81,10 @@ final class Operators {
       all.add("last rejection: " + refused);
     }
     for (ReplicaId replica : member.set().members()) {
-      Formation.Peer met = peers.met(replica.name());
+      Bootstrap.Peer met = peers.met(replica.name());
       if (met != null
           && met.id().equals(replica)
-          && met.greeting().state() == Greeting.State.FORMED
+          && met.greeting().state() == NodeDescription.State.FORMED
           && !peers.isOfSameSet(replica)) {
         all.add(
             replica

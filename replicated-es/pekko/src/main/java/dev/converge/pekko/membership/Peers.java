@@ -1,10 +1,10 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
-import dev.converge.pekko.membership.codec.Greeting;
 import dev.converge.pekko.membership.codec.Message;
+import dev.converge.pekko.membership.codec.NodeDescription;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import dev.converge.pekko.wire.WireException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,9 +22,9 @@ final class Peers {
 
   private final MembershipContext shell;
   private final TreeSet<String> configured;
-  private final Supplier<Greeting.State> state;
+  private final Supplier<NodeDescription.State> state;
   private final Supplier<TreeSet<ReplicaId>> first;
-  private final Map<String, Formation.Peer> met = new TreeMap<>();
+  private final Map<String, Bootstrap.Peer> met = new TreeMap<>();
   private final Map<String, String> addresses = new TreeMap<>();
 
   /**
@@ -32,7 +32,9 @@ final class Peers {
    * @param first the members of epoch 0, if there are any
    */
   Peers(
-      MembershipContext shell, Supplier<Greeting.State> state, Supplier<TreeSet<ReplicaId>> first) {
+      MembershipContext shell,
+      Supplier<NodeDescription.State> state,
+      Supplier<TreeSet<ReplicaId>> first) {
     this.shell = shell;
     this.state = state;
     this.first = first;
@@ -55,7 +57,7 @@ final class Peers {
         .state(STATE)
         .ifPresent(
             bytes ->
-                FormReader.read("addresses", FORM, bytes, Greeting::addresses)
+                VersionedReader.read("addresses", FORM, bytes, NodeDescription::addresses)
                     .forEach(addresses::putIfAbsent));
   }
 
@@ -74,13 +76,13 @@ final class Peers {
     return addresses;
   }
 
-  Greeting greeting() {
-    return new Greeting(state.get(), first.get(), configured, addresses);
+  NodeDescription greeting() {
+    return new NodeDescription(state.get(), first.get(), configured, addresses);
   }
 
   /** Records a peer's greeting. */
-  void heard(ReplicaId peer, Greeting greeting) {
-    met.put(peer.name(), new Formation.Peer(peer, greeting));
+  void heard(ReplicaId peer, NodeDescription greeting) {
+    met.put(peer.name(), new Bootstrap.Peer(peer, greeting));
     learn(peer.name(), greeting.addresses());
   }
 
@@ -117,7 +119,7 @@ final class Peers {
 
   private void store() {
     byte[] bytes =
-        FormWriter.write(
+        VersionedWriter.write(
             FORM,
             out -> out.list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue())));
     shell.then(
@@ -130,16 +132,16 @@ final class Peers {
   }
 
   /** Returns the replica that last answered to a name, with its greeting. */
-  Formation.@Nullable Peer met(String name) {
+  Bootstrap.@Nullable Peer met(String name) {
     return met.get(name);
   }
 
   /** Returns whether this exact incarnation belongs to the same set of replicas as this one. */
   boolean isOfSameSet(ReplicaId peer) {
-    Formation.Peer known = met.get(peer.name());
+    Bootstrap.Peer known = met.get(peer.name());
     return known != null
         && known.id().equals(peer)
-        && known.greeting().state() == Greeting.State.FORMED
+        && known.greeting().state() == NodeDescription.State.FORMED
         && known.greeting().first().equals(first.get());
   }
 
@@ -166,9 +168,9 @@ final class Peers {
   }
 
   /** Decodes a greeting; logs a warning and returns null if it is unreadable. */
-  static @Nullable Greeting decode(String peer, byte[] greeting) {
+  static @Nullable NodeDescription decode(String peer, byte[] greeting) {
     try {
-      return Greeting.decode(greeting);
+      return NodeDescription.decode(greeting);
     } catch (WireException e) {
       LOG.warn("cannot decode the handshake of {}: {}", peer, e.getMessage());
       return null;

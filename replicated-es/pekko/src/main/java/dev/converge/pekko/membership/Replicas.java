@@ -6,7 +6,7 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaLife;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;
@@ -395,10 +395,10 @@ public final class Replicas implements ReplicaState {
   /** Returns the named values that the {@link #successor} starts with. Blocks on the database. */
   public static Map<String, byte[]> statesOf(ReplicaId successor, ReplicaLog log) {
     Membership former =
-        Membership.of(MembershipForms.durable(log.state(Epochs.STATE).orElseThrow()));
+        Membership.of(MembershipCodec.durable(log.state(Epochs.STATE).orElseThrow()));
     return Map.of(
         Epochs.STATE,
-        MembershipForms.durable(Membership.joining(successor, former, log.held()).durable()));
+        MembershipCodec.durable(Membership.joining(successor, former, log.held()).durable()));
   }
 
   /**
@@ -409,7 +409,7 @@ public final class Replicas implements ReplicaState {
    */
   public static CompletionStage<Void> markRestored(ReplicaLog log) {
     log.state(Epochs.STATE)
-        .map(MembershipForms::durable)
+        .map(MembershipCodec::durable)
         .map(Membership::of)
         .filter(membership -> membership.set().members().size() == 1)
         .ifPresent(

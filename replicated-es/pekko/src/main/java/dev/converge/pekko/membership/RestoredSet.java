@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.history.ExportedPage;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,7 +24,7 @@ public final class RestoredSet {
   public void see(ExportedPage.Row row) {
     former.add(row.origin());
     if (row.isJoin()) {
-      former.add(MembershipForms.joinRecord(row.payload()).joiner());
+      former.add(MembershipCodec.joinRecord(row.payload()).joiner());
     }
   }
 
@@ -43,8 +43,8 @@ public final class RestoredSet {
   public Map<String, byte[]> states(ReplicaId self, VersionVector held, int level) {
     Membership.Durable set = Membership.restored(self, former, held).durable();
     Map<String, byte[]> states = new TreeMap<>();
-    states.put(Epochs.STATE, MembershipForms.durable(set));
-    states.put(LevelKeeper.STATE, new Level(level, Map.of()).encode());
+    states.put(Epochs.STATE, MembershipCodec.durable(set));
+    states.put(FormatVersionTracker.STATE, new ClusterFormatVersion(level, Map.of()).encode());
     return states;
   }
 }

@@ -8,9 +8,9 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
-import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
+import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.WireException;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class Succession {
   /** How releases 1 and 2 refuse a request on the {@link #TOPIC}. */
   static final String UNKNOWN_TO_OLDER_RELEASES = "nobody answers questions about '" + TOPIC + "'";
 
-  /** The {@link Level} that excludes release 1. Release 2 has it too. */
+  /** The {@link ClusterFormatVersion} that excludes release 1. Release 2 has it too. */
   private static final int LEVEL = 2;
 
   private static final int FORM = 1;
@@ -53,11 +53,11 @@ final class Succession {
    */
   record Choice(ReplicaId successor, boolean isDue) {
     byte[] encode() {
-      return FormWriter.write(FORM, out -> out.replica(successor).flag(isDue));
+      return VersionedWriter.write(FORM, out -> out.replica(successor).flag(isDue));
     }
 
     static Choice decode(byte[] bytes) {
-      return FormReader.read(
+      return VersionedReader.read(
           "the successor", FORM, bytes, in -> new Choice(in.replica(), in.flag()));
     }
 
@@ -71,7 +71,7 @@ final class Succession {
 
   private final MembershipContext shell;
   private final Epochs epochs;
-  private final Marks marks;
+  private final LogSummary summary;
   private final Predicate<ReplicaId> isAlive;
   private final IntSupplier level;
   private @Nullable ReplicaId successor;
@@ -86,13 +86,13 @@ final class Succession {
   Succession(
       MembershipContext shell,
       Epochs epochs,
-      Marks marks,
+      LogSummary summary,
       Predicate<ReplicaId> isAlive,
       IntSupplier level,
       @Nullable ReplicaId successor) {
     this.shell = shell;
     this.epochs = epochs;
-    this.marks = marks;
+    this.summary = summary;
     this.isAlive = isAlive;
     this.level = level;
     this.successor = successor;
@@ -123,7 +123,7 @@ final class Succession {
 
   /** Returns the successor once its join record is stored here, with all that the record names. */
   @Nullable ReplicaId admitted() {
-    JoinRecord record = successor == null ? null : marks.recordOf(successor);
+    JoinRecord record = successor == null ? null : summary.recordOf(successor);
     return record != null
             && !isOldCopy()
             && epochs.set().isVoter(record.joiner())

@@ -247,8 +247,8 @@ final class GreetingDriver {
             then.accept(
                 row == null
                     || theirs.length == 0
-                    || RowCheck.isErased(row)
-                    || RowCheck.isSame(row, theirs));
+                    || RowIntegrity.isErased(row)
+                    || RowIntegrity.isSame(row, theirs));
           }
         });
   }

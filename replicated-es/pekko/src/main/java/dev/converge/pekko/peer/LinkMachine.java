@@ -11,8 +11,8 @@ import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.PeerEnvelope;
 import dev.converge.pekko.wire.PeerMessage;
 import dev.converge.pekko.wire.PeerMessage.Hello;
+import dev.converge.pekko.wire.PeerMessage.Progress;
 import dev.converge.pekko.wire.PeerMessage.Rows;
-import dev.converge.pekko.wire.PeerMessage.Told;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +33,8 @@ import org.slf4j.spi.LoggingEventBuilder;
  * <pre>
  * committed(rows)  → recent rows; own ones are sent, together if many come; peers are told soon
  * Rows             → receiver; what is next is stored, one batch at a time
- * a batch stored   → Told at once to who sent it
- * Told             → acknowledges own rows; shows what to fetch, and from whom
+ * a batch stored   → Progress at once to who sent it
+ * Progress         → acknowledges own rows; shows what to fetch, and from whom
  * Fetch            → a page of any log, from memory or from the database
  * tick             → greetings, heartbeats, losses, rows again, requests again
  * </pre>
@@ -216,7 +216,7 @@ final class LinkMachine {
     questions.tick(now);
     for (Peer peer : List.copyOf(peers.values())) {
       if (peer.peering.isLost(now)) {
-        about(peer, Level.INFO).log("peer {} is unreachable", peer.name);
+        data(peer, Level.INFO).log("peer {} is unreachable", peer.name);
         lost(peer);
       }
       if (peer.peering.helloIsDue(now)) {
@@ -289,8 +289,8 @@ final class LinkMachine {
   }
 
   private void receive(Peer peer, ReplicaId from, PeerMessage message, long now) {
-    if (message instanceof PeerMessage.About about) {
-      membership.came(peer.name, from, about.message());
+    if (message instanceof PeerMessage.MembershipData data) {
+      membership.came(peer.name, from, data.message());
     } else if (message instanceof PeerMessage.Ask ask) {
       questions.asked(peer, from, ask);
     } else if (message instanceof PeerMessage.Answer answer) {
@@ -298,8 +298,8 @@ final class LinkMachine {
     } else if (peer.peering.isUp()) {
       if (message instanceof Rows rows) {
         rows(peer, rows, now);
-      } else if (message instanceof Told told) {
-        told(peer, from, told, now);
+      } else if (message instanceof Progress progress) {
+        onProgress(peer, from, progress, now);
       } else if (message instanceof PeerMessage.Fetch fetch) {
         server.serve(peer, fetch);
       }
@@ -325,23 +325,23 @@ final class LinkMachine {
    * Starts a log entry with the peer's current life as a field, matching the peer's own first log
    * line.
    */
-  private static LoggingEventBuilder about(Peer peer, Level level) {
+  private static LoggingEventBuilder data(Peer peer, Level level) {
     return LOG.atLevel(level)
         .addKeyValue(SESSION_FIELD, Long.toHexString(peer.peering.lastSession()));
   }
 
-  private void clock(Peer peer, Told told) {
-    peer.clock.heard(told.wallMillis(), millis.getAsLong());
-    if (peer.clock.sample(told.wallMillis(), wallMillis.getAsLong())) {
+  private void clock(Peer peer, Progress progress) {
+    peer.clock.heard(progress.wallMillis(), millis.getAsLong());
+    if (peer.clock.sample(progress.wallMillis(), wallMillis.getAsLong())) {
       if (peer.clock.isOff()) {
-        about(peer, Level.WARN)
+        data(peer, Level.WARN)
             .log(
                 "the clock of {} is {} ms ahead of this node's (behind, if negative);"
                     + " correct the wrong clock, or synchronize both",
                 peer.name,
                 peer.clock.skew().orElse(0));
       } else {
-        about(peer, Level.INFO).log("the clock of {} is in sync with this node's again", peer.name);
+        data(peer, Level.INFO).log("the clock of {} is in sync with this node's again", peer.name);
       }
     }
   }
@@ -356,14 +356,14 @@ final class LinkMachine {
     plan(now);
   }
 
-  private void told(Peer peer, ReplicaId from, Told told, long now) {
-    if (!peer.peering.told(told)) {
+  private void onProgress(Peer peer, ReplicaId from, Progress progress, long now) {
+    if (!peer.peering.progress(progress)) {
       return;
     }
-    clock(peer, told);
-    long ownLsn = told.confirmed().get(self);
+    clock(peer, progress);
+    long ownLsn = progress.confirmed().get(self);
     if (isLost(ownLsn)) {
-      about(peer, Level.WARN)
+      data(peer, Level.WARN)
           .log(
               "{} has this node's log up to row {}, but the local log ends at {};"
                   + " comparing the logs again",
@@ -376,7 +376,7 @@ final class LinkMachine {
       return;
     }
     peer.sender.acked(ownLsn, now);
-    membership.told(from, told.epoch(), told.confirmed(), told.promises());
+    membership.told(from, progress.epoch(), progress.confirmed(), progress.promises());
     pump(peer, now);
     plan(now);
   }
@@ -513,15 +513,15 @@ final class LinkMachine {
     peer.tellSoon = false;
     peer.tellNextTick = false;
     if (peer.peering.isUp()) {
-      peer.peering.told(now);
+      peer.peering.progressSent(now);
       effects.send(peer.name, state(peer));
     }
   }
 
   /** Builds the status message that this peer may receive. */
-  Told state(Peer peer) {
+  Progress state(Peer peer) {
     ReplicaId replica = peer.peering.replica();
-    return new Told(
+    return new Progress(
         ++toldNumber,
         membership.epoch(),
         log.held(),
@@ -540,7 +540,7 @@ final class LinkMachine {
     peer.peering.up(now);
     peer.met = replica;
     elsewhere = Math.max(elsewhere, ownLsn);
-    about(peer, Level.INFO)
+    data(peer, Level.INFO)
         .log(
             "completed the handshake with {} as {}, which has this node's log up to row {}",
             peer.name,
@@ -549,7 +549,7 @@ final class LinkMachine {
     if (isSame) {
       peer.sender.start(ownLsn);
     }
-    Told state = hello.state();
+    Progress state = hello.state();
     membership.met(
         peer.name,
         replica,
@@ -571,7 +571,7 @@ final class LinkMachine {
 
   void sendAbout(String name, byte[] message) {
     if (peers.containsKey(name)) {
-      effects.send(name, new PeerMessage.About(message));
+      effects.send(name, new PeerMessage.MembershipData(message));
     }
   }
 

@@ -109,8 +109,8 @@ final class LogReceiver {
     boolean isNext = row.lsn() == given.get(row.origin()) + 1;
     long bytes = RowSize.of(row);
     if (isNext || (earlyBytes + bytes <= maxEarlyBytes && earlyRows < limits.earlyRows())) {
-      LogRow decoded = RowCheck.decoded(row);
-      String damage = RowCheck.damage(decoded);
+      LogRow decoded = RowIntegrity.decoded(row);
+      String damage = RowIntegrity.damage(decoded);
       if (damage != null) {
         report(LinkReport.Kind.DAMAGED, from, row, damage);
       } else if (isNext && isReady(row)) {
@@ -125,7 +125,7 @@ final class LogReceiver {
   }
 
   private void compare(String from, LogRow came, @Nullable LogRow here) {
-    String difference = here == null ? null : RowCheck.difference(here, came);
+    String difference = here == null ? null : RowIntegrity.difference(here, came);
     if (difference != null) {
       report(LinkReport.Kind.CONTRADICTION, from, came, difference);
     }

@@ -82,7 +82,7 @@ final class PeerSession {
     return state == State.UP && now - lastTold >= timing.heartbeat();
   }
 
-  void told(long now) {
+  void progressSent(long now) {
     lastTold = now;
   }
 
@@ -188,13 +188,13 @@ final class PeerSession {
    *
    * @return false if it said something later before
    */
-  boolean told(PeerMessage.Told told) {
-    if (told.number() <= toldNumber) {
+  boolean progress(PeerMessage.Progress progress) {
+    if (progress.number() <= toldNumber) {
       return false;
     }
-    toldNumber = told.number();
-    held = told.held();
-    epoch = told.epoch();
+    toldNumber = progress.number();
+    held = progress.held();
+    epoch = progress.epoch();
     return true;
   }
 

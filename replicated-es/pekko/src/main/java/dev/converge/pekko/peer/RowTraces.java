@@ -47,8 +47,8 @@ final class RowTraces {
 
   /** Updates the traces from a peer's message. */
   void heard(String peer, PeerMessage message) {
-    if (message instanceof PeerMessage.Told told) {
-      traces.stored(peer, told.confirmed().get(log.self()));
+    if (message instanceof PeerMessage.Progress progress) {
+      traces.stored(peer, progress.confirmed().get(log.self()));
     } else if (message instanceof PeerMessage.Hello
         || (message instanceof PeerMessage.Answer answer && answer.error() == null)) {
       refused.remove(peer);

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * A message between nodes about their logs. Every message may be lost, doubled or reordered.
  *
  * <pre>
- * Hello     who I am, and how much of your log I have; answered while the sender wants it
- * Told      what I have stored, and what is promised: acknowledgement and heartbeat in one
- * Rows      rows of logs, in the order of their log; acknowledged by Told
- * Fetch     send me these rows; answered by Rows
- * About     something about the set of replicas
- * Ask       a question of some other part; answered by Answer
- * Answer    its answer, or why there is none
+ * Hello           who I am, and how much of your log I have; answered while the sender wants it
+ * Progress        what I have stored, and what is promised: acknowledgement and heartbeat in one
+ * Rows            rows of logs, in the order of their log; acknowledged by Progress
+ * Fetch           send me these rows; answered by Rows
+ * MembershipData  something about the set of replicas
+ * Ask             a question of some other part; answered by Answer
+ * Answer          its answer, or why there is none
  * </pre>
  *
  * <p>Immutable by agreement: nobody writes into the arrays.
@@ -39,7 +39,7 @@ public sealed interface PeerMessage {
       long answers,
       boolean wantsAnswer,
       long ownLsn,
-      Told state,
+      Progress state,
       @Nullable Holding yours,
       byte[] greeting)
       implements PeerMessage {}
@@ -67,7 +67,7 @@ public sealed interface PeerMessage {
    * @param promises the sender's newest one, and others' that it may pass on
    * @param wallMillis the sender's wall clock, milliseconds since 1970
    */
-  record Told(
+  record Progress(
       long number,
       long epoch,
       VersionVector held,
@@ -122,7 +122,7 @@ public sealed interface PeerMessage {
    * @param message opaque to the link
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record About(byte[] message) implements PeerMessage {}
+  record MembershipData(byte[] message) implements PeerMessage {}
 
   /**
    * A question.

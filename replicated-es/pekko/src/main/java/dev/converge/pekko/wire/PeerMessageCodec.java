@@ -8,16 +8,16 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
-import dev.converge.pekko.wire.PeerMessage.About;
 import dev.converge.pekko.wire.PeerMessage.Answer;
 import dev.converge.pekko.wire.PeerMessage.Ask;
 import dev.converge.pekko.wire.PeerMessage.Fetch;
 import dev.converge.pekko.wire.PeerMessage.Foreign;
 import dev.converge.pekko.wire.PeerMessage.Hello;
 import dev.converge.pekko.wire.PeerMessage.Holding;
+import dev.converge.pekko.wire.PeerMessage.MembershipData;
+import dev.converge.pekko.wire.PeerMessage.Progress;
 import dev.converge.pekko.wire.PeerMessage.Range;
 import dev.converge.pekko.wire.PeerMessage.Rows;
-import dev.converge.pekko.wire.PeerMessage.Told;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +41,10 @@ public final class PeerMessageCodec {
       DecodingLimits.DEFAULT.withMaxBytes(MAX_BYTES).withMaxStringBytes(MAX_BYTES);
 
   private static final int HELLO = 1;
-  private static final int TOLD = 2;
+  private static final int PROGRESS = 2;
   private static final int ROWS = 3;
   private static final int FETCH = 4;
-  private static final int ABOUT = 5;
+  private static final int MEMBERSHIP = 5;
   private static final int ASK = 6;
   private static final int ANSWER = 7;
 
@@ -63,15 +63,15 @@ public final class PeerMessageCodec {
     out.writeLong(envelope.session());
     if (message instanceof Hello hello) {
       write(out.writeByte(HELLO), hello);
-    } else if (message instanceof Told told) {
-      write(out.writeByte(TOLD), told);
+    } else if (message instanceof Progress progress) {
+      write(out.writeByte(PROGRESS), progress);
     } else if (message instanceof Rows rows) {
       out.writeByte(ROWS).writeBoolean(rows.endsFetch());
-      Sealed.write(out, RowsCodec.encode(rows.rows()));
+      ChecksummedBytes.write(out, RowsCodec.encode(rows.rows()));
     } else if (message instanceof Fetch fetch) {
       write(out.writeByte(FETCH), fetch);
-    } else if (message instanceof About about) {
-      out.writeByte(ABOUT).writeBytes(about.message());
+    } else if (message instanceof MembershipData membership) {
+      out.writeByte(MEMBERSHIP).writeBytes(membership.message());
     } else if (message instanceof Ask ask) {
       out.writeByte(ASK).writeVarint(ask.id()).writeString(ask.topic()).writeBytes(ask.body());
     } else if (message instanceof Answer answer) {
@@ -105,17 +105,17 @@ public final class PeerMessageCodec {
     out.writeBytes(hello.greeting());
   }
 
-  private static void write(BinaryWriter out, Told told) {
-    out.writeVarint(told.number()).writeZigZag(told.epoch());
-    Vectors.write(out, told.held());
-    out.writeBoolean(told.confirms()).writeVarint(told.promises().size());
-    new TreeMap<>(told.promises())
+  private static void write(BinaryWriter out, Progress progress) {
+    out.writeVarint(progress.number()).writeZigZag(progress.epoch());
+    Vectors.write(out, progress.held());
+    out.writeBoolean(progress.confirms()).writeVarint(progress.promises().size());
+    new TreeMap<>(progress.promises())
         .forEach(
             (origin, promise) -> {
               Vectors.write(out, origin);
               out.writeVarint(promise.lsn()).writeVarint(promise.time().packed());
             });
-    out.writeZigZag(told.wallMillis());
+    out.writeZigZag(progress.wallMillis());
   }
 
   private static void write(BinaryWriter out, Fetch fetch) {
@@ -154,13 +154,13 @@ public final class PeerMessageCodec {
   private static PeerMessage message(BinaryReader in, int kind) {
     return switch (kind) {
       case HELLO -> hello(in);
-      case TOLD -> told(in);
+      case PROGRESS -> progress(in);
       case ROWS -> {
         boolean endsFetch = in.readBoolean();
-        yield new Rows(RowsCodec.decode(Sealed.read(in)), endsFetch);
+        yield new Rows(RowsCodec.decode(ChecksummedBytes.read(in)), endsFetch);
       }
       case FETCH -> fetch(in);
-      case ABOUT -> new About(in.readBytes());
+      case MEMBERSHIP -> new MembershipData(in.readBytes());
       case ASK -> new Ask(in.readNatural(), text(in), in.readBytes());
       case ANSWER -> {
         long id = in.readNatural();
@@ -183,7 +183,7 @@ public final class PeerMessageCodec {
     long answers = in.readLong();
     boolean wantsAnswer = in.readBoolean();
     long ownLsn = in.readNatural();
-    Told state = told(in);
+    Progress state = progress(in);
     return new Hello(answers, wantsAnswer, ownLsn, state, holding(in), in.readBytes());
   }
 
@@ -201,7 +201,7 @@ public final class PeerMessageCodec {
     return new Holding(origin, lsn, at, hash);
   }
 
-  private static Told told(BinaryReader in) {
+  private static Progress progress(BinaryReader in) {
     long number = in.readNatural();
     long epoch = in.readZigZag();
     VersionVector held = Vectors.readVector(in);
@@ -213,7 +213,7 @@ public final class PeerMessageCodec {
       long lsn = in.readNatural();
       promises.put(origin, new Promise(lsn, HybridTimestamp.ofPacked(in.readNatural())));
     }
-    return new Told(number, epoch, held, confirms, promises, in.readZigZag());
+    return new Progress(number, epoch, held, confirms, promises, in.readZigZag());
   }
 
   private static Fetch fetch(BinaryReader in) {

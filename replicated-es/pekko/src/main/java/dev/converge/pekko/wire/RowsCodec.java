@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The bytes of a chunk of rows, before {@link Sealed} hashes and compresses them:
+ * The bytes of a chunk of rows, before {@link ChecksummedBytes} hashes and compresses them:
  *
  * <pre>
  * chunk  = n × replica              the table; below, a replica is its place in it

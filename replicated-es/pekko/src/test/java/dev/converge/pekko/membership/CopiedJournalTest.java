@@ -2,12 +2,12 @@ package dev.converge.pekko.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import org.junit.jupiter.api.Test;
 
 class CopiedJournalTest {
   private static byte[] boot(String id, boolean isClean) {
-    return FormWriter.write(1, out -> out.text(id).flag(isClean));
+    return VersionedWriter.write(1, out -> out.text(id).flag(isClean));
   }
 
   @Test

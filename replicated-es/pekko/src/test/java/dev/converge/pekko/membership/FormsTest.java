@@ -14,13 +14,13 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.MembershipMessage.Vote;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.membership.codec.FormWriter;
-import dev.converge.pekko.membership.codec.Greeting;
-import dev.converge.pekko.membership.codec.JoinForms;
-import dev.converge.pekko.membership.codec.JoinForms.Answer;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.JoinCodec;
+import dev.converge.pekko.membership.codec.JoinCodec.Answer;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
-import dev.converge.pekko.membership.frontier.Marks;
+import dev.converge.pekko.membership.codec.NodeDescription;
+import dev.converge.pekko.membership.codec.VersionedWriter;
+import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.WireException;
@@ -54,21 +54,21 @@ class FormsTest {
           new Vote(BALLOT, new EpochChange(2, null, new TreeSet<>(), HELD)),
           new TreeSet<>(List.of(B)));
   private static final JoinRecord RECORD = new JoinRecord(CHANGE, new HybridTimestamp(12, 5), HELD);
-  private static final Greeting GREETING =
-      new Greeting(
-          Greeting.State.FORMED,
+  private static final NodeDescription GREETING =
+      new NodeDescription(
+          NodeDescription.State.FORMED,
           new TreeSet<>(List.of(A, B)),
           new TreeSet<>(List.of("a", "b")),
           Map.of("a", "host:1"));
 
   @Test
   void whatIsStoredComesBack() {
-    assertThat(MembershipForms.durable(MembershipForms.durable(DURABLE))).isEqualTo(DURABLE);
+    assertThat(MembershipCodec.durable(MembershipCodec.durable(DURABLE))).isEqualTo(DURABLE);
     Membership.Durable first = Membership.first(A, ReplicaSet.first(List.of(A))).durable();
-    assertThat(MembershipForms.durable(MembershipForms.durable(first))).isEqualTo(first);
-    assertThat(MembershipForms.joinRecord(MembershipForms.joinRecord(RECORD))).isEqualTo(RECORD);
-    Formation.Durable pledged = new Formation.Durable(A, null, false);
-    assertThat(Formation.Durable.decode(pledged.encode())).isEqualTo(pledged);
+    assertThat(MembershipCodec.durable(MembershipCodec.durable(first))).isEqualTo(first);
+    assertThat(MembershipCodec.joinRecord(MembershipCodec.joinRecord(RECORD))).isEqualTo(RECORD);
+    Bootstrap.Durable pledged = new Bootstrap.Durable(A, null, false);
+    assertThat(Bootstrap.Durable.decode(pledged.encode())).isEqualTo(pledged);
     assertThat(LostEventRecovery.readOver(LostEventRecovery.over(-1))).isEqualTo(-1);
   }
 
@@ -81,7 +81,7 @@ class FormsTest {
 
   @Test
   void everyMessageComesBack() {
-    List<MembershipMessage> abouts =
+    List<MembershipMessage> changes =
         List.of(
             new MembershipMessage.Prepare(0, BALLOT, new TreeSet<>(List.of(A))),
             new MembershipMessage.Prepared(1, BALLOT, HELD, null),
@@ -91,13 +91,13 @@ class FormsTest {
             new MembershipMessage.Overtaken(4, BALLOT),
             new MembershipMessage.Decided(List.of(CHANGE)),
             new MembershipMessage.InEpoch(5));
-    for (MembershipMessage about : abouts) {
-      comesBack(new Message.About(C, about));
+    for (MembershipMessage change : changes) {
+      comesBack(new Message.EpochMessage(C, change));
     }
     comesBack(new Message.Hello(GREETING, true));
     comesBack(new Message.PledgeAsk(new TreeSet<>(List.of(A, B))));
     comesBack(new Message.Pledge(A));
-    assertThat(Greeting.decode(GREETING.encode())).isEqualTo(GREETING);
+    assertThat(NodeDescription.decode(GREETING.encode())).isEqualTo(GREETING);
   }
 
   private static void comesBack(Message message) {
@@ -106,8 +106,8 @@ class FormsTest {
 
   @Test
   void whatIsSaidAboutJoiningComesBack() {
-    JoinForms.Ask ask = new JoinForms.Ask(List.of(CHANGE), Map.of("a", "host:1"));
-    assertThat(JoinForms.Ask.decode(ask.encode())).isEqualTo(ask);
+    JoinCodec.Ask ask = new JoinCodec.Ask(List.of(CHANGE), Map.of("a", "host:1"));
+    assertThat(JoinCodec.Ask.decode(ask.encode())).isEqualTo(ask);
     Answer wait = new Answer.Wait("later", HELD, VersionVector.empty());
     assertThat(Answer.decode(Answer.encode(wait))).isEqualTo(wait);
     assertThat(Answer.decode(Answer.encode(new Answer.TooLate()))).isEqualTo(new Answer.TooLate());
@@ -120,8 +120,8 @@ class FormsTest {
               assertThat(in.membership()).containsExactly(1, 2);
             });
     List<LogRow> rows =
-        JoinForms.readRows(
-            JoinForms.rows(
+        JoinCodec.readRows(
+            JoinCodec.rows(
                 List.of(
                     new LogRow(A, 1, HELD, new LogEntry.Event("t|x", new byte[] {9}), 4),
                     new LogRow(A, 2, HELD, new LogEntry.Join(new byte[] {8}), 5),
@@ -133,13 +133,13 @@ class FormsTest {
 
   @Test
   void marksKeepJoinsAndTheNewestFloors() {
-    Marks marks = new Marks();
-    LogEntry join = new LogEntry.Join(MembershipForms.joinRecord(RECORD));
-    assertThat(marks.take(new LogRow(A, 1, VersionVector.empty(), join, 4))).isEqualTo(RECORD);
-    assertThat(marks.take(new LogRow(A, 1, VersionVector.empty(), join, 4))).isNull();
-    marks.take(new LogRow(B, 1, VersionVector.empty(), new LogEntry.Floor(HELD), 9));
+    LogSummary summary = new LogSummary();
+    LogEntry join = new LogEntry.Join(MembershipCodec.joinRecord(RECORD));
+    assertThat(summary.take(new LogRow(A, 1, VersionVector.empty(), join, 4))).isEqualTo(RECORD);
+    assertThat(summary.take(new LogRow(A, 1, VersionVector.empty(), join, 4))).isNull();
+    summary.take(new LogRow(B, 1, VersionVector.empty(), new LogEntry.Floor(HELD), 9));
 
-    Marks read = Marks.decode(marks.encode());
+    LogSummary read = LogSummary.decode(summary.encode());
 
     assertThat(read.position()).isEqualTo(9);
     assertThat(read.recordOf(C)).isEqualTo(RECORD);
@@ -151,7 +151,7 @@ class FormsTest {
 
   @Test
   void aNewerFormIsNamedAsOne() {
-    byte[] newer = FormWriter.write(2, out -> out.replica(A));
+    byte[] newer = VersionedWriter.write(2, out -> out.replica(A));
 
     assertThatThrownBy(() -> Message.decode(newer))
         .isInstanceOf(WireException.class)
@@ -161,15 +161,16 @@ class FormsTest {
   @Test
   void whatContradictsItselfIsRefused() {
     byte[] twice =
-        FormWriter.write(1, out -> out.number(2).list(List.of(A, A), FormWriter::replica));
+        VersionedWriter.write(
+            1, out -> out.number(2).list(List.of(A, A), VersionedWriter::replica));
     assertThatThrownBy(() -> Message.decode(twice)).hasMessageContaining("twice");
-    byte[] huge = FormWriter.write(1, out -> out.number(2).number(Integer.MAX_VALUE));
+    byte[] huge = VersionedWriter.write(1, out -> out.number(2).number(Integer.MAX_VALUE));
     assertThatThrownBy(() -> Message.decode(huge)).hasMessageContaining("invalid list size");
     byte[] negative =
-        FormWriter.write(
+        VersionedWriter.write(
             1, out -> out.bytes(new byte[0]).bytes(new byte[0]).number(1).replica(A).number(-1));
-    assertThatThrownBy(() -> JoinForms.readPage(negative)).isInstanceOf(WireException.class);
-    byte[] name = FormWriter.write(1, out -> out.number(3).text("no name!").number(1));
+    assertThatThrownBy(() -> JoinCodec.readPage(negative)).isInstanceOf(WireException.class);
+    byte[] name = VersionedWriter.write(1, out -> out.number(3).text("no name!").number(1));
     assertThatThrownBy(() -> Message.decode(name)).isInstanceOf(WireException.class);
   }
 
@@ -178,24 +179,25 @@ class FormsTest {
   void damagedBytesDoNoHarm() {
     List<byte[]> samples =
         List.of(
-            MembershipForms.durable(DURABLE),
-            MembershipForms.joinRecord(RECORD),
+            MembershipCodec.durable(DURABLE),
+            MembershipCodec.joinRecord(RECORD),
             GREETING.encode(),
-            Message.encode(new Message.About(C, new MembershipMessage.Accept(2, BALLOT, CHANGE))),
+            Message.encode(
+                new Message.EpochMessage(C, new MembershipMessage.Accept(2, BALLOT, CHANGE))),
             Message.encode(new Message.Hello(GREETING, false)),
             Answer.encode(new Answer.LetIn(RECORD, new byte[] {1})),
-            new JoinForms.Ask(List.of(CHANGE), Map.of("a", "h:1")).encode(),
+            new JoinCodec.Ask(List.of(CHANGE), Map.of("a", "h:1")).encode(),
             MajorityReads.encode(A, HELD));
     List<Consumer<byte[]>> readers =
         List.of(
-            MembershipForms::durable,
-            MembershipForms::joinRecord,
-            Greeting::decode,
+            MembershipCodec::durable,
+            MembershipCodec::joinRecord,
+            NodeDescription::decode,
             Message::decode,
             Message::decode,
             Answer::decode,
-            JoinForms.Ask::decode,
-            JoinForms::readPage);
+            JoinCodec.Ask::decode,
+            JoinCodec::readPage);
     long seed = Long.getLong("converge.seed", 1);
     Random random = new Random(seed);
     for (int i = 0; i < 40_000; i++) {

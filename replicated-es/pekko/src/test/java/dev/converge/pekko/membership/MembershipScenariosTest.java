@@ -7,7 +7,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -100,7 +100,7 @@ class MembershipScenariosTest {
   }
 
   private static Membership.Durable durable(SimNode node) {
-    return MembershipForms.durable(requireNonNull(node.disk().states.get(Epochs.STATE)));
+    return MembershipCodec.durable(requireNonNull(node.disk().states.get(Epochs.STATE)));
   }
 
   /** Returns an admission for which a member other than its sponsor has stored a vote. */

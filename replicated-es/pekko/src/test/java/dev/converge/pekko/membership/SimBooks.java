@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -62,7 +62,7 @@ final class SimBooks {
     if (!name.equals(Epochs.STATE)) {
       return;
     }
-    Membership.Durable durable = MembershipForms.durable(value);
+    Membership.Durable durable = MembershipCodec.durable(value);
     ReplicaSet theirs = durable.first();
     if (first == null) {
       first = theirs;

@@ -2,7 +2,7 @@ package dev.converge.pekko.membership;
 
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,7 +136,7 @@ final class SimFaults {
     if (stored == null || disk.states.containsKey(LostEventRecovery.OVER)) {
       return false;
     }
-    Membership.Durable durable = MembershipForms.durable(stored);
+    Membership.Durable durable = MembershipCodec.durable(stored);
     boolean hasBase =
         durable.changes().isEmpty()
             || disk.held.covers(durable.changes().get(durable.changes().size() - 1).base());

@@ -3,7 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
-import dev.converge.pekko.membership.codec.JoinForms;
+import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.replication.LinkSide;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.replication.PeerException;
@@ -215,7 +215,7 @@ final class SimLink implements LinkSide {
   }
 
   static boolean isSame(LogRow a, LogRow b) {
-    return Arrays.equals(JoinForms.rows(List.of(a.at(0))), JoinForms.rows(List.of(b.at(0))));
+    return Arrays.equals(JoinCodec.rows(List.of(a.at(0))), JoinCodec.rows(List.of(b.at(0))));
   }
 
   private void tell(String name) {

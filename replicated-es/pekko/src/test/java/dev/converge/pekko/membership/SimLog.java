@@ -7,7 +7,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.RowListener;
-import dev.converge.pekko.membership.codec.JoinForms;
+import dev.converge.pekko.membership.codec.JoinCodec;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
@@ -253,7 +253,7 @@ final class SimLog implements ReplicaLog {
     int from =
         cursor.length == 0 ? 0 : Integer.parseInt(new String(cursor, StandardCharsets.US_ASCII));
     int to = Math.min(disk.arrivals.size(), from + 10);
-    byte[] body = JoinForms.rows(disk.arrivals.subList(from, to));
+    byte[] body = JoinCodec.rows(disk.arrivals.subList(from, to));
     boolean last = to == disk.arrivals.size();
     return new ExportPage(
         body,
@@ -272,7 +272,7 @@ final class SimLog implements ReplicaLog {
 
   @Override
   public CompletionStage<Void> importPage(byte[] body) {
-    List<LogRow> rows = JoinForms.readRows(body);
+    List<LogRow> rows = JoinCodec.readRows(body);
     return submit(
         () -> {
           disk.staged.addAll(rows);

@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
-import dev.converge.pekko.membership.codec.MembershipForms;
+import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -124,7 +124,7 @@ record SimRun(long seed, SimFault fault, boolean isAtServers, boolean hasAbsence
       if (!replicas.frontier().stable().covers(held)) {
         return process + " has stable " + replicas.frontier().stable() + " of " + held;
       }
-      if (!MembershipForms.durable(Objects.requireNonNull(node.disk().states.get(Epochs.STATE)))
+      if (!MembershipCodec.durable(Objects.requireNonNull(node.disk().states.get(Epochs.STATE)))
           .fenced()
           .isEmpty()) {
         return process + " has closed logs";

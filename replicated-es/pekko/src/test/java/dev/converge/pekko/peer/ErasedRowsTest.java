@@ -23,18 +23,18 @@ class ErasedRowsTest {
   void a_row_is_the_same_with_and_without_its_contents_and_another_is_another() {
     LogRow row = row(A, 1);
     LogRow erased = Erased.of(row);
-    assertThat(RowCheck.damage(erased)).isNull();
-    assertThat(RowCheck.difference(row, erased)).isNull();
-    assertThat(RowCheck.difference(erased, row)).isNull();
+    assertThat(RowIntegrity.damage(erased)).isNull();
+    assertThat(RowIntegrity.difference(row, erased)).isNull();
+    assertThat(RowIntegrity.difference(erased, row)).isNull();
     assertThat(Erased.of(erased)).isSameAs(erased);
-    assertThat(RowCheck.isSame(row, RowHash.of(erased))).isTrue();
-    assertThat(RowCheck.isErased(erased)).isTrue();
-    assertThat(RowCheck.isErased(row)).isFalse();
+    assertThat(RowIntegrity.isSame(row, RowHash.of(erased))).isTrue();
+    assertThat(RowIntegrity.isErased(erased)).isTrue();
+    assertThat(RowIntegrity.isErased(row)).isFalse();
     LogRow forked = row(A, 1, VersionVector.empty(), "another text");
-    assertThat(RowCheck.difference(row, forked)).contains("has forked");
+    assertThat(RowIntegrity.difference(row, forked)).contains("has forked");
     LogRow later = Erased.of(row(A, 2));
     LogRow inItsPlace = new LogRow(A, 1, row.after(), later.entry(), 0);
-    assertThat(RowCheck.difference(row, inItsPlace)).contains("has forked");
+    assertThat(RowIntegrity.difference(row, inItsPlace)).contains("has forked");
   }
 
   @Test
@@ -55,8 +55,8 @@ class ErasedRowsTest {
     recent.add(new LogRow(B, 1, VersionVector.empty(), record, 0));
     for (int lsn = 1; lsn <= 20; lsn++) {
       LogRow kept = Objects.requireNonNull(recent.get(A, lsn));
-      assertThat(RowCheck.isErased(kept)).isEqualTo(lsn % 10 == 1);
-      assertThat(RowCheck.difference(row(A, lsn), kept)).isNull();
+      assertThat(RowIntegrity.isErased(kept)).isEqualTo(lsn % 10 == 1);
+      assertThat(RowIntegrity.difference(row(A, lsn), kept)).isNull();
     }
     long counted = 0;
     for (int lsn = 1; lsn <= 20; lsn++) {

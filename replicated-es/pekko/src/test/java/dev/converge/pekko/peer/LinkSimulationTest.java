@@ -92,8 +92,8 @@ class LinkSimulationTest {
     world.sent.clear();
     world.run(30_000);
     int pairs = world.nodes.size() * (world.nodes.size() - 1);
-    assertThat(world.sent.keySet()).containsExactly("Told");
-    assertThat(world.sent.get("Told")).isLessThanOrEqualTo(pairs * 31);
+    assertThat(world.sent.keySet()).containsExactly("Progress");
+    assertThat(world.sent.get("Progress")).isLessThanOrEqualTo(pairs * 31);
   }
 
   @Test
@@ -207,7 +207,7 @@ class LinkSimulationTest {
     world.run(20_000);
     world.sent.clear();
     world.run(60_000);
-    assertThat(world.sent.keySet()).containsExactlyInAnyOrder("Told", "Hello");
+    assertThat(world.sent.keySet()).containsExactlyInAnyOrder("Progress", "Hello");
     assertThat(world.sent.get("Hello")).isLessThan(2 * 13);
   }
 

@@ -7,7 +7,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.peer.PeerSession.State;
 import dev.converge.pekko.wire.PeerMessage.Hello;
-import dev.converge.pekko.wire.PeerMessage.Told;
+import dev.converge.pekko.wire.PeerMessage.Progress;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class PeerSessionTest {
   private long number;
 
   private Hello hello(long answers) {
-    Told state = new Told(++number, 0, VersionVector.empty(), true, Map.of(), 0);
+    Progress state = new Progress(++number, 0, VersionVector.empty(), true, Map.of(), 0);
     return new Hello(answers, true, 5, state, null, new byte[0]);
   }
 
@@ -81,10 +81,10 @@ class PeerSessionTest {
     Hello first = hello(MINE);
     assertThat(peering.hello(A, 1, first, MINE, 0)).isTrue();
     assertThat(peering.hello(A, 1, first, MINE, 1)).isFalse();
-    Told later = new Told(9, 0, VersionVector.of(Map.of(A, 3L)), true, Map.of(), 0);
-    Told earlier = new Told(8, 0, VersionVector.of(Map.of(A, 2L)), true, Map.of(), 0);
-    assertThat(peering.told(later)).isTrue();
-    assertThat(peering.told(earlier)).isFalse();
+    Progress later = new Progress(9, 0, VersionVector.of(Map.of(A, 3L)), true, Map.of(), 0);
+    Progress earlier = new Progress(8, 0, VersionVector.of(Map.of(A, 2L)), true, Map.of(), 0);
+    assertThat(peering.progress(later)).isTrue();
+    assertThat(peering.progress(earlier)).isFalse();
     assertThat(peering.held()).isEqualTo(later.held());
   }
 
@@ -131,7 +131,7 @@ class PeerSessionTest {
     up(0);
     assertThat(peering.heartbeatIsDue(999)).isFalse();
     assertThat(peering.heartbeatIsDue(1_000)).isTrue();
-    peering.told(1_000);
+    peering.progressSent(1_000);
     assertThat(peering.heartbeatIsDue(1_999)).isFalse();
   }
 

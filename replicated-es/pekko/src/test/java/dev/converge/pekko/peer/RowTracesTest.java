@@ -47,7 +47,7 @@ class RowTracesTest {
     }
 
     void commit(LogRow row) {
-      LogRow decoded = RowCheck.decoded(row);
+      LogRow decoded = RowIntegrity.decoded(row);
       log.commit(List.of(decoded));
       traces.committed(log.self(), List.of(decoded));
     }
@@ -81,8 +81,8 @@ class RowTracesTest {
     return new PeerMessage.Rows(List.of(row), false);
   }
 
-  private static PeerMessage.Told told(FakeLog log) {
-    return new PeerMessage.Told(1, 0, log.held(), true, Map.of(), 0);
+  private static PeerMessage.Progress progress(FakeLog log) {
+    return new PeerMessage.Progress(1, 0, log.held(), true, Map.of(), 0);
   }
 
   @Test
@@ -95,7 +95,7 @@ class RowTracesTest {
     assertThat(ended()).isEmpty();
     b.commit(row);
     assertThat(ended()).containsExactly("apply");
-    a.rows.heard("b", told(b.log));
+    a.rows.heard("b", progress(b.log));
     assertThat(ended()).containsExactly("push");
   }
 
@@ -115,7 +115,7 @@ class RowTracesTest {
       a.rows.heard("b", new PeerMessage.Answer(0, new byte[0], "nobody answers questions"));
     }
     assertThat(a.rows.before("b", sent(a.write()))).isNull();
-    a.rows.heard("b", new PeerMessage.Hello(0, false, 0, told(b.log), null, new byte[0]));
+    a.rows.heard("b", new PeerMessage.Hello(0, false, 0, progress(b.log), null, new byte[0]));
     assertThat(a.rows.before("b", sent(a.write()))).isNotNull();
   }
 

@@ -12,9 +12,9 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.wire.PeerMessage.Hello;
 import dev.converge.pekko.wire.PeerMessage.Holding;
+import dev.converge.pekko.wire.PeerMessage.Progress;
 import dev.converge.pekko.wire.PeerMessage.Range;
 import dev.converge.pekko.wire.PeerMessage.Rows;
-import dev.converge.pekko.wire.PeerMessage.Told;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,8 +30,8 @@ class PeerMessageCodecTest {
   private static final ReplicaId C = new ReplicaId("node-3", 1L << 40);
   private static final byte[] BYTES = {1, 2, 3};
 
-  private static final Told TOLD =
-      new Told(
+  private static final Progress PROGRESS =
+      new Progress(
           7,
           -1,
           VersionVector.of(Map.of(A, 3L, B, 1L << 50)),
@@ -63,13 +63,13 @@ class PeerMessageCodecTest {
 
   private static List<PeerMessage> messages() {
     return List.of(
-        new Hello(0, true, 9, TOLD, null, new byte[0]),
-        new Hello(-5, false, 0, TOLD, new Holding(B, 17, 12, new byte[32]), BYTES),
-        TOLD,
+        new Hello(0, true, 9, PROGRESS, null, new byte[0]),
+        new Hello(-5, false, 0, PROGRESS, new Holding(B, 17, 12, new byte[32]), BYTES),
+        PROGRESS,
         new Rows(rows(), true),
         new Rows(List.of(), false),
         new PeerMessage.Fetch(Map.of(A, new Range(0, 1), B, new Range(4, Long.MAX_VALUE))),
-        new PeerMessage.About(BYTES),
+        new PeerMessage.MembershipData(BYTES),
         new PeerMessage.Ask(4, "hash", BYTES),
         new PeerMessage.Answer(4, BYTES, null),
         new PeerMessage.Answer(5, new byte[0], "it is not here"));
@@ -93,7 +93,7 @@ class PeerMessageCodecTest {
   @Test
   void the_bytes_are_the_ones_that_nodes_of_this_version_send() {
     // Golden: a change here needs a new version of the protocol.
-    assertThat(HexFormat.of().formatHex(encode(TOLD)))
+    assertThat(HexFormat.of().formatHex(encode(PROGRESS)))
         .isEqualTo(
             "0101066e6f64652d3105fffffffffffffff702070102066e6f64652d310503066e6f64652d3200"
                 + "80808080808080020101066e6f64652d310503828080c0d6fcf3c501e8a7abfef962");
@@ -194,9 +194,10 @@ class PeerMessageCodecTest {
 
   private static void readRows(byte[] plain, long seed, int round) {
     BinaryWriter out = new BinaryWriter();
-    Sealed.write(out, plain);
+    ChecksummedBytes.write(out, plain);
     try {
-      RowsCodec.decode(Sealed.read(new BinaryReader(out.toByteArray(), PeerMessageCodec.LIMITS)));
+      RowsCodec.decode(
+          ChecksummedBytes.read(new BinaryReader(out.toByteArray(), PeerMessageCodec.LIMITS)));
     } catch (WireException | DecodingException | IllegalArgumentException e) {
       assertThat(e.getMessage()).isNotBlank();
     } catch (RuntimeException e) {
@@ -210,7 +211,7 @@ class PeerMessageCodecTest {
     out.writeBoolean(true).writeVarint(PeerMessageCodec.MAX_BYTES);
     out.writeRaw(new byte[32], 0, 32).writeBytes(new byte[100]);
     BinaryReader in = new BinaryReader(out.toByteArray(), PeerMessageCodec.LIMITS);
-    assertThatThrownBy(() -> Sealed.read(in))
+    assertThatThrownBy(() -> ChecksummedBytes.read(in))
         .isInstanceOf(DecodingException.class)
         .hasMessageContaining("100 bytes cannot decompress to");
   }
@@ -218,11 +219,11 @@ class PeerMessageCodecTest {
   @Test
   void a_node_that_writes_newer_forms_is_known_as_such_whatever_it_says() {
     Forms beyond = new Forms(Forms.NEWEST + 1, Forms.NEWEST + 2);
-    byte[] newer = PeerMessageCodec.encode(new PeerEnvelope(B, 3, beyond, TOLD));
+    byte[] newer = PeerMessageCodec.encode(new PeerEnvelope(B, 3, beyond, PROGRESS));
     newer[newer.length - 1] = 99;
     assertThat(PeerMessageCodec.decode(newer))
         .isEqualTo(new PeerEnvelope(B, 3, beyond, new PeerMessage.Foreign()));
-    PeerEnvelope both = new PeerEnvelope(B, 3, new Forms(1, Forms.NEWEST + 2), TOLD);
+    PeerEnvelope both = new PeerEnvelope(B, 3, new Forms(1, Forms.NEWEST + 2), PROGRESS);
     assertThat(PeerMessageCodec.decode(PeerMessageCodec.encode(both))).isEqualTo(both);
   }
 

@@ -10,8 +10,8 @@ import dev.converge.pekko.EarlierRequestMissingException;
 import dev.converge.pekko.entity.memory.AuthorPast;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.OwnRequests;
-import dev.converge.pekko.entity.memory.TailWanted;
-import dev.converge.pekko.entity.memory.TailWantedException;
+import dev.converge.pekko.entity.memory.RefoldNeed;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +115,7 @@ final class AuthorView<S, E> {
    *
    * @param isUsed false if the command ignores its context. It is then never stale, loads no old
    *     events, and gets no costly context
-   * @throws TailWantedException if events that have left memory are needed to tell
+   * @throws RefoldNeededException if events that have left memory are needed to tell
    */
   Context context(boolean isUsed) {
     if (missedReleased() || (past != null && past.isStale())) {
@@ -123,7 +123,7 @@ final class AuthorView<S, E> {
     }
     if (past == null) {
       if (isUsed) {
-        throw new TailWantedException(TailWanted.of(position()));
+        throw new RefoldNeededException(RefoldNeed.of(position()));
       }
       return Context.ALL;
     }
@@ -141,14 +141,14 @@ final class AuthorView<S, E> {
   /**
    * Returns the state that the author saw, given the author's {@link #context}.
    *
-   * @throws TailWantedException if events that have left memory are needed for it
+   * @throws RefoldNeededException if events that have left memory are needed for it
    */
   S state(CausalContext context) {
     if (past != null && past.hasState()) {
       return past.state();
     }
     if (!hasReleased(context)) {
-      throw new TailWantedException(TailWanted.of(position()));
+      throw new RefoldNeededException(RefoldNeed.of(position()));
     }
     if (past == null || own.isEmpty()) {
       return memory.replica().fold().stateSeenBy(context);

@@ -13,6 +13,7 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.StaleContextException;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
@@ -46,7 +47,7 @@ public final class CommandDecider<C, E, S> {
    * @throws CommandRefusedException if the entity or the guard refuses
    * @throws StaleContextException if its context lacks events below the floor
    * @throws UserCodeException if its events cannot be encoded or decoded
-   * @throws TailWantedException if its context needs what has left memory
+   * @throws RefoldNeededException if its context needs what has left memory
    */
   PreparedCommand<S, E> decide(C command, CommandRequest request) {
     return decideExactly(command, null, request);

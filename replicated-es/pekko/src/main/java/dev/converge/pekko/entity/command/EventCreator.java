@@ -12,8 +12,8 @@ import dev.converge.engine.fold.UserCodeException;
 import dev.converge.engine.replica.TailNeededException;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.EntityUnavailableException;
-import dev.converge.pekko.entity.memory.TailWanted;
-import dev.converge.pekko.entity.memory.TailWantedException;
+import dev.converge.pekko.entity.memory.RefoldNeed;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.wire.DiscardingEntity;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
@@ -34,7 +34,7 @@ public final class EventCreator {
    *
    * @throws CommandRefusedException if the outcome of its conflicts is not acceptable
    * @throws UserCodeException if its events cannot be folded
-   * @throws TailWantedException if folding them needs what has left memory
+   * @throws RefoldNeededException if folding them needs what has left memory
    */
   static <S, E> CommandResult<S> apply(LiveEntity<?, E, S> live, PreparedCommand<S, E> command) {
     try {
@@ -113,7 +113,7 @@ public final class EventCreator {
                     context);
       } catch (TailNeededException e) {
         // Only the first event can throw: the others have seen it, and all that it has seen.
-        throw new TailWantedException(TailWanted.of(e.needed()));
+        throw new RefoldNeededException(RefoldNeed.of(e.needed()));
       }
       context = context.with(event.dot());
       time = time.next();

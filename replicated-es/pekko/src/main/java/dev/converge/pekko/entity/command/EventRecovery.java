@@ -5,7 +5,9 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.Schema;
+import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.RecoveringResolver;
 import java.util.List;
@@ -28,7 +30,7 @@ public final class EventRecovery {
    *
    * @param notLater the writes that do not supersede the event, although it had not seen them
    * @throws UnreadableException if its payload cannot be read
-   * @throws TailWantedException if its context needs what has left memory; nothing is done then
+   * @throws RefoldNeededException if its context needs what has left memory; nothing is done then
    */
   public static <S, E> CommandResult<S> recover(
       LiveEntity<?, E, S> live,

@@ -17,10 +17,11 @@ import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.EventPositions;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.memory.TailWanted;
-import dev.converge.pekko.entity.memory.TailWantedException;
+import dev.converge.pekko.entity.memory.RefoldNeed;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
+import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.memory.Unsettled;
-import dev.converge.pekko.entity.storage.Stretch;
+import dev.converge.pekko.entity.storage.HistoryFold;
 import dev.converge.pekko.replication.HybridClock;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -96,7 +97,7 @@ public final class LiveEntity<C, E, S> {
   /** Returns the events that arrived although they are ordered before final ones. */
   public List<Dot> cameTooLate() {
     List<Dot> late = replica().fold().cameTooLate();
-    for (TailWanted wanted : memory.deferred().wants()) {
+    for (RefoldNeed wanted : memory.deferred().wants()) {
       if (wanted.needed() != null && wanted.needed().time().compareTo(settledTime) <= 0) {
         tooLate.add(wanted.needed().dot());
       }
@@ -156,10 +157,10 @@ public final class LiveEntity<C, E, S> {
 
   /** Abandons a command whose outcome may rest on omitted rivals, so that it is run again. */
   void requireExact() {
-    TailWanted missed = memory.missed();
+    RefoldNeed missed = memory.missed();
     if (missed != null) {
       isSpoiled = true;
-      throw new TailWantedException(missed.forLaterEvents());
+      throw new RefoldNeededException(missed.forLaterEvents());
     }
   }
 
@@ -247,8 +248,8 @@ public final class LiveEntity<C, E, S> {
   }
 
   /** Returns the end of what has left memory. */
-  public Stretch.Place gone() {
-    return new Stretch.Place(
+  public HistoryFold.Place gone() {
+    return new HistoryFold.Place(
         released(),
         replica().fold().releasedVector(),
         memory.isTentative() ? finalTime : FoldLimits.END_OF_TIME);

@@ -10,9 +10,9 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.pekko.CommandTooLateException;
 import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.RefoldNeed;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.Schema;
-import dev.converge.pekko.entity.memory.TailWanted;
-import dev.converge.pekko.entity.memory.TailWantedException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ record PreparedEvents<E>(
    *
    * @param seen their context; null for all events
    * @param notAfter the latest time that they may have, in epoch milliseconds
-   * @throws TailWantedException if rivals that they need have left memory
+   * @throws RefoldNeededException if rivals that they need have left memory
    */
   static <E> PreparedEvents<E> of(
       LiveEntity<?, E, ?> live,
@@ -49,10 +49,10 @@ record PreparedEvents<E>(
       EventFields fields,
       @Nullable CausalContext seen,
       @Nullable Long notAfter) {
-    TailWanted rivals =
+    RefoldNeed rivals =
         seen == null ? null : live.memory().trimmer().wantedBy(seen, FoldLimits.END_OF_TIME);
     if (rivals != null) {
-      throw new TailWantedException(rivals);
+      throw new RefoldNeededException(rivals);
     }
     Schema<E> schema = live.kind().schema();
     List<byte[]> payloads = new ArrayList<>(events.size());

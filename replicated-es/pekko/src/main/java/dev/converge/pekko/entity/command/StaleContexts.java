@@ -4,6 +4,7 @@ import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StaleContextException;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ final class StaleContexts<C, E, S> {
   /**
    * Returns the context in which to decide a command, or with null a decision on a conflict.
    *
-   * @throws TailWantedException if events that have left memory are needed to tell
+   * @throws RefoldNeededException if events that have left memory are needed to tell
    */
   AuthorView.Context contextOf(
       @Nullable C command, AuthorView<S, E> author, CommandRequest request) {

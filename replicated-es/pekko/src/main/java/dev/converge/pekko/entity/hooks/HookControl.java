@@ -92,7 +92,7 @@ public final class HookControl {
     return skip(key, failing -> failing.remove(key));
   }
 
-  private CompletionStage<Long> skip(String key, ToLongFunction<FailingEntities> skip) {
+  private CompletionStage<Long> skip(String key, ToLongFunction<RetrySchedule> skip) {
     CompletionStage<Long> total = CompletableFuture.completedFuture(0L);
     for (OriginHooks log : logs()) {
       long skipped = log.with(queue -> skip.applyAsLong(queue.failing()));

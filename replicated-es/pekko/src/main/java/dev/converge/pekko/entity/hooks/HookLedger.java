@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.WireException;
 import java.util.Collection;
 import java.util.List;
@@ -57,7 +57,7 @@ final class HookLedger {
     if (stored != null) {
       addProgress(stored);
       if (stored.starts() != null) {
-        stored.starts().forEach((type, start) -> starts.put(type, PeerForms.vector(start)));
+        stored.starts().forEach((type, start) -> starts.put(type, CborRecords.vector(start)));
       }
     }
   }
@@ -111,7 +111,7 @@ final class HookLedger {
             return ours;
           }
           VersionVector earliest =
-              text == null ? VersionVector.empty() : ours.meet(PeerForms.vector(text));
+              text == null ? VersionVector.empty() : ours.meet(CborRecords.vector(text));
           return ours.get(self) == 0 ? earliest : earliest.with(self, ours.get(self));
         });
   }
@@ -188,7 +188,7 @@ final class HookLedger {
 
   private Map<String, String> startTexts() {
     Map<String, String> texts = new TreeMap<>();
-    starts.forEach((type, start) -> texts.put(type, PeerForms.vector(start)));
+    starts.forEach((type, start) -> texts.put(type, CborRecords.vector(start)));
     return texts;
   }
 }

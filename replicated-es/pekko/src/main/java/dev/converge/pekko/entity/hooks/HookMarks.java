@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.entity.hooks.HookLedger.Report;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.WireException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -63,28 +63,28 @@ public final class HookMarks {
     }
     Report hooks = ledger(log, HookLane.UNNAMED).complete();
     Backup all = new Backup(hooks.done(), hooks.starts(), hooks.logs(), reactions);
-    return Optional.of(reactions.isEmpty() ? PeerForms.write(hooks) : PeerForms.write(all));
+    return Optional.of(reactions.isEmpty() ? CborRecords.write(hooks) : CborRecords.write(all));
   }
 
   /** Returns the named values to store in a new journal, given what {@link #of} returned. */
   public static Map<String, byte[]> states(VersionVector done) {
     Map<String, Long> marks = new TreeMap<>();
     done.forEach((origin, lsn) -> marks.put(origin.toString(), lsn));
-    return states(PeerForms.write(new Report(marks, null, null, null)));
+    return states(CborRecords.write(new Report(marks, null, null, null)));
   }
 
   /** Returns the named values to store in a new journal, given what {@link #exact} returned. */
   public static Map<String, byte[]> states(byte[] exact) {
-    Backup all = PeerForms.readPartial(exact, Backup.class);
+    Backup all = CborRecords.readPartial(exact, Backup.class);
     Map<String, Report> reactions = all.reactions();
     if (reactions == null) {
       return Map.of(LEDGER, exact);
     }
     Map<String, byte[]> states = new TreeMap<>();
-    states.put(LEDGER, PeerForms.write(new Report(all.done(), all.starts(), all.logs(), null)));
+    states.put(LEDGER, CborRecords.write(new Report(all.done(), all.starts(), all.logs(), null)));
     states.put(NAMED_LANES, encode(List.copyOf(reactions.keySet())));
     reactions.forEach(
-        (id, report) -> states.put(ledgerName(HookLane.parse(id)), PeerForms.write(report)));
+        (id, report) -> states.put(ledgerName(HookLane.parse(id)), CborRecords.write(report)));
     return states;
   }
 
@@ -105,7 +105,7 @@ public final class HookMarks {
     if (bytes.isEmpty()) {
       return List.of();
     }
-    NamedLanes stored = PeerForms.read(bytes.get(), NamedLanes.class);
+    NamedLanes stored = CborRecords.read(bytes.get(), NamedLanes.class);
     if (stored.version() != NamedLanes.VERSION) {
       throw new WireException(
           "the progress of reactions has format version "
@@ -121,7 +121,7 @@ public final class HookMarks {
   }
 
   private static byte[] encode(List<String> lanes) {
-    return PeerForms.write(new NamedLanes(NamedLanes.VERSION, lanes));
+    return CborRecords.write(new NamedLanes(NamedLanes.VERSION, lanes));
   }
 
   /** Reads all that is stored for a lane. */
@@ -135,7 +135,7 @@ public final class HookMarks {
 
   private static void read(ReplicaLog log, HookLane lane, ReplicaId origin, HookLedger into) {
     log.state(progressName(lane, origin))
-        .ifPresent(bytes -> into.put(origin, PeerForms.read(bytes, HookProgress.class)));
+        .ifPresent(bytes -> into.put(origin, CborRecords.read(bytes, HookProgress.class)));
     if (!lane.isNamed()) {
       log.state(markName(log, origin))
           .filter(bytes -> bytes.length == Long.BYTES)
@@ -145,7 +145,7 @@ public final class HookMarks {
 
   static @Nullable Report report(ReplicaLog log, HookLane lane) {
     return log.state(ledgerName(lane))
-        .map(bytes -> PeerForms.readPartial(bytes, HookLedger.Report.class))
+        .map(bytes -> CborRecords.readPartial(bytes, HookLedger.Report.class))
         .orElse(null);
   }
 
@@ -157,14 +157,14 @@ public final class HookMarks {
   }
 
   static CompletionStage<Void> save(ReplicaLog log, HookLane lane, Report report) {
-    return log.putState(ledgerName(lane), PeerForms.write(report));
+    return log.putState(ledgerName(lane), CborRecords.write(report));
   }
 
   /** Stores a log's progress, and the mark from which 5a07fdc5 would resume after a rollback. */
   static CompletionStage<Void> save(
       ReplicaLog log, HookLane lane, ReplicaId origin, HookProgress progress) {
     CompletionStage<Void> stored =
-        log.putState(progressName(lane, origin), PeerForms.write(progress));
+        log.putState(progressName(lane, origin), CborRecords.write(progress));
     if (lane.isNamed()) {
       return stored;
     }

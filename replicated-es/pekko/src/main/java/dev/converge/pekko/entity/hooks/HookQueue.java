@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * The events of one origin's log that wait for their hook. The log is the outbox, and this is a
- * window onto it. When a call fails, its entity moves from the window to the {@link
- * FailingEntities}, so that the window can advance. Pure; not thread-safe.
+ * window onto it. When a call fails, its entity moves from the window to the {@link RetrySchedule},
+ * so that the window can advance. Pure; not thread-safe.
  *
  * <p>Invariant: of the rows up to {@link #scanned}, exactly those in the window and those of
  * failing entities wait. No entity is in both.
@@ -27,7 +27,7 @@ final class HookQueue {
   static final int MAX_FAILING = 5_000;
 
   private final TreeMap<Long, Waiting> entries = new TreeMap<>();
-  private final FailingEntities failing = new FailingEntities();
+  private final RetrySchedule failing = new RetrySchedule();
   private long scanned;
 
   /** An event that waits for its hook. */
@@ -154,7 +154,7 @@ final class HookQueue {
     failing.remove(key);
   }
 
-  FailingEntities failing() {
+  RetrySchedule failing() {
     return failing;
   }
 

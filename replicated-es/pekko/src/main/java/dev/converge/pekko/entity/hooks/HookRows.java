@@ -1,8 +1,8 @@
 package dev.converge.pekko.entity.hooks;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.entity.hooks.FailingEntities.Retry;
 import dev.converge.pekko.entity.hooks.HookQueue.Entry;
+import dev.converge.pekko.entity.hooks.RetrySchedule.Retry;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.wire.EventRecord;

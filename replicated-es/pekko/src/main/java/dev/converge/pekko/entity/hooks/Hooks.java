@@ -6,9 +6,9 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.hooks.HookLedger.Report;
 import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.PeerForms;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
 import java.util.Collection;
@@ -121,14 +121,14 @@ final class Hooks {
     if (logs.containsKey(origin) || runner.equals(hosting.self())) {
       return CompletableFuture.completedFuture(progressOf(origin, key));
     }
-    byte[] question = PeerForms.write(new EntityQuestion(origin.toString(), key));
+    byte[] question = CborRecords.write(new EntityQuestion(origin.toString(), key));
     return hosting
         .parts()
         .peers()
         .ask(runner.name(), entityTopic(), question, ENTITY_LIMIT)
         .thenApply(
             bytes -> {
-              EntityProgress answer = PeerForms.read(bytes, EntityProgress.class);
+              EntityProgress answer = CborRecords.read(bytes, EntityProgress.class);
               ledger.addTargets(answer.targets());
               return answer.progress();
             })
@@ -136,10 +136,10 @@ final class Hooks {
   }
 
   private CompletionStage<byte[]> answerEntity(byte[] bytes) {
-    EntityQuestion question = PeerForms.read(bytes, EntityQuestion.class);
+    EntityQuestion question = CborRecords.read(bytes, EntityQuestion.class);
     HookProgress progress = progressOf(ReplicaId.parse(question.origin()), question.key());
     return CompletableFuture.completedFuture(
-        PeerForms.write(new EntityProgress(progress, List.copyOf(ledger.targets()))));
+        CborRecords.write(new EntityProgress(progress, List.copyOf(ledger.targets()))));
   }
 
   HookLane lane() {
@@ -252,7 +252,7 @@ final class Hooks {
 
   private byte[] report() {
     ReplicaSet set = hosting.parts().replicas().set();
-    return PeerForms.write(ledger.report(set != null && set.contains(hosting.self())));
+    return CborRecords.write(ledger.report(set != null && set.contains(hosting.self())));
   }
 
   private CompletionStage<byte[]> answer(byte[] question) {
@@ -282,7 +282,7 @@ final class Hooks {
 
   private void merge(byte[] report) {
     try {
-      ledger.merge(PeerForms.readPartial(report, HookLedger.Report.class), hosting.self());
+      ledger.merge(CborRecords.readPartial(report, HookLedger.Report.class), hosting.self());
       store();
     } catch (WireException e) {
       LOG.warn("cannot decode a peer's hook progress report: {}", e.getMessage());

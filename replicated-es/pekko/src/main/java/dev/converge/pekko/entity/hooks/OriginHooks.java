@@ -3,8 +3,8 @@ package dev.converge.pekko.entity.hooks;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
-import dev.converge.pekko.entity.hooks.FailingEntities.Retry;
 import dev.converge.pekko.entity.hooks.HookQueue.Entry;
+import dev.converge.pekko.entity.hooks.RetrySchedule.Retry;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
@@ -176,7 +176,7 @@ final class OriginHooks {
       } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
         queue.deferred(
             entry, deferred.reason(), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
-        turnAfter(FailingEntities.FIRST_DEFERRAL_NANOS);
+        turnAfter(RetrySchedule.FIRST_DEFERRAL_NANOS);
       } else {
         queue.failed(
             entry, describe(error), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());

@@ -61,7 +61,7 @@ public final class EntityMemory<S, E> {
   private final ReplicaId self;
   private final Schema<E> schema;
   private final EntityReplica<S, E> replica;
-  private final Parked parked = new Parked();
+  private final ParkedEvents parked = new ParkedEvents();
   private final NamedOffsets offsets = new NamedOffsets();
   private final EventPositions places;
   private final Trimmer<S, E> trimmer;
@@ -69,7 +69,7 @@ public final class EntityMemory<S, E> {
   /** Returns the events that a state names; null unless the entity decides stale commands. */
   private final @Nullable Function<S, Collection<Dot>> named;
 
-  private final Deferred deferred = new Deferred();
+  private final DeferredEvents deferred = new DeferredEvents();
   private final StateSize stateSize = new StateSize();
   private final ArrayDeque<AuthorPast<S, E>> pasts = new ArrayDeque<>(0);
 
@@ -143,7 +143,7 @@ public final class EntityMemory<S, E> {
   }
 
   /** Returns whether the journal is known to have lost what a need asks for. */
-  public boolean cannotMeet(TailWanted wanted) {
+  public boolean cannotMeet(RefoldNeed wanted) {
     return earliest != null && wanted.needed() != null && !wanted.isMetBy(earliest);
   }
 
@@ -227,7 +227,7 @@ public final class EntityMemory<S, E> {
       return false;
     }
     boolean follows = deferred.isBefore(record);
-    TailWanted wanted = follows ? null : wantedBy(event);
+    RefoldNeed wanted = follows ? null : wantedBy(event);
     if (follows || wanted != null) {
       deferred.add(read, wanted);
       return false;
@@ -235,11 +235,11 @@ public final class EntityMemory<S, E> {
     return true;
   }
 
-  private @Nullable TailWanted wantedBy(ReplicatedEvent<E> event) {
+  private @Nullable RefoldNeed wantedBy(ReplicatedEvent<E> event) {
     boolean isLate = eviction().isLate(event);
     if (!acceptsWithoutTail
         && ((isLate && requiresOrder) || replica.fold().needsTail(event, VersionVector.empty()))) {
-      return TailWanted.of(new TailNeeded(event.dot(), event.time(), event.context()));
+      return RefoldNeed.of(new TailNeeded(event.dot(), event.time(), event.context()));
     }
     lateEvents += isLate ? 1 : 0;
     return trimmer.wantedBy(event.context(), event.time());
@@ -358,9 +358,9 @@ public final class EntityMemory<S, E> {
   }
 
   /** Returns the omitted rivals that a decision needed; unless null, this memory is wrong. */
-  public @Nullable TailWanted missed() {
+  public @Nullable RefoldNeed missed() {
     RivalNeeds missed = eviction().missed();
-    return missed.isEmpty() ? null : TailWanted.of(missed, true);
+    return missed.isEmpty() ? null : RefoldNeed.of(missed, true);
   }
 
   /** Keeps an author's past for that author's commands, in place of an earlier one. */
@@ -545,7 +545,7 @@ public final class EntityMemory<S, E> {
     return stateSize;
   }
 
-  public Deferred deferred() {
+  public DeferredEvents deferred() {
     return deferred;
   }
 
@@ -557,7 +557,7 @@ public final class EntityMemory<S, E> {
     return places;
   }
 
-  public Parked parked() {
+  public ParkedEvents parked() {
     return parked;
   }
 }

@@ -43,7 +43,7 @@ public final class Trimmer<S, E> {
   }
 
   /** Retains the rivals that a need names, from now on. */
-  public void meet(TailWanted wanted) {
+  public void meet(RefoldNeed wanted) {
     if (wanted.rivals() != null) {
       needs.add(wanted.rivals());
       asksForOmitted |= wanted.isForDecision();
@@ -88,7 +88,7 @@ public final class Trimmer<S, E> {
   }
 
   /** Returns the omitted rivals that an event should get back before it is judged, or null. */
-  public @Nullable TailWanted wantedBy(CausalContext context, HybridTimestamp time) {
+  public @Nullable RefoldNeed wantedBy(CausalContext context, HybridTimestamp time) {
     VersionVector omitted = eviction.omitted();
     if (omitted.isEmpty() || context.vector().covers(omitted)) {
       return null;
@@ -103,7 +103,7 @@ public final class Trimmer<S, E> {
             wanted.addEnds(context, replica);
           }
         });
-    return needs.covers(wanted) ? null : TailWanted.of(wanted, asksForOmitted);
+    return needs.covers(wanted) ? null : RefoldNeed.of(wanted, asksForOmitted);
   }
 
   /** Returns how many events must leave so that the others fit; half of them, to do it rarely. */

@@ -3,7 +3,7 @@ package dev.converge.pekko.entity.repair;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.repair.TypeExchange.Definitions;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class ChangedTypes {
     }
     if (!after.equals(before)) {
       // If this is lost, the entities are compared again.
-      parts.log().putState(STATE, PeerForms.write(new Definitions(after)));
+      parts.log().putState(STATE, CborRecords.write(new Definitions(after)));
     }
     done = after;
     return keys;
@@ -68,7 +68,7 @@ final class ChangedTypes {
     return parts
         .log()
         .state(STATE)
-        .map(bytes -> PeerForms.read(bytes, Definitions.class).types())
+        .map(bytes -> CborRecords.read(bytes, Definitions.class).types())
         .orElse(Map.of());
   }
 }

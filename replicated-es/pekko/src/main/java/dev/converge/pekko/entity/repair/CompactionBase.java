@@ -10,10 +10,10 @@ import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
-import dev.converge.pekko.entity.storage.Stretch.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Place;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.snapshot.CheckpointStore;
@@ -115,7 +115,7 @@ final class CompactionBase<S, E> {
       }
       EntityMemory<S, E> memory;
       try {
-        memory = storage.load(start, base.fold().vector(), List.of(TailWanted.of(rivals, false)));
+        memory = storage.load(start, base.fold().vector(), List.of(RefoldNeed.of(rivals, false)));
       } catch (UnreadableException e) {
         continue; // compaction has removed events between the two
       }

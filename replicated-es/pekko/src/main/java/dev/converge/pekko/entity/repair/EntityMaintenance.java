@@ -22,7 +22,7 @@ import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.replication.PeerRequests;
 import dev.converge.pekko.snapshot.CheckpointHeader;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class EntityMaintenance {
   private static final int AT_ONCE = 8;
 
   private final EntityRuntime hosting;
-  private final Repair repair;
+  private final DamagedRowRepair repair;
   private final StateRepair states;
   private final TypeExchange exchange;
   private final ChangedTypes changed;
@@ -65,7 +65,7 @@ public final class EntityMaintenance {
   /** Sets up maintenance for the entities of a node. */
   public EntityMaintenance(EntityRuntime hosting) {
     this.hosting = hosting;
-    this.repair = new Repair(hosting);
+    this.repair = new DamagedRowRepair(hosting);
     this.states = new StateRepair(hosting);
     this.exchange = new TypeExchange(hosting.parts(), hosting.types().values());
     this.changed = new ChangedTypes(hosting.parts(), hosting.types(), exchange);
@@ -207,20 +207,20 @@ public final class EntityMaintenance {
   @SuppressWarnings("unchecked") // the entity of the codec's type
   private static <S> StateHash hash(StateCodec<S> codec, LiveEntity<?, ?, ?> live) {
     VersionVector version = live.version();
-    byte[] form = PeerForms.vector(version).getBytes(StandardCharsets.US_ASCII);
+    byte[] form = CborRecords.vector(version).getBytes(StandardCharsets.US_ASCII);
     return new StateHash(
         version, Sha256.of(form, StoredStates.canonical(codec, (S) live.state())), codec.version());
   }
 
   private CompletionStage<byte[]> answer(byte[] question) {
-    String key = PeerForms.read(question, RepairMessages.HashQuestion.class).key();
+    String key = CborRecords.read(question, RepairMessages.HashQuestion.class).key();
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
     if (type == null || hosting.isErased(key)) {
       return CompletableFuture.completedFuture(
-          PeerForms.write(RepairMessages.of((StateHash) null)));
+          CborRecords.write(RepairMessages.of((StateHash) null)));
     }
     return stateHash(type, Keys.idOf(key))
-        .thenApply(hash -> PeerForms.write(RepairMessages.of(hash.orElse(null))));
+        .thenApply(hash -> CborRecords.write(RepairMessages.of(hash.orElse(null))));
   }
 
   /**
@@ -283,7 +283,7 @@ public final class EntityMaintenance {
     if (own == null) {
       return all;
     }
-    byte[] question = PeerForms.write(new RepairMessages.HashQuestion(key));
+    byte[] question = CborRecords.write(new RepairMessages.HashQuestion(key));
     for (String peer : peers.peers()) {
       CompletionStage<Void> asked =
           peers
@@ -303,7 +303,7 @@ public final class EntityMaintenance {
   private void compare(String key, StateHash own, String peer, byte[] answer) {
     try {
       StateHash other =
-          RepairMessages.hash(PeerForms.read(answer, RepairMessages.HashAnswer.class));
+          RepairMessages.hash(CborRecords.read(answer, RepairMessages.HashAnswer.class));
       if (other == null) {
         return;
       }

@@ -2,9 +2,9 @@ package dev.converge.pekko.entity.repair;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.StateHash;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
-import dev.converge.pekko.wire.PeerForms;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class RepairMessages {
 
   static RowAnswer of(Optional<LogRow> row) {
     return row.isPresent() && row.get().entry() instanceof LogEntry.Event event
-        ? new RowAnswer(PeerForms.vector(row.get().after()), event.key(), event.encoded())
+        ? new RowAnswer(CborRecords.vector(row.get().after()), event.key(), event.encoded())
         : new RowAnswer(null, null, null);
   }
 
@@ -35,7 +35,7 @@ final class RepairMessages {
         : new LogRow(
             origin,
             lsn,
-            PeerForms.vector(answer.after()),
+            CborRecords.vector(answer.after()),
             new LogEntry.Event(answer.key(), answer.event()),
             0);
   }
@@ -43,12 +43,12 @@ final class RepairMessages {
   static HashAnswer of(@Nullable StateHash hash) {
     return hash == null
         ? new HashAnswer(null, null, 0)
-        : new HashAnswer(PeerForms.vector(hash.version()), hash.hash(), hash.codecVersion());
+        : new HashAnswer(CborRecords.vector(hash.version()), hash.hash(), hash.codecVersion());
   }
 
   static @Nullable StateHash hash(HashAnswer answer) {
     return answer.version() == null || answer.hash() == null
         ? null
-        : new StateHash(PeerForms.vector(answer.version()), answer.hash(), answer.codecVersion());
+        : new StateHash(CborRecords.vector(answer.version()), answer.hash(), answer.codecVersion());
   }
 }

@@ -6,12 +6,12 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.UnreadableException;
-import dev.converge.pekko.entity.repair.Refolding.Plan;
+import dev.converge.pekko.entity.repair.RepairSnapshot.Plan;
 import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.PeerMessageCodec;
 import dev.converge.pekko.wire.WireException;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class StateRepair {
 
   private final EntityRuntime hosting;
 
-  /** See {@link Refolding#forPeer}. */
+  /** See {@link RepairSnapshot#forPeer}. */
   record Request(String key, @Nullable String compacted) {}
 
   @SuppressWarnings("ArrayRecordComponent") // read once
@@ -50,15 +50,15 @@ final class StateRepair {
   }
 
   private byte[] respond(byte[] bytes) {
-    Request request = PeerForms.read(bytes, Request.class);
+    Request request = CborRecords.read(bytes, Request.class);
     EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(request.key()));
     if (type == null || type.states() == null || hosting.isErased(request.key())) {
       throw new EntityUnavailableException("the node keeps no snapshots of that entity", null);
     }
     VersionVector compacted =
-        request.compacted() == null ? null : PeerForms.vector(request.compacted());
+        request.compacted() == null ? null : CborRecords.vector(request.compacted());
     byte[] response =
-        PeerForms.write(
+        CborRecords.write(
             new Response(refolding(type, request.key()).forPeer(compacted, hosting.frontier())));
     if (response.length > MAX_BYTES) {
       throw new EntityUnavailableException("the snapshot is too large for one message", null);
@@ -66,8 +66,8 @@ final class StateRepair {
     return response;
   }
 
-  private <C, E, S> Refolding<S, E> refolding(EntityType<C, E, S> type, String key) {
-    return new Refolding<>(
+  private <C, E, S> RepairSnapshot<S, E> refolding(EntityType<C, E, S> type, String key) {
+    return new RepairSnapshot<>(
         key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), hosting.parts());
   }
 
@@ -97,7 +97,7 @@ final class StateRepair {
   }
 
   private boolean replace(EntityType<?, ?, ?> type, String key, String source) {
-    Refolding<?, ?> refolding = refolding(type, key);
+    RepairSnapshot<?, ?> refolding = refolding(type, key);
     AtomicBoolean changed = new AtomicBoolean();
     try {
       hosting
@@ -118,18 +118,18 @@ final class StateRepair {
     }
   }
 
-  private Plan fromPeer(Refolding<?, ?> refolding, String key, String peer) {
+  private Plan fromPeer(RepairSnapshot<?, ?> refolding, String key, String peer) {
     VersionVector compacted = refolding.compacted();
-    Request request = new Request(key, compacted == null ? null : PeerForms.vector(compacted));
+    Request request = new Request(key, compacted == null ? null : CborRecords.vector(compacted));
     try {
       byte[] response =
           hosting
               .parts()
               .peers()
-              .ask(peer, TOPIC, PeerForms.write(request), LIMIT)
+              .ask(peer, TOPIC, CborRecords.write(request), LIMIT)
               .toCompletableFuture()
               .join();
-      byte[] checkpoint = PeerForms.read(response, Response.class).checkpoint();
+      byte[] checkpoint = CborRecords.read(response, Response.class).checkpoint();
       return checkpoint == null ? refolding.fromOwnHistory() : refolding.fromPeer(checkpoint);
     } catch (CompletionException | WireException | UnreadableException e) {
       throw new EntityUnavailableException(

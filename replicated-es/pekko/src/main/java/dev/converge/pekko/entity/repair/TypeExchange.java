@@ -7,7 +7,7 @@ import dev.converge.pekko.StoredStates;
 import dev.converge.pekko.TypesStatus.Difference;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.replication.PeerRequests;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,7 +47,8 @@ final class TypeExchange {
         .peers()
         .handle(
             TOPIC,
-            request -> CompletableFuture.completedFuture(PeerForms.write(new Definitions(own()))));
+            request ->
+                CompletableFuture.completedFuture(CborRecords.write(new Definitions(own()))));
   }
 
   /** Nodes compare this text, so a change to it pauses compaction during a rolling upgrade. */
@@ -93,7 +94,7 @@ final class TypeExchange {
     }
     return peers
         .ask(member, TOPIC, new byte[0], LIMIT)
-        .thenApply(answer -> compare(member, PeerForms.read(answer, Definitions.class).types()))
+        .thenApply(answer -> compare(member, CborRecords.read(answer, Definitions.class).types()))
         .exceptionally(error -> unknown(member, "it runs an older release, or did not respond"))
         .toCompletableFuture();
   }

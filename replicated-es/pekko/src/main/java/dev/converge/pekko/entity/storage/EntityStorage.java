@@ -6,7 +6,7 @@ import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.StoredCheckpoint;
@@ -53,14 +53,14 @@ public final class EntityStorage<S, E> {
    * @param isWanted false once the load is to be cancelled
    */
   public record Load(
-      Collection<TailWanted> needs,
+      Collection<RefoldNeed> needs,
       FoldLimits limits,
       boolean mayDefer,
       long maxRows,
       int maxBytes,
       BooleanSupplier isWanted) {
     /** Returns a load of all events, however long it takes. */
-    public static Load complete(Collection<TailWanted> needs, FoldLimits limits) {
+    public static Load complete(Collection<RefoldNeed> needs, FoldLimits limits) {
       return new Load(needs, limits, false, Long.MAX_VALUE, Integer.MAX_VALUE, () -> true);
     }
   }
@@ -128,7 +128,7 @@ public final class EntityStorage<S, E> {
     }
     if (fold == null || !fold.wants().isEmpty()) {
       List<HistoryMark> tentative =
-          checkpoints.marks(key).stream().filter(TentativeCheckpoints::isTentative).toList();
+          checkpoints.marks(key).stream().filter(TentativeSnapshots::isTentative).toList();
       fold =
           new FoldSearch<>(this, checkpoints.checkpoints(key), tentative, load.needs())
               .find(place -> true, attempt(load, null));
@@ -153,7 +153,7 @@ public final class EntityStorage<S, E> {
    * @return null if the checkpoint does not serve one of them
    */
   public @Nullable EntityMemory<S, E> load(
-      EntityCheckpoint<S, E> start, @Nullable VersionVector upTo, List<TailWanted> needs) {
+      EntityCheckpoint<S, E> start, @Nullable VersionVector upTo, List<RefoldNeed> needs) {
     JournalFold<S, E> fold =
         new FoldSearch<>(this, List.of(), List.of(), needs)
             .from(start, attempt(Load.complete(needs, FoldLimits.DEFAULT), upTo), false);
@@ -177,7 +177,7 @@ public final class EntityStorage<S, E> {
   private FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo) {
     return new FoldSearch.Attempt<>() {
       @Override
-      public JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<TailWanted> needs) {
+      public JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<RefoldNeed> needs) {
         return new JournalFold<>(EntityStorage.this, start, upTo, needs, load.limits());
       }
 

@@ -3,14 +3,14 @@ package dev.converge.pekko.entity.storage;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.IncompatibleDataException;
-import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.UnreadableException;
-import dev.converge.pekko.entity.storage.Stretch.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Place;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.StoredCheckpoint;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,7 +37,7 @@ final class FoldSearch<S, E> {
     void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start);
 
     /** Makes the fold. */
-    JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<TailWanted> needs);
+    JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<RefoldNeed> needs);
   }
 
   /**
@@ -51,7 +51,7 @@ final class FoldSearch<S, E> {
   private final EntityStorage<S, E> storage;
   private final List<StoredCheckpoint> checkpoints;
   private final List<Candidate> candidates = new ArrayList<>();
-  private final Set<TailWanted> needs;
+  private final Set<RefoldNeed> needs;
 
   /**
    * Prepares a search.
@@ -63,7 +63,7 @@ final class FoldSearch<S, E> {
       EntityStorage<S, E> storage,
       List<StoredCheckpoint> checkpoints,
       List<HistoryMark> marks,
-      Collection<TailWanted> needs) {
+      Collection<RefoldNeed> needs) {
     this.storage = storage;
     this.checkpoints = checkpoints;
     this.needs = new LinkedHashSet<>(needs);
@@ -76,7 +76,7 @@ final class FoldSearch<S, E> {
     for (HistoryMark mark : marks) {
       candidates.add(
           new Candidate(
-              Place.of(PeerForms.vector(mark.dots())),
+              Place.of(CborRecords.vector(mark.dots())),
               () -> storage.checkpoints().checkpoint(storage.key(), mark).orElse(null),
               true));
     }
@@ -143,7 +143,7 @@ final class FoldSearch<S, E> {
       JournalFold<S, E> fold = attempt.create(start, needs);
       fold.memory().acceptWithoutTail(withoutTail);
       attempt.run(fold, start);
-      List<TailWanted> wants = fold.wants();
+      List<RefoldNeed> wants = fold.wants();
       if (wants.isEmpty()) {
         fold.memory().acceptWithoutTail(false);
         return fold;
@@ -154,7 +154,7 @@ final class FoldSearch<S, E> {
     }
   }
 
-  private static boolean meets(EntityCheckpoint<?, ?> start, Collection<TailWanted> needs) {
+  private static boolean meets(EntityCheckpoint<?, ?> start, Collection<RefoldNeed> needs) {
     return needs.stream().allMatch(need -> need.isMetBy(start));
   }
 }

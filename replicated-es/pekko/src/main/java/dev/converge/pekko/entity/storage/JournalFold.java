@@ -5,8 +5,8 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.entity.memory.AuthorPast;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
+import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.Schema;
-import dev.converge.pekko.entity.memory.TailWanted;
 import dev.converge.pekko.entity.memory.Trimmer;
 import dev.converge.pekko.peer.Keys;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
@@ -31,7 +31,7 @@ public final class JournalFold<S, E> {
   private final OrderedRows rows;
   private final EntityMemory<S, E> memory;
   private final List<AuthorPast<S, E>> pasts = new ArrayList<>();
-  private final TentativeCheckpoints<S, E> tentative;
+  private final TentativeSnapshots<S, E> tentative;
 
   /** What every event that is known to be waiting has seen; null if none is. */
   private @Nullable VersionVector mayDrop;
@@ -71,17 +71,17 @@ public final class JournalFold<S, E> {
       EntityStorage<S, E> storage,
       EntityCheckpoint<S, E> start,
       @Nullable VersionVector upTo,
-      Collection<TailWanted> needs,
+      Collection<RefoldNeed> needs,
       FoldLimits limits) {
     this.key = storage.key();
     this.limits = limits;
     this.rows = new OrderedRows(storage.log(), key, start, upTo);
     this.memory = new EntityMemory<>(key, storage.log().self(), storage.kind(), start, limits);
-    this.tentative = new TentativeCheckpoints<>(storage, limits, start.fold().size());
+    this.tentative = new TentativeSnapshots<>(storage, limits, start.fold().size());
     if (upTo != null) {
       memory.requireOrder();
     }
-    for (TailWanted need : needs) {
+    for (RefoldNeed need : needs) {
       memory.trimmer().meet(need);
       if (need.author() != null) {
         pasts.add(new AuthorPast<>(key, storage.kind().model(), start, need.author()));
@@ -188,15 +188,15 @@ public final class JournalFold<S, E> {
   }
 
   /** Returns what another fold must provide; empty if this one is right so far. */
-  List<TailWanted> wants() {
-    List<TailWanted> wants = new ArrayList<>(mayDefer ? List.of() : memory.deferred().wants());
-    TailWanted missed = memory.missed();
+  List<RefoldNeed> wants() {
+    List<RefoldNeed> wants = new ArrayList<>(mayDefer ? List.of() : memory.deferred().wants());
+    RefoldNeed missed = memory.missed();
     if (missed != null) {
       wants.add(missed);
     }
     for (AuthorPast<S, E> past : pasts) {
       if (!past.missed().isEmpty()) {
-        wants.add(TailWanted.of(past.missed(), true));
+        wants.add(RefoldNeed.of(past.missed(), true));
       }
     }
     return wants;
@@ -216,7 +216,7 @@ public final class JournalFold<S, E> {
     return memory;
   }
 
-  public TentativeCheckpoints<S, E> tentative() {
+  public TentativeSnapshots<S, E> tentative() {
     return tentative;
   }
 

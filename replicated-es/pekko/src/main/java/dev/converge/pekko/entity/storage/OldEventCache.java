@@ -3,8 +3,8 @@ package dev.converge.pekko.entity.storage;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.storage.Stretch.Place;
-import dev.converge.pekko.entity.storage.Stretch.Wanted;
+import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.memory.MemoryBudget;
 import java.util.Objects;
 import java.util.function.Function;
@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * reader of consecutive pages folds every event once. Thread-safe; blocks on the database.
  */
 public final class OldEventCache {
-  private final KeptFolds<Stretch<?, ?>> stretches;
+  private final FoldCache<HistoryFold<?, ?>> stretches;
   private final FoldLimits limits;
   private final int spacing;
 
@@ -29,17 +29,17 @@ public final class OldEventCache {
    */
   public OldEventCache(LongSupplier nanoTime, FoldLimits limits, int spacing, MemoryBudget budget) {
     this(
-        new KeptFolds<Stretch<?, ?>>(
+        new FoldCache<HistoryFold<?, ?>>(
             nanoTime,
             budget.bytes(MemoryBudget.Cache.OLD_EVENTS),
-            stretch -> EntityMemory.BASE_BYTES + stretch.fold().bytes()),
+            history -> EntityMemory.BASE_BYTES + history.fold().bytes()),
         limits,
         spacing,
         "");
   }
 
   private OldEventCache(
-      KeptFolds<Stretch<?, ?>> stretches, FoldLimits limits, int spacing, String prefix) {
+      FoldCache<HistoryFold<?, ?>> stretches, FoldLimits limits, int spacing, String prefix) {
     this.stretches = stretches;
     this.limits = limits;
     this.spacing = spacing;
@@ -67,8 +67,8 @@ public final class OldEventCache {
     return Objects.requireNonNull(
         stretches.look(
             prefix + storage.key(),
-            kept -> old.read((Stretch<S, E>) kept, wanted, gone),
-            stretch -> question.apply(((Stretch<S, E>) stretch).memory().replica())));
+            kept -> old.read((HistoryFold<S, E>) kept, wanted, gone),
+            history -> question.apply(((HistoryFold<S, E>) history).memory().replica())));
   }
 
   /** Evicts the folds that nobody has looked at for a while. */

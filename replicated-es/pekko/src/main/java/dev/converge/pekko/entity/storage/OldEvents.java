@@ -5,14 +5,14 @@ import dev.converge.engine.fold.IndexedFold;
 import dev.converge.engine.fold.UserCode;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.memory.TailWanted;
+import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.Trimmer;
-import dev.converge.pekko.entity.storage.Stretch.Place;
-import dev.converge.pekko.entity.storage.Stretch.Wanted;
+import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.snapshot.CheckpointForm;
 import dev.converge.pekko.snapshot.EntityCheckpoint;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,8 +60,8 @@ public final class OldEvents<S, E> {
    * @param kept an earlier result, to go on with if possible
    * @param gone the end of what has left memory
    */
-  Stretch<S, E> read(@Nullable Stretch<S, E> kept, Wanted wanted, Place gone) {
-    Stretch<S, E> found = kept != null && kept.reaches(wanted, gone) ? kept : null;
+  HistoryFold<S, E> read(@Nullable HistoryFold<S, E> kept, Wanted wanted, Place gone) {
+    HistoryFold<S, E> found = kept != null && kept.reaches(wanted, gone) ? kept : null;
     if (found != null) {
       advance(found, wanted);
     }
@@ -80,23 +80,23 @@ public final class OldEvents<S, E> {
     return found;
   }
 
-  private Stretch<S, E> search(Wanted wanted, Place gone) {
+  private HistoryFold<S, E> search(Wanted wanted, Place gone) {
     String key = storage.key();
     List<HistoryMark> marks = storage.checkpoints().marks(key);
     List<Place> ends =
         marks.stream()
-            .filter(mark -> !TentativeCheckpoints.isTentative(mark))
-            .map(mark -> Place.of(PeerForms.vector(mark.dots())))
+            .filter(mark -> !TentativeSnapshots.isTentative(mark))
+            .map(mark -> Place.of(CborRecords.vector(mark.dots())))
             .filter(place -> gone.dots().covers(place.dots()))
             .toList();
-    List<Stretch<S, E>> tried = new ArrayList<>(1);
+    List<HistoryFold<S, E>> tried = new ArrayList<>(1);
     new FoldSearch<>(storage, storage.checkpoints().checkpoints(key), marks, List.of())
         .find(
             place -> gone.dots().covers(place.dots()) && wanted.isAfter(place),
             new FoldSearch.Attempt<>() {
               @Override
               public JournalFold<S, E> create(
-                  EntityCheckpoint<S, E> start, Collection<TailWanted> needs) {
+                  EntityCheckpoint<S, E> start, Collection<RefoldNeed> needs) {
                 Place begin = Place.of(start.fold().vector());
                 Place end =
                     ends.stream()
@@ -108,7 +108,8 @@ public final class OldEvents<S, E> {
                 JournalFold<S, E> fold =
                     new JournalFold<>(storage, start, end.dots(), needs, limits);
                 tried.clear();
-                tried.add(new Stretch<>(fold, begin, end, new AtomicLong(begin.events() + least)));
+                tried.add(
+                    new HistoryFold<>(fold, begin, end, new AtomicLong(begin.events() + least)));
                 return fold;
               }
 
@@ -122,14 +123,14 @@ public final class OldEvents<S, E> {
   }
 
   /** Folds on until the wanted events are in memory, and evicts those before them. */
-  private void advance(Stretch<S, E> stretch, Wanted wanted) {
-    EntityReplica<S, E> replica = stretch.memory().replica();
+  private void advance(HistoryFold<S, E> history, Wanted wanted) {
+    EntityReplica<S, E> replica = history.memory().replica();
     IndexedFold<S, E> fold = replica.fold();
-    Trimmer<S, E> trimmer = stretch.memory().trimmer();
+    Trimmer<S, E> trimmer = history.memory().trimmer();
     boolean isFull = false;
     while (!isFull
-        && !wanted.isBefore(Place.of(replica.vector()), stretch.begin())
-        && stretch.fold().step()) {
+        && !wanted.isBefore(Place.of(replica.vector()), history.begin())
+        && history.fold().step()) {
       int unwanted = 0;
       // The last batch stays, so that a mark retains the rivals of the events that follow it.
       long staying = Math.min(limits.batch(), 1 + MAX_STAYING_BYTES / trimmer.eventBytes());
@@ -137,19 +138,19 @@ public final class OldEvents<S, E> {
           && !wanted.startsAt(fold.released() + unwanted, fold.eviction().dotAt(unwanted))) {
         unwanted++;
       }
-      stretch.fold().trim(unwanted);
-      markIfDue(stretch);
+      history.fold().trim(unwanted);
+      markIfDue(history);
       isFull = wanted.isFull(fold.released() + fold.size(), trimmer.payloadBytes());
     }
   }
 
-  private void markIfDue(Stretch<S, E> stretch) {
+  private void markIfDue(HistoryFold<S, E> history) {
     CheckpointForm<S, E> form = storage.kind().form();
-    JournalFold<S, E> fold = stretch.fold();
+    JournalFold<S, E> fold = history.fold();
     IndexedFold<S, E> events = fold.memory().replica().fold();
     if (form == null
-        || events.released() < stretch.nextMark().get()
-        || events.eviction().time().compareTo(stretch.end().finalTime()) > 0
+        || events.released() < history.nextMark().get()
+        || events.eviction().time().compareTo(history.end().finalTime()) > 0
         || fold.memory().hasDeferred()
         || !fold.memory().parked().isEmpty()
         || !fold.memory().mayStoreCheckpoint()) {
@@ -157,7 +158,7 @@ public final class OldEvents<S, E> {
     }
     EntityCheckpoint<S, E> checkpoint = fold.memory().thinCheckpoint(fold.position());
     byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
-    stretch.nextMark().set(events.released() + spacing(bytes, least));
+    history.nextMark().set(events.released() + spacing(bytes, least));
     // Not awaited: a mark is only a cache.
     storage.checkpoints().saveMark(storage.key(), markOf(checkpoint), bytes);
   }
@@ -167,7 +168,7 @@ public final class OldEvents<S, E> {
     return new HistoryMark(
         checkpoint.fold().size(),
         checkpoint.position(),
-        PeerForms.vector(checkpoint.fold().vector()));
+        CborRecords.vector(checkpoint.fold().vector()));
   }
 
   /** Returns the number of events to leave between this mark and its neighbours. */

@@ -41,7 +41,7 @@ public final class EntityIndex {
   private volatile Part freezing = new Part();
 
   private final int full;
-  private final StoredKeys keys;
+  private final StoredKeyFilter keys;
 
   private final AtomicLong version = new AtomicLong();
 
@@ -55,7 +55,7 @@ public final class EntityIndex {
   /** Creates the index of one of so many partitions. */
   public EntityIndex(int partitions) {
     this.full = Math.max(LEAST_FULL, FULL / partitions);
-    this.keys = new StoredKeys(partitions);
+    this.keys = new StoredKeyFilter(partitions);
   }
 
   /** The entities of one generation, for look-ups by hash and for listing in order. */
@@ -252,7 +252,7 @@ public final class EntityIndex {
   }
 
   /** Returns the filter of all stored keys; {@link #add} keeps it up to date for rows. */
-  public StoredKeys keys() {
+  public StoredKeyFilter keys() {
     return keys;
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal.tables;
 
+import dev.converge.pekko.journal.FencedException;
 import dev.converge.pekko.journal.JournalConnections;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.Tables;

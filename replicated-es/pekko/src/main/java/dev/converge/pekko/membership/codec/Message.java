@@ -16,7 +16,7 @@ public sealed interface Message {
    *
    * @param asks whether the receiver should say the same of itself
    */
-  record Hello(Greeting greeting, boolean asks) implements Message {}
+  record Hello(NodeDescription greeting, boolean asks) implements Message {}
 
   /** A founder: "these shall be the first set; follow no other founder of my name before me". */
   record PledgeAsk(NavigableSet<ReplicaId> members) implements Message {
@@ -29,11 +29,11 @@ public sealed interface Message {
   record Pledge(ReplicaId founder) implements Message {}
 
   /** About the next epoch; to that incarnation alone. */
-  record About(ReplicaId to, MembershipMessage message) implements Message {}
+  record EpochMessage(ReplicaId to, MembershipMessage message) implements Message {}
 
   /** Returns the bytes of {@code message}. */
   static byte[] encode(Message message) {
-    return FormWriter.write(
+    return VersionedWriter.write(
         FORM,
         out -> {
           if (message instanceof Hello m) {
@@ -43,8 +43,8 @@ public sealed interface Message {
             out.number(2).replicas(m.members());
           } else if (message instanceof Pledge m) {
             out.number(3).replica(m.founder());
-          } else if (message instanceof About m) {
-            MembershipForms.writeMessage(out.number(4).replica(m.to()), m.message());
+          } else if (message instanceof EpochMessage m) {
+            MembershipCodec.writeMessage(out.number(4).replica(m.to()), m.message());
           }
         });
   }
@@ -55,17 +55,17 @@ public sealed interface Message {
    * @throws WireException if it is none
    */
   static Message decode(byte[] bytes) {
-    return FormReader.read(
+    return VersionedReader.read(
         "a membership message",
         FORM,
         bytes,
         in -> {
           int kind = Math.toIntExact(in.number());
           return switch (kind) {
-            case 1 -> new Hello(Greeting.read(in), in.flag());
+            case 1 -> new Hello(NodeDescription.read(in), in.flag());
             case 2 -> new PledgeAsk(in.replicas());
             case 3 -> new Pledge(in.replica());
-            case 4 -> new About(in.replica(), MembershipForms.readMessage(in));
+            case 4 -> new EpochMessage(in.replica(), MembershipCodec.readMessage(in));
             default -> throw new WireException("unknown message kind " + kind, null);
           };
         });

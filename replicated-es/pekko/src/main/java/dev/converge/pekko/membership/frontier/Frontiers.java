@@ -27,11 +27,11 @@ public final class Frontiers {
 
   private final MemberFrontiers members;
   private final StableFrontier floors = new StableFrontier();
-  private final RepeatWindow repeats = new RepeatWindow();
+  private final DuplicateWindow duplicates = new DuplicateWindow();
   private final Map<ReplicaId, Long> cutOffs = new HashMap<>();
 
   /** Restores the frontiers from the stored state. */
-  public Frontiers(Membership membership, Marks marks, VersionVector held, Promise own) {
+  public Frontiers(Membership membership, LogSummary summary, VersionVector held, Promise own) {
     Membership.Durable durable = membership.durable();
     this.members = new MemberFrontiers(durable.self(), durable.first());
     durable.first().members().forEach(member -> floors.join(member, VersionVector.empty()));
@@ -41,8 +41,8 @@ public final class Frontiers {
       members.began(set, change);
       change.retired().forEach(replica -> cutOffs.put(replica, change.cutOff(replica)));
     }
-    marks.joins().forEach(this::joined);
-    marks.floors().forEach(floors::confirmed);
+    summary.joins().forEach(this::joined);
+    summary.floors().forEach(floors::confirmed);
     received(held);
     promised(durable.self(), own);
     members.fence(membership.fenced());
@@ -113,11 +113,14 @@ public final class Frontiers {
   }
 
   public Frontier now() {
-    return new Frontier(members.finalTime(), members.stable(), floors.vector(), repeats.closed());
+    return new Frontier(
+        members.finalTime(), members.stable(), floors.vector(), duplicates.closed());
   }
 
-  /** Advances the {@link RepeatWindow}; call it periodically with the rows that were received. */
+  /**
+   * Advances the {@link DuplicateWindow}; call it periodically with the rows that were received.
+   */
   public void tick(HybridTimestamp now, VersionVector held) {
-    repeats.advance(now, members.finalTime(), held, members.stable());
+    duplicates.advance(now, members.finalTime(), held, members.stable());
   }
 }

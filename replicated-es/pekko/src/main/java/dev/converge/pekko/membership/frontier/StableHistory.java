@@ -1,8 +1,8 @@
 package dev.converge.pekko.membership.frontier;
 
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.membership.codec.FormReader;
-import dev.converge.pekko.membership.codec.FormWriter;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,7 +63,7 @@ public final class StableHistory {
   }
 
   public byte[] encode() {
-    return FormWriter.write(
+    return VersionedWriter.write(
         FORMAT, out -> out.list(samples, (o, one) -> o.number(one.millis()).vector(one.stable())));
   }
 
@@ -80,7 +80,7 @@ public final class StableHistory {
    */
   public void load(byte[] bytes) {
     List<Sample> read =
-        FormReader.read(
+        VersionedReader.read(
             "the stable frontier history",
             FORMAT,
             bytes,

@@ -23,14 +23,14 @@ import dev.converge.pekko.entity.BoardVariant;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.memory.TailWanted;
-import dev.converge.pekko.entity.memory.TailWantedException;
+import dev.converge.pekko.entity.memory.RefoldNeed;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.storage.EntityStorage;
+import dev.converge.pekko.entity.storage.HistoryFold;
+import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.entity.storage.OldEventCache;
-import dev.converge.pekko.entity.storage.Stretch;
-import dev.converge.pekko.entity.storage.Stretch.Wanted;
-import dev.converge.pekko.entity.storage.TentativeCheckpoints;
+import dev.converge.pekko.entity.storage.TentativeSnapshots;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
 import dev.converge.pekko.snapshot.CheckpointForm;
@@ -81,7 +81,7 @@ public final class HistoryNode {
   private final EntityStorage<Board.State, Board.Event> archive;
   private final FoldLimits limits;
   private OldEventCache whole;
-  private TentativeCheckpoints<Board.State, Board.Event> tentative;
+  private TentativeSnapshots<Board.State, Board.Event> tentative;
 
   public LiveEntity<Board.Command, Board.Event, Board.State> live;
   private HybridTimestamp finalSoFar = HybridTimestamp.ZERO;
@@ -108,13 +108,13 @@ public final class HistoryNode {
     load(List.of(), false);
   }
 
-  private void load(Collection<TailWanted> needs, boolean mayDefer) {
+  private void load(Collection<RefoldNeed> needs, boolean mayDefer) {
     live = new LiveEntity<>(kind, "b", entity, fold(needs, mayDefer), clock, () -> level);
     whole = new OldEventCache(() -> 0, limits, 3, MemoryBudget.ofHeap());
   }
 
   private EntityMemory<Board.State, Board.Event> fold(
-      Collection<TailWanted> needs, boolean mayDefer) {
+      Collection<RefoldNeed> needs, boolean mayDefer) {
     JournalFold<Board.State, Board.Event> fold =
         archive.load(
             new EntityStorage.Load(
@@ -191,12 +191,12 @@ public final class HistoryNode {
 
   private void write(Supplier<CommandResult<Board.State>> decide, Random random) {
     CommandResult<Board.State> decided;
-    List<TailWanted> needs = new ArrayList<>();
+    List<RefoldNeed> needs = new ArrayList<>();
     while (true) {
       try {
         decided = decide.get();
         break;
-      } catch (TailWantedException e) {
+      } catch (RefoldNeededException e) {
         inexactFolds += live.isSpoiled() ? 1 : 0;
         needs.add(e.wanted());
         assertThat(needs).as("the search for a checkpoint ends").hasSizeLessThan(20);
@@ -258,7 +258,7 @@ public final class HistoryNode {
 
   private void take(List<LoggedEvent> rows) {
     live.take(rows);
-    TailWanted missed = live.memory().missed();
+    RefoldNeed missed = live.memory().missed();
     if (missed != null) {
       inexactFolds++;
       refold(List.of(missed));
@@ -268,7 +268,7 @@ public final class HistoryNode {
     trim();
   }
 
-  private void refold(List<TailWanted> needs) {
+  private void refold(List<RefoldNeed> needs) {
     tailsRead++;
     if (live.isSpoiled()) {
       load(needs, false);
@@ -365,7 +365,7 @@ public final class HistoryNode {
 
   /** Checks the history of released events against the naive fold. */
   private void checkOld(List<Folded<Board.Event>> naive) {
-    Stretch.Place gone = live.gone();
+    HistoryFold.Place gone = live.gone();
     int from = 0;
     while (from < gone.events()) {
       int first = from;

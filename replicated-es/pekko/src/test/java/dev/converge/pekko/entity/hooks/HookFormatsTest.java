@@ -6,7 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Board;
 import dev.converge.pekko.entity.hooks.HookLedger.Report;
-import dev.converge.pekko.wire.PeerForms;
+import dev.converge.pekko.wire.CborRecords;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -49,16 +49,16 @@ class HookFormatsTest {
   void the_stored_ledger_is_read_and_the_previous_release_finds_safe_marks_in_it() {
     HookLedger written = ledger(VersionVector.empty().with(N2, 5));
     written.put(N2, PROGRESS);
-    byte[] bytes = PeerForms.write(written.complete());
+    byte[] bytes = CborRecords.write(written.complete());
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(LEDGER);
 
     HookLedger read =
         new HookLedger(
-            PeerForms.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
+            CborRecords.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
     assertThat(read.progress(N2)).isEqualTo(PROGRESS);
     assertThat(read.isHooked("board", N2, 5)).isFalse();
     assertThat(read.isHooked("board", N2, 6)).isTrue();
-    assertThat(PeerForms.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
+    assertThat(CborRecords.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
   }
 
   @Test
@@ -66,13 +66,14 @@ class HookFormatsTest {
     String stored = LEDGER.substring(0, LEDGER.length() - 2) + "6774617267657473816573746f636bff";
     HookLedger written =
         new HookLedger(
-            PeerForms.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
+            CborRecords.readPartial(HexFormat.of().parseHex(LEDGER), HookLedger.Report.class));
     assertThat(written.targets()).isEmpty();
     written.addTargets(List.of("stock"));
-    assertThat(HexFormat.of().formatHex(PeerForms.write(written.complete()))).isEqualTo(stored);
+    assertThat(HexFormat.of().formatHex(CborRecords.write(written.complete()))).isEqualTo(stored);
 
     HookLedger peer = ledger(VersionVector.empty());
-    peer.merge(PeerForms.readPartial(HexFormat.of().parseHex(stored), HookLedger.Report.class), N1);
+    peer.merge(
+        CborRecords.readPartial(HexFormat.of().parseHex(stored), HookLedger.Report.class), N1);
     assertThat(peer.targets()).containsExactly("stock");
     assertThat(peer.progress(N2)).isEqualTo(PROGRESS);
   }
@@ -96,15 +97,15 @@ class HookFormatsTest {
         .containsEntry("final-hooks-of-others", LEDGER)
         .containsEntry("reactions", "bf6776657273696f6e01656c616e657381" + lane + "ff")
         .containsEntry("reactions/final/mail", LEDGER);
-    assertThat(PeerForms.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
+    assertThat(CborRecords.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
   }
 
   @Test
   void a_node_that_joined_later_resumes_from_the_mark_of_a_peer_of_the_previous_release() {
     HookLedger joined = ledger(VersionVector.empty().with(N2, 50));
     joined.merge(
-        PeerForms.readPartial(
-            PeerForms.write(new Released(Map.of("n2~2", 30L))), HookLedger.Report.class),
+        CborRecords.readPartial(
+            CborRecords.write(new Released(Map.of("n2~2", 30L))), HookLedger.Report.class),
         N1);
     assertThat(joined.progress(N2).doneUpTo()).isEqualTo(30);
     assertThat(joined.isHooked("board", N2, 31)).isTrue();

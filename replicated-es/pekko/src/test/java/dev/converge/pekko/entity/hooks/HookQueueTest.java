@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.pekko.entity.hooks.FailingEntities.Retry;
+import dev.converge.pekko.entity.hooks.RetrySchedule.Retry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -57,7 +57,7 @@ class AgeOfEventsTest {
 
   @Test
   void repetitionsEndAnHourAfterEveryReplicaHasTheEventHoweverOldItIs() {
-    RepeatWindow window = new RepeatWindow();
+    DuplicateWindow window = new DuplicateWindow();
     window.advance(at(HOUR), at(HOUR), upTo(5), upTo(4));
     window.advance(at(9 * HOUR), at(9 * HOUR), upTo(8), upTo(4));
     window.advance(at(10 * HOUR), at(10 * HOUR), upTo(9), upTo(9));

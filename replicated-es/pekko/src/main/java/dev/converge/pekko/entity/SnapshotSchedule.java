@@ -1,0 +1,161 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.entity.memory.EntityKind;
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.pekko.entity.storage.JournalFold;
+import dev.converge.pekko.entity.storage.OldEvents;
+import dev.converge.pekko.entity.storage.TentativeSnapshots;
+import dev.converge.pekko.memory.DecodedSize;
+import dev.converge.pekko.replication.ReplicaState.Frontier;
+import dev.converge.pekko.snapshot.CheckpointForm;
+import dev.converge.pekko.snapshot.EntityCheckpoint;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The schedule for writing an entity's checkpoints. Confined to the entity's actor. */
+final class SnapshotSchedule<S, E> {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
+
+  /** Events of so much heap take as long to fold again as the usual number of small ones. */
+  private static final long HEAVY_BYTES = 8 << 20;
+
+  private final String key;
+  private final EntityKind<?, E, S> kind;
+  private final EntityHost host;
+
+  /** The number of events that the last checkpoint covers. */
+  private long covered;
+
+  /** The number of events before the last history mark; initially those released at load time. */
+  private long marked;
+
+  private long written;
+  private boolean due;
+
+  /** Null until the entity is loaded. */
+  private @Nullable TentativeSnapshots<S, E> tentative;
+
+  /**
+   * A tentative checkpoint that is stored as a final one once it is. Without it an entity that
+   * always evicts ahead of finality would never get one.
+   */
+  private @Nullable EntityCheckpoint<S, E> candidate;
+
+  private long lateBeforeCandidate;
+
+  SnapshotSchedule(String key, EntityKind<?, E, S> kind, EntityHost host) {
+    this.key = key;
+    this.kind = kind;
+    this.host = host;
+    this.written = host.nanoTime();
+  }
+
+  /**
+   * Takes over from a fold of the journal.
+   *
+   * @param isAgain whether the last checkpoint did not serve some events, which makes one due
+   */
+  void loaded(JournalFold<S, E> fold, boolean isAgain) {
+    tentative = fold.tentative();
+    candidate = null;
+    due |= isAgain;
+    if (!isAgain) {
+      covered = fold.memory().checkpointed();
+      marked = covered;
+    }
+  }
+
+  /** Writes a tentative checkpoint if one is due after events were evicted. */
+  void trimmed(EntityMemory<S, E> memory) {
+    if (tentative == null || !memory.isTentative()) {
+      return;
+    }
+    EntityCheckpoint<S, E> checkpoint = tentative.offer(memory, () -> Long.MAX_VALUE, 0);
+    if (checkpoint != null && (candidate == null || lateBeforeCandidate != memory.lateEvents())) {
+      candidate = checkpoint;
+      lateBeforeCandidate = memory.lateEvents();
+    }
+  }
+
+  /** Writes a final checkpoint if one is due; the memory has all rows that the frontier needs. */
+  void settled(EntityMemory<S, E> memory, Frontier frontier) {
+    if (!memory.isTentative()) {
+      candidate = null;
+      if (isDue(memory, memory.replica().fold().released())) {
+        write(memory);
+      }
+      return;
+    }
+    EntityCheckpoint<S, E> next = candidate;
+    if (next != null
+        && next.fold().time().compareTo(memory.heldBack(frontier.finalTime())) <= 0
+        && frontier.stable().covers(next.covered())) {
+      candidate = null;
+      // A late event since then may belong among the events that it covers.
+      if (lateBeforeCandidate == memory.lateEvents() && isDue(memory, next.fold().size())) {
+        write(memory, next.fold().size(), next::confirmed);
+      }
+    }
+  }
+
+  /** Returns whether few events are so large that a checkpoint is much quicker to load. */
+  private static boolean areHeavy(EntityMemory<?, ?> memory, long events) {
+    long bytes = events * memory.trimmer().eventBytes();
+    return bytes >= Math.max(HEAVY_BYTES, 4 * memory.stateSize().bytes());
+  }
+
+  private boolean isDue(EntityMemory<S, E> memory, long size) {
+    return (due && size != covered)
+        || ((size - covered >= host.checkpointEvents() || areHeavy(memory, size - covered))
+            && host.nanoTime() - written >= host.checkpointInterval().toNanos());
+  }
+
+  /** Writes a checkpoint as the entity leaves memory, if enough events are new. */
+  void leaves(EntityMemory<S, E> memory) {
+    long fresh = memory.replica().fold().released() - covered;
+    if (tentative != null && memory.isTentative()) {
+      tentative.leaves(memory);
+    } else if (fresh > 0 && (fresh >= host.checkpointEvents() / 10 || areHeavy(memory, fresh))) {
+      write(memory);
+    }
+  }
+
+  private void write(EntityMemory<S, E> memory) {
+    write(memory, memory.replica().fold().released(), memory::checkpoint);
+  }
+
+  private void write(EntityMemory<S, E> memory, long size, Supplier<EntityCheckpoint<S, E>> make) {
+    written = host.nanoTime();
+    covered = size;
+    due = false;
+    CheckpointForm<S, E> form = kind.form();
+    if (form == null || !memory.mayStoreCheckpoint() || host.isRefolding(key)) {
+      return;
+    }
+    EntityCheckpoint<S, E> checkpoint = make.get();
+    if (checkpoint.position() == 0) {
+      return; // as much as none
+    }
+    try {
+      byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
+      memory.stateSize().measured(DecodedSize.of(bytes));
+      if (covered - marked >= OldEvents.spacing(bytes, OldEvents.SPACING)) {
+        marked = covered;
+        host.checkpoints().saveMark(key, OldEvents.markOf(checkpoint), bytes);
+      }
+      host.checkpoints()
+          .save(key, checkpoint.position(), bytes)
+          .whenComplete(
+              (done, error) -> {
+                if (error != null) {
+                  LOG.info("cannot store a snapshot of {}: {}", key, error.getMessage());
+                }
+              });
+    } catch (RuntimeException e) {
+      LOG.warn("cannot create a snapshot of {}: {}", key, e.getMessage());
+    }
+  }
+}

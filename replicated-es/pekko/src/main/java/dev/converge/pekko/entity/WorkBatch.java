@@ -1,0 +1,194 @@
+package dev.converge.pekko.entity;
+
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.Choice;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.CommandTooLateException;
+import dev.converge.pekko.EarlierRequestMissingException;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.PreconditionFailedException;
+import dev.converge.pekko.RequestReusedException;
+import dev.converge.pekko.entity.command.CommandResult;
+import dev.converge.pekko.entity.command.EntityResponses;
+import dev.converge.pekko.entity.command.EventCreator;
+import dev.converge.pekko.entity.command.EventRecovery;
+import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
+import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.EventRecord;
+import io.opentelemetry.api.trace.Span;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Work that is decided together: what it stores, and what is to be said once that is stored.
+ * Refusals and looks wait too, as they may rest on what is not stored yet.
+ */
+final class WorkBatch<C, E, S> {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkBatch.class);
+
+  /** A small command can cause a large event, such as a patch that rewrites a whole document. */
+  private static final int MAX_BYTES = 1 << 20;
+
+  private final String key;
+  private final LiveEntity<C, E, S> live;
+  private final ChangePublisher<S> publisher;
+  private final List<EventRecord> events = new ArrayList<>();
+  private final Map<EventRecord, Span> followed = new HashMap<>(0);
+  private final List<Runnable> answers = new ArrayList<>();
+  private final List<EntityMsg.Work> looking = new ArrayList<>();
+
+  /** The record by which this batch erases the entity; null if it does not. */
+  private @Nullable EventRecord erasure;
+
+  private long bytes;
+
+  public WorkBatch(String key, LiveEntity<C, E, S> live, ChangePublisher<S> publisher) {
+    this.key = key;
+    this.live = live;
+    this.publisher = publisher;
+  }
+
+  /** Returns whether further work should wait for the next commit, to bound the heap. */
+  boolean isFull() {
+    return bytes >= MAX_BYTES;
+  }
+
+  /** Returns the events to store. */
+  List<EventRecord> events() {
+    return events;
+  }
+
+  /** Returns the last event of each traced command, with its span. */
+  Map<EventRecord, Span> followed() {
+    return followed;
+  }
+
+  /** Answers commands. */
+  void answer() {
+    answers.forEach(Runnable::run);
+  }
+
+  /** Returns whether the batch contains reads. */
+  boolean hasLooks() {
+    return !looking.isEmpty();
+  }
+
+  /** Returns the work that only looks, if it has to be done later. */
+  List<EntityMsg.Work> looking() {
+    return looking;
+  }
+
+  /** Answers who only looks. */
+  @SuppressWarnings("unchecked") // the typed EntityRef made the message
+  void look() {
+    for (EntityMsg.Work work : looking) {
+      if (work instanceof EntityMsg.Look<?> look) {
+        ChangePublisher.answer(look, live);
+      } else if (work instanceof EntityMsg.Await<?> await) {
+        publisher.add(await, live);
+      } else if (work instanceof EntityMsg.Subscribe subscribe) {
+        publisher.add((Feed<S>) subscribe.feed(), live);
+      }
+    }
+  }
+
+  /**
+   * Decides a piece of work.
+   *
+   * @throws RefoldNeededException if that needs what has left memory; nothing is done then
+   */
+  @SuppressWarnings("unchecked") // the typed EntityRef made the message
+  void deal(EntityMsg.Work work) {
+    if (work.answer().isDone()) {
+      return; // nobody waits any more
+    }
+    EventRecord record = erasure;
+    if (record != null) {
+      RuntimeException why = new EntityErasedException(Keys.shown(key), Erasure.of(record));
+      answers.add(() -> work.answer().completeExceptionally(why));
+    } else if (work instanceof EntityMsg.Run run) {
+      write(run, () -> live.run((C) run.command(), run.request()));
+    } else if (work instanceof EntityMsg.Decide decide) {
+      Choice<C> choice = (Choice<C>) decide.choice();
+      write(decide, () -> live.decide(decide.conflict(), choice, decide.request()));
+    } else if (work instanceof EntityMsg.Bring bring) {
+      write(
+          bring,
+          () ->
+              EventRecovery.recover(
+                  live, bring.former(), bring.name(), bring.seen(), bring.notLater()));
+    } else if (work instanceof EntityMsg.Erase erase) {
+      erase(erase);
+    } else {
+      looking.add(work);
+    }
+  }
+
+  private void erase(EntityMsg.Erase erase) {
+    try {
+      EventRecord record = EventCreator.erase(live, erase.reason());
+      events.add(record);
+      erasure = record;
+      answers.add(() -> erase.answer().complete(record));
+    } catch (EntityUnavailableException e) {
+      answers.add(() -> erase.answer().completeExceptionally(e));
+    }
+  }
+
+  @SuppressWarnings({"unchecked", "rawtypes"}) // the typed EntityRef that asked casts it back
+  private void write(EntityMsg.Write write, Supplier<CommandResult<S>> decide) {
+    CommandResult<S> decided;
+    try {
+      decided = decide.get();
+    } catch (RefoldNeededException e) {
+      throw e;
+    } catch (CommandRefusedException
+        | PreconditionFailedException
+        | RequestReusedException
+        | CommandTooLateException
+        | EarlierRequestMissingException
+        | FoldException
+        | EntityUnavailableException e) {
+      fail(write, e);
+      return;
+    } catch (Throwable e) {
+      RuntimeException failure =
+          e instanceof RuntimeException unchecked
+              ? unchecked
+              : UserCode.failure("the command handler of " + Keys.shown(key), e);
+      LOG.warn("the command handler of {} failed", key, failure);
+      fail(write, failure);
+      return;
+    }
+    events.addAll(decided.events());
+    decided.events().forEach(event -> bytes += event.payload().length);
+    Span span = write.request().span();
+    if (span != null && !decided.events().isEmpty()) {
+      followed.put(decided.events().get(decided.events().size() - 1), span);
+    }
+    answers.add(
+        () ->
+            ((CompletableFuture) write.answer())
+                .complete(EntityResponses.afterCommit(live, decided, write.request())));
+  }
+
+  private void fail(EntityMsg.Write write, RuntimeException failure) {
+    if (live.isSpoiled()) {
+      // This batch is abandoned, and the command must not be repeated with the others.
+      write.answer().completeExceptionally(failure);
+    } else {
+      answers.add(() -> write.answer().completeExceptionally(failure));
+    }
+  }
+}

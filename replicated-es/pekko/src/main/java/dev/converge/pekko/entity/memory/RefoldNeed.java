@@ -1,0 +1,50 @@
+package dev.converge.pekko.entity.memory;
+
+import dev.converge.engine.fold.Omissions;
+import dev.converge.engine.fold.RivalNeeds;
+import dev.converge.engine.fold.TailNeeded;
+import dev.converge.pekko.snapshot.EntityCheckpoint;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that an entity's memory lacks, and that a new fold of its journal must provide.
+ *
+ * @param needed an event that is ordered before released ones, or has not seen dropped ones
+ * @param author an author who has not seen all released events
+ * @param rivals omitted rivals that an event needs; not changed once it is here
+ * @param isForDecision whether user code needs those rivals, rather than only the history's display
+ */
+public record RefoldNeed(
+    @Nullable TailNeeded needed,
+    AuthorPast.@Nullable Author author,
+    @Nullable RivalNeeds rivals,
+    boolean isForDecision) {
+  public static RefoldNeed of(TailNeeded needed) {
+    return new RefoldNeed(needed, null, null, false);
+  }
+
+  public static RefoldNeed of(AuthorPast.Author author) {
+    return new RefoldNeed(null, author, null, false);
+  }
+
+  public static RefoldNeed of(RivalNeeds rivals, boolean isForDecision) {
+    return new RefoldNeed(null, null, rivals, isForDecision);
+  }
+
+  /** Returns the same need for a command that is run again, and whose events get later times. */
+  public RefoldNeed forLaterEvents() {
+    RivalNeeds later = new RivalNeeds();
+    later.add(Objects.requireNonNull(rivals));
+    later.extendTo(FoldLimits.END_OF_TIME);
+    return of(later, isForDecision);
+  }
+
+  /** Returns whether a checkpoint is old enough. */
+  public boolean isMetBy(EntityCheckpoint<?, ?> checkpoint) {
+    Omissions omissions = checkpoint.omissions();
+    return (needed == null || needed.isMetBy(checkpoint.fold()))
+        && (author == null || author.seen().merge(author.floor()).covers(checkpoint.covered()))
+        && (rivals == null || omissions == null || rivals.allows(omissions.upTo()));
+  }
+}

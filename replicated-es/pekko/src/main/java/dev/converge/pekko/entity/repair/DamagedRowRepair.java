@@ -1,0 +1,135 @@
+package dev.converge.pekko.entity.repair;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.RepairReport;
+import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.journal.DamagedRowException;
+import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.replication.PeerRequests;
+import dev.converge.pekko.wire.CborRecords;
+import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.wire.WireException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Puts peers' copies in the places of an entity's damaged rows; and gives peers copies. */
+final class DamagedRowRepair {
+  private static final Logger LOG = LoggerFactory.getLogger(DamagedRowRepair.class);
+  private static final String TOPIC = "row";
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final EntityRuntime hosting;
+
+  /** A good copy of a damaged row, with the peer that had it. */
+  private record Copy(LogRow row, String peer) {}
+
+  DamagedRowRepair(EntityRuntime hosting) {
+    this.hosting = hosting;
+    hosting.parts().peers().handle(TOPIC, this::answer);
+  }
+
+  private CompletionStage<byte[]> answer(byte[] question) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          RepairMessages.RowQuestion row =
+              CborRecords.read(question, RepairMessages.RowQuestion.class);
+          return CborRecords.write(
+              RepairMessages.of(hosting.log().row(ReplicaId.parse(row.origin()), row.lsn())));
+        },
+        hosting.blocking());
+  }
+
+  CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
+    return CompletableFuture.supplyAsync(() -> now(type, id), hosting.blocking())
+        .thenCompose(
+            report ->
+                report.isWhole()
+                    ? hosting.repaired(type.key(id)).thenApply(done -> report)
+                    : CompletableFuture.completedFuture(report));
+  }
+
+  private RepairReport now(EntityType<?, ?, ?> type, String id) {
+    List<Copy> copies = new ArrayList<>();
+    List<String> lost = new ArrayList<>();
+    try {
+      hosting.stateReader().repairing(type.key(id));
+      for (DamagedRowException damage : hosting.parts().rows().damaged(type.key(id))) {
+        Copy copy = copy(damage);
+        if (copy == null) {
+          lost.add(damage.getMessage() + "; no reachable peer has a copy");
+        } else {
+          copies.add(copy);
+        }
+      }
+      List<String> repaired = new ArrayList<>();
+      if (lost.isEmpty()) {
+        for (Copy copy : copies) {
+          if (hosting.parts().rows().repair(copy.row())) {
+            repaired.add(
+                "row " + copy.row().lsn() + " of " + copy.row().origin() + " from " + copy.peer());
+          }
+        }
+      }
+      LOG.info("repair of {}: repaired {}, lost {}", type.key(id), repaired, lost);
+      return new RepairReport(type.name(), id, count(type.key(id)), repaired, lost);
+    } catch (JournalException | CompletionException e) {
+      throw new EntityUnavailableException("the journal cannot be repaired: " + e.getMessage(), e);
+    }
+  }
+
+  /** Counts an entity's rows, including damaged ones. */
+  private long count(String key) {
+    long count = 0;
+    for (long position = 0; ; ) {
+      try {
+        List<LogRow> page = hosting.log().entityRows(key, position, 1_000);
+        if (page.isEmpty()) {
+          return count;
+        }
+        count += page.size();
+        position = page.get(page.size() - 1).position();
+      } catch (DamagedRowException e) {
+        count++;
+        position = e.position();
+      }
+    }
+  }
+
+  private @Nullable Copy copy(DamagedRowException damage) {
+    ReplicaId origin = damage.origin().orElse(null);
+    if (origin == null || damage.lsn() == 0) {
+      return null;
+    }
+    PeerRequests peers = hosting.parts().peers();
+    byte[] question =
+        CborRecords.write(new RepairMessages.RowQuestion(origin.toString(), damage.lsn()));
+    for (String peer : peers.peers()) {
+      try {
+        byte[] answer = peers.ask(peer, TOPIC, question, LIMIT).toCompletableFuture().join();
+        LogRow row =
+            RepairMessages.row(
+                origin, damage.lsn(), CborRecords.read(answer, RepairMessages.RowAnswer.class));
+        if (row != null) {
+          return new Copy(row, peer);
+        }
+      } catch (CompletionException | WireException e) {
+        LOG.info(
+            "cannot get a copy from {} of row {} of {}: {}",
+            peer,
+            damage.lsn(),
+            origin,
+            e.toString());
+      }
+    }
+    return null;
+  }
+}

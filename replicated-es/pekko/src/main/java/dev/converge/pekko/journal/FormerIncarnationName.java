@@ -1,0 +1,24 @@
+package dev.converge.pekko.journal;
+
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/** Recognition of the folders and schemas of former incarnations, by their number alone. */
+public final class FormerIncarnationName {
+  /** A number with at most as many digits as the largest incarnation. */
+  private static final Pattern DIGITS = Pattern.compile("\\d{1,19}");
+
+  private FormerIncarnationName() {}
+
+  /** Returns the incarnation that a name, or the end of one, stands for; empty if it is none. */
+  public static OptionalLong incarnation(String name) {
+    if (!DIGITS.matcher(name).matches()) {
+      return OptionalLong.empty();
+    }
+    try {
+      return OptionalLong.of(Long.parseLong(name));
+    } catch (NumberFormatException e) {
+      return OptionalLong.empty(); // 19 digits can be too many
+    }
+  }
+}

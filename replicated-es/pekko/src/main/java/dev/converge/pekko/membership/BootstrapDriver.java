@@ -1,0 +1,149 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.Membership;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.engine.membership.Step;
+import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.codec.NodeDescription;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node that does not belong to a set of replicas yet: drives {@link Bootstrap}, and accepts
+ * writes meanwhile, unless its database is empty and it may be that the others expect it.
+ */
+final class BootstrapDriver {
+  static final String STATE = "formation";
+  private static final Duration AFTER_ERROR = Duration.ofMillis(500);
+  private static final int MAX_WAITING = 1_000;
+  private static final Logger LOG = LoggerFactory.getLogger(BootstrapDriver.class);
+
+  /** A listener for the outcome of formation. */
+  interface Listener {
+    /** Signals that this node's membership in a set is stored. */
+    void formed(Membership.Durable durable);
+
+    /** Signals that others have formed a set: this node has to join it. */
+    void joins();
+
+    /** Signals a possible change in whether writes are accepted. */
+    void changed();
+  }
+
+  private final MembershipContext shell;
+  private final Peers peers;
+  private final Listener listener;
+  private final Deque<Bootstrap.Input> waiting = new ArrayDeque<>();
+  private Bootstrap bootstrap;
+  private boolean busy;
+  private boolean graceIsOver;
+
+  BootstrapDriver(
+      MembershipContext shell, Peers peers, Bootstrap.Durable stored, Listener listener) {
+    this.shell = shell;
+    this.peers = peers;
+    this.listener = listener;
+    this.bootstrap = Bootstrap.start(shell.self(), peers.configured(), stored);
+  }
+
+  boolean isJoining() {
+    return bootstrap.durable().joining();
+  }
+
+  void start() {
+    take(new Bootstrap.Input.Started());
+    shell.later(
+        shell.settings.grace(),
+        () -> {
+          graceIsOver = true;
+          listener.changed();
+        });
+  }
+
+  void take(Bootstrap.Input input) {
+    if (waiting.size() < MAX_WAITING) {
+      waiting.add(input);
+    }
+    next();
+  }
+
+  private void next() {
+    while (!busy && !waiting.isEmpty() && !shell.isOver()) {
+      busy = true;
+      apply(waiting.remove());
+    }
+  }
+
+  private void done() {
+    busy = false;
+    listener.changed();
+    next();
+  }
+
+  private void apply(Bootstrap.Input input) {
+    Step<Bootstrap, Bootstrap.Effect> step = bootstrap.step(input);
+    Bootstrap.Durable before = bootstrap.durable();
+    Bootstrap.Durable after = step.state().durable();
+    ReplicaSet first = after.formed();
+    if (first != null && before.formed() == null) {
+      Membership.Durable set = Membership.first(shell.self(), first).durable();
+      shell.then(
+          shell.log.putState(Epochs.STATE, MembershipCodec.durable(set)),
+          stored -> {
+            bootstrap = step.state();
+            LOG.info("{} is a member of the initial replica set {}", shell.self(), first.members());
+            listener.formed(set);
+          },
+          this::failed);
+    } else if (after.equals(before)) {
+      carryOut(step);
+    } else {
+      shell.then(shell.log.putState(STATE, after.encode()), stored -> carryOut(step), this::failed);
+    }
+  }
+
+  private void failed(Throwable error) {
+    LOG.warn("cannot store the initial replica set; retrying: {}", error.toString());
+    shell.later(AFTER_ERROR, this::done);
+  }
+
+  private void carryOut(Step<Bootstrap, Bootstrap.Effect> step) {
+    bootstrap = step.state();
+    for (Bootstrap.Effect effect : step.effects()) {
+      if (effect instanceof Bootstrap.Effect.Say say) {
+        peers.say(say.peer(), say.message());
+      } else if (effect instanceof Bootstrap.Effect.Join) {
+        LOG.info("other nodes have formed a replica set without {}; joining it", shell.self());
+        listener.joins();
+      }
+    }
+    done();
+  }
+
+  void heard(ReplicaId peer, NodeDescription greeting) {
+    take(new Bootstrap.Input.Heard(peer, greeting));
+  }
+
+  /** Returns the reason why writes are refused; null if they are accepted. */
+  @Nullable String refusesWrites() {
+    boolean isEmpty = shell.log.held().get(shell.self()) == 0;
+    return isEmpty && !graceIsOver && !bootstrap.isKnownToBeFirst()
+        ? "the database is empty; waiting up to "
+            + shell.settings.grace().toMillis()
+            + " ms for peers to report whether this node was already a member"
+        : null;
+  }
+
+  /** Describes what formation is waiting for. */
+  String status() {
+    String waitsFor = bootstrap.waitsFor();
+    return waitsFor != null
+        ? "no replica set has been formed yet: " + waitsFor
+        : "the initial replica set is waiting for " + bootstrap.founder();
+  }
+}

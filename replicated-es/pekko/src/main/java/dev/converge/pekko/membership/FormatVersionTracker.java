@@ -1,0 +1,131 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.wire.Forms;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the {@link ClusterFormatVersion} of an incarnation, and stores it before anybody writes by
+ * it. To be used on the loop, but for {@link #own} and {@link #isRising}.
+ */
+final class FormatVersionTracker {
+  static final String STATE = "level";
+  private static final Logger LOG = LoggerFactory.getLogger(FormatVersionTracker.class);
+
+  private final MembershipContext shell;
+
+  /** The level with all reports heard, including those of non-members. */
+  private ClusterFormatVersion known = ClusterFormatVersion.FIRST;
+
+  private ClusterFormatVersion stored = ClusterFormatVersion.FIRST;
+  private boolean stores;
+  private volatile Forms own = Forms.FIRST;
+
+  /** The level that the members allowed at the last look. */
+  private volatile int allowed;
+
+  FormatVersionTracker(MembershipContext shell) {
+    this.shell = shell;
+  }
+
+  /** Reads what is stored; may block. */
+  void load() {
+    stored =
+        shell.log.state(STATE).map(ClusterFormatVersion::decode).orElse(ClusterFormatVersion.FIRST);
+    take(stored);
+  }
+
+  private void take(ClusterFormatVersion next) {
+    known = next;
+    own = next.own(shell.settings.holdsLevel(), Forms.NEWEST);
+  }
+
+  /** Returns the forms that this replica writes and reads. Thread-safe. */
+  Forms own() {
+    return own;
+  }
+
+  /** Records the forms that a replica writes and reads. */
+  void heard(ReplicaId from, Forms forms) {
+    ClusterFormatVersion next = known.heard(from, forms);
+    if (!next.equals(known)) {
+      take(next);
+    }
+  }
+
+  /** Notes which level these members allow, before the next tick raises it. */
+  void look(Collection<ReplicaId> members) {
+    if (own.written() < own.read()) {
+      allowed = known.among(members, shell.self(), own).number();
+    }
+  }
+
+  /** Returns whether a higher level is allowed and not yet stored. Thread-safe. */
+  boolean isRising() {
+    return allowed > own.written();
+  }
+
+  /** Recomputes the level for the members and stores any change; called periodically. */
+  void tick(Collection<ReplicaId> members) {
+    ClusterFormatVersion next = known.among(members, shell.self(), own);
+    allowed = next.number();
+    if (stores || next.equals(stored)) {
+      return;
+    }
+    stores = true;
+    shell.then(
+        shell.log.putState(STATE, next.encode()),
+        done -> {
+          stores = false;
+          stored = next;
+          if (next.number() > known.number()) {
+            LOG.info(
+                "all replicas support format version {}, which {} writes from now on;"
+                    + " nodes of older releases are rejected",
+                next.number(),
+                shell.self());
+            take(new ClusterFormatVersion(next.number(), known.said()));
+          }
+        },
+        error -> {
+          stores = false;
+          LOG.debug("cannot store the replicas' format versions; will retry: {}", error.toString());
+        });
+  }
+
+  /** Returns notes for operators on refused replicas. */
+  List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    known
+        .said()
+        .forEach(
+            (replica, forms) -> {
+              if (!forms.fits(own)) {
+                notes.add(
+                    replica.name()
+                        + " is rejected: it supports peer protocol versions "
+                        + forms
+                        + ", and this node "
+                        + own
+                        + "; upgrade the older node");
+              }
+            });
+    return notes;
+  }
+
+  /** Returns the progress of an upgrade, for operators. */
+  ReplicasStatus.Forms status(Collection<ReplicaId> members) {
+    Map<ReplicaId, Integer> read = new TreeMap<>();
+    for (ReplicaId member : members) {
+      read.put(member, known.said().getOrDefault(member, Forms.FIRST).read());
+    }
+    read.put(shell.self(), Forms.NEWEST);
+    return new ReplicasStatus.Forms(own.written(), own.read() < Forms.NEWEST, read);
+  }
+}

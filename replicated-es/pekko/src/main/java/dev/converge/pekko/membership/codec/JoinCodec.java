@@ -1,0 +1,148 @@
+package dev.converge.pekko.membership.codec;
+
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.JoinRecord;
+import dev.converge.pekko.journal.ReplicaLog.ExportPage;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import dev.converge.pekko.wire.WireException;
+import java.util.List;
+import java.util.Map;
+
+/** The messages between a joining replica and the members that admit it. */
+public final class JoinCodec {
+  public static final String JOIN = "join";
+  public static final String EXPORT = "export";
+  public static final String FORMER = "former";
+  private static final int FORM = 1;
+
+  private JoinCodec() {}
+
+  /**
+   * "Let me in".
+   *
+   * @param former what the sender's former incarnations knew to be decided; perhaps nobody else
+   *     does
+   * @param addresses where the sender is found
+   */
+  public record Ask(List<EpochChange> former, Map<String, String> addresses) {
+    public byte[] encode() {
+      return VersionedWriter.write(
+          FORM,
+          out ->
+              out.list(former, MembershipCodec::writeChange)
+                  .list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue())));
+    }
+
+    public static Ask decode(byte[] bytes) {
+      return VersionedReader.read(
+          "a join request",
+          FORM,
+          bytes,
+          in -> new Ask(in.list(MembershipCodec::readChange), NodeDescription.addresses(in)));
+    }
+  }
+
+  /** The reply to a join request. */
+  public sealed interface Answer {
+    /**
+     * "Not yet".
+     *
+     * @param held what the answering one has
+     * @param base what it needs before it can decide anything
+     */
+    record Wait(String reason, VersionVector held, VersionVector base) implements Answer {}
+
+    /** "You count from here on; now get what I have". */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record LetIn(JoinRecord record, byte[] membership) implements Answer {}
+
+    /** "You never will: come with a new incarnation". */
+    record TooLate() implements Answer {}
+
+    static byte[] encode(Answer answer) {
+      return VersionedWriter.write(
+          FORM,
+          out -> {
+            if (answer instanceof Wait a) {
+              out.number(1).text(a.reason()).vector(a.held()).vector(a.base());
+            } else if (answer instanceof LetIn a) {
+              MembershipCodec.writeJoin(out.number(2), a.record());
+              out.bytes(a.membership());
+            } else {
+              out.number(3);
+            }
+          });
+    }
+
+    static Answer decode(byte[] bytes) {
+      return VersionedReader.read(
+          "a join response",
+          FORM,
+          bytes,
+          in -> {
+            int kind = Math.toIntExact(in.number());
+            return switch (kind) {
+              case 1 -> new Wait(in.text(), in.vector(), in.vector());
+              case 2 -> new LetIn(MembershipCodec.readJoin(in), in.bytes());
+              case 3 -> new TooLate();
+              default -> throw new WireException("unknown response kind " + kind, null);
+            };
+          });
+    }
+  }
+
+  public static byte[] cursor(byte[] cursor) {
+    return VersionedWriter.write(FORM, out -> out.bytes(cursor));
+  }
+
+  public static byte[] readCursor(byte[] bytes) {
+    return VersionedReader.read("a page request", FORM, bytes, VersionedReader::bytes);
+  }
+
+  public static byte[] page(ExportPage page) {
+    return VersionedWriter.write(
+        FORM, out -> out.bytes(page.body()).bytes(page.cursor()).vector(page.held()));
+  }
+
+  public static ExportPage readPage(byte[] bytes) {
+    return VersionedReader.read(
+        "a snapshot page", FORM, bytes, in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
+  }
+
+  /** Encodes rows of a former incarnation's database, without their positions. */
+  public static byte[] rows(List<LogRow> rows) {
+    return VersionedWriter.write(FORM, out -> out.list(rows, JoinCodec::writeRow));
+  }
+
+  public static List<LogRow> readRows(byte[] bytes) {
+    return VersionedReader.read("rows", FORM, bytes, in -> in.list(JoinCodec::readRow));
+  }
+
+  private static void writeRow(VersionedWriter out, LogRow row) {
+    out.replica(row.origin()).number(row.lsn()).vector(row.after());
+    if (row.entry() instanceof LogEntry.Event event) {
+      out.number(1).text(event.key()).bytes(event.encoded());
+    } else if (row.entry() instanceof LogEntry.Join join) {
+      out.number(2).bytes(join.encoded());
+    } else if (row.entry() instanceof LogEntry.Floor floor) {
+      out.number(3).vector(floor.seen());
+    }
+  }
+
+  private static LogRow readRow(VersionedReader in) {
+    var origin = in.replica();
+    long lsn = in.number();
+    VersionVector after = in.vector();
+    int kind = Math.toIntExact(in.number());
+    LogEntry entry =
+        switch (kind) {
+          case 1 -> new LogEntry.Event(in.text(), in.bytes());
+          case 2 -> new LogEntry.Join(in.bytes());
+          case 3 -> new LogEntry.Floor(in.vector());
+          default -> throw new WireException("unknown row kind " + kind, null);
+        };
+    return new LogRow(origin, lsn, after, entry, 0);
+  }
+}

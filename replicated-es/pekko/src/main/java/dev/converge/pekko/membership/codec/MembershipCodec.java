@@ -1,0 +1,154 @@
+package dev.converge.pekko.membership.codec;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.engine.membership.Admission;
+import dev.converge.engine.membership.Ballot;
+import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.JoinRecord;
+import dev.converge.engine.membership.Membership;
+import dev.converge.engine.membership.MembershipMessage;
+import dev.converge.engine.membership.MembershipMessage.Accept;
+import dev.converge.engine.membership.MembershipMessage.Accepted;
+import dev.converge.engine.membership.MembershipMessage.Decided;
+import dev.converge.engine.membership.MembershipMessage.InEpoch;
+import dev.converge.engine.membership.MembershipMessage.Overtaken;
+import dev.converge.engine.membership.MembershipMessage.Prepare;
+import dev.converge.engine.membership.MembershipMessage.Prepared;
+import dev.converge.engine.membership.MembershipMessage.Vote;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.wire.WireException;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of what {@link Membership} stores and sends, and of join records; form 1 of each. */
+public final class MembershipCodec {
+  private static final int FORM = 1;
+
+  private MembershipCodec() {}
+
+  // What is stored
+
+  public static byte[] durable(Membership.Durable durable) {
+    return VersionedWriter.write(
+        FORM,
+        out -> {
+          out.replica(durable.self())
+              .replicas(durable.first().members())
+              .list(durable.changes(), MembershipCodec::writeChange)
+              .vector(durable.held());
+          writeBallot(out, durable.promised());
+          out.maybe(durable.vote(), MembershipCodec::writeVote).replicas(durable.fenced());
+        });
+  }
+
+  public static Membership.Durable durable(byte[] bytes) {
+    return VersionedReader.read(
+        "the replica set state",
+        FORM,
+        bytes,
+        in -> {
+          ReplicaId self = in.replica();
+          ReplicaSet first = ReplicaSet.first(in.replicas());
+          return new Membership.Durable(
+              self,
+              first,
+              in.list(MembershipCodec::readChange),
+              in.vector(),
+              readBallot(in),
+              in.maybe(MembershipCodec::readVote),
+              in.replicas());
+        });
+  }
+
+  public static byte[] joinRecord(JoinRecord record) {
+    return VersionedWriter.write(FORM, out -> writeJoin(out, record));
+  }
+
+  public static JoinRecord joinRecord(byte[] bytes) {
+    return VersionedReader.read("a join record", FORM, bytes, MembershipCodec::readJoin);
+  }
+
+  public static void writeJoin(VersionedWriter out, JoinRecord record) {
+    writeChange(out, record.change());
+    out.time(record.time()).vector(record.holds());
+  }
+
+  public static JoinRecord readJoin(VersionedReader in) {
+    return new JoinRecord(readChange(in), in.time(), in.vector());
+  }
+
+  static void writeChange(VersionedWriter out, EpochChange change) {
+    out.number(change.epoch())
+        .maybe(change.admission(), (o, a) -> o.replica(a.joiner()).replica(a.sponsor()))
+        .replicas(change.retired())
+        .vector(change.base());
+  }
+
+  static EpochChange readChange(VersionedReader in) {
+    return new EpochChange(
+        in.number(),
+        in.maybe(i -> new Admission(i.replica(), i.replica())),
+        in.replicas(),
+        in.vector());
+  }
+
+  private static void writeBallot(VersionedWriter out, Ballot ballot) {
+    out.number(ballot.round()).maybe(ballot.coordinator(), VersionedWriter::replica);
+  }
+
+  private static Ballot readBallot(VersionedReader in) {
+    long round = in.number();
+    @Nullable ReplicaId coordinator = in.maybe(VersionedReader::replica);
+    if (round < 0 || (round == 0) != (coordinator == null)) {
+      throw new WireException("invalid ballot: round " + round + " of " + coordinator, null);
+    }
+    return new Ballot(round, coordinator);
+  }
+
+  private static void writeVote(VersionedWriter out, Vote vote) {
+    writeBallot(out, vote.ballot());
+    writeChange(out, vote.change());
+  }
+
+  private static Vote readVote(VersionedReader in) {
+    return new Vote(readBallot(in), readChange(in));
+  }
+
+  // What is sent
+
+  static void writeMessage(VersionedWriter out, MembershipMessage message) {
+    if (message instanceof Prepare m) {
+      writeBallot(out.number(1).number(m.epoch()), m.ballot());
+      out.replicas(m.retired());
+    } else if (message instanceof Prepared m) {
+      writeBallot(out.number(2).number(m.epoch()), m.ballot());
+      out.vector(m.held()).maybe(m.vote(), MembershipCodec::writeVote);
+    } else if (message instanceof Accept m) {
+      writeBallot(out.number(3).number(m.epoch()), m.ballot());
+      writeChange(out, m.change());
+    } else if (message instanceof Accepted m) {
+      writeBallot(out.number(4).number(m.epoch()), m.ballot());
+    } else if (message instanceof Overtaken m) {
+      writeBallot(out.number(5).number(m.epoch()), m.promised());
+    } else if (message instanceof Decided m) {
+      out.number(6).list(m.changes(), MembershipCodec::writeChange);
+    } else if (message instanceof InEpoch m) {
+      out.number(7).number(m.epoch());
+    }
+  }
+
+  static MembershipMessage readMessage(VersionedReader in) {
+    int kind = Math.toIntExact(in.number());
+    return switch (kind) {
+      case 1 -> new Prepare(in.number(), readBallot(in), in.replicas());
+      case 2 ->
+          new Prepared(
+              in.number(), readBallot(in), in.vector(), in.maybe(MembershipCodec::readVote));
+      case 3 -> new Accept(in.number(), readBallot(in), readChange(in));
+      case 4 -> new Accepted(in.number(), readBallot(in));
+      case 5 -> new Overtaken(in.number(), readBallot(in));
+      case 6 -> new Decided(in.list(MembershipCodec::readChange));
+      case 7 -> new InEpoch(in.number());
+      default -> throw new WireException("unknown membership message kind " + kind, null);
+    };
+  }
+}

@@ -1,0 +1,122 @@
+package dev.converge.pekko.membership.frontier;
+
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.membership.Admission;
+import dev.converge.engine.membership.JoinRecord;
+import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.membership.codec.MembershipCodec;
+import dev.converge.pekko.membership.codec.VersionedReader;
+import dev.converge.pekko.membership.codec.VersionedWriter;
+import dev.converge.pekko.wire.LogEntry;
+import dev.converge.pekko.wire.LogRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A summary of the non-event rows so far: the joins and each replica's newest floor.
+ * Single-threaded, mutable. Stored now and then, so that a start reads few rows.
+ */
+public final class LogSummary {
+  private static final int FORM = 1;
+  private static final int PAGE = 1_000;
+
+  private long position;
+  private final List<JoinRecord> joins = new ArrayList<>();
+  private final Map<ReplicaId, VersionVector> floors = new TreeMap<>();
+
+  /** Reads on from where these end; blocks on the database. */
+  public void load(ReplicaLog log) {
+    List<LogRow> rows;
+    do {
+      rows = log.marks(position, PAGE);
+      rows.forEach(this::take);
+    } while (rows.size() == PAGE);
+  }
+
+  /**
+   * Takes in a row.
+   *
+   * @return the join record in it, if it is one that was not known
+   * @throws dev.converge.pekko.wire.WireException if it is damaged
+   */
+  public @Nullable JoinRecord take(LogRow row) {
+    position = Math.max(position, row.position());
+    if (row.entry() instanceof LogEntry.Floor floor) {
+      floors.merge(row.origin(), floor.seen(), VersionVector::merge);
+    } else if (row.entry() instanceof LogEntry.Join join) {
+      JoinRecord record = MembershipCodec.joinRecord(join.encoded());
+      if (recordOf(record.joiner()) == null) {
+        joins.add(record);
+        return record;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the record that lets a replica in; null if it has not come. O(joins). */
+  public @Nullable JoinRecord recordOf(ReplicaId joiner) {
+    for (JoinRecord join : joins) {
+      if (join.joiner().equals(joiner)) {
+        return join;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the join records in arrival order. */
+  List<JoinRecord> joins() {
+    return joins;
+  }
+
+  /** Returns each replica's floor. */
+  public Map<ReplicaId, VersionVector> floors() {
+    return floors;
+  }
+
+  /**
+   * Returns the positions that all future events of a replica count as seen. A replica that has
+   * joined follows its sponsor for the rows that it began with, as it cannot know their age.
+   */
+  public VersionVector floorOf(ReplicaId replica) {
+    VersionVector floor = floors.getOrDefault(replica, VersionVector.empty());
+    JoinRecord join = recordOf(replica);
+    Admission admission = join == null ? null : join.change().admission();
+    return join == null || admission == null
+        ? floor
+        : floor.merge(join.holds().meet(floorOf(admission.sponsor())));
+  }
+
+  /** Returns the place in this node's journal up to which rows are in here. */
+  public long position() {
+    return position;
+  }
+
+  public byte[] encode() {
+    return VersionedWriter.write(
+        FORM,
+        out ->
+            out.number(position)
+                .list(joins, MembershipCodec::writeJoin)
+                .list(floors.entrySet(), (o, e) -> o.replica(e.getKey()).vector(e.getValue())));
+  }
+
+  public static LogSummary decode(byte[] bytes) {
+    return VersionedReader.read(
+        "the join and floor records",
+        FORM,
+        bytes,
+        in -> {
+          LogSummary summary = new LogSummary();
+          summary.position = in.number();
+          summary.joins.addAll(in.list(MembershipCodec::readJoin));
+          for (var e : in.list(i -> Map.entry(i.replica(), i.vector()))) {
+            summary.floors.put(e.getKey(), e.getValue());
+          }
+          return summary;
+        });
+  }
+}
