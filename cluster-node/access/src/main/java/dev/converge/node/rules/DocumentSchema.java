@@ -158,13 +158,8 @@ final class DocumentSchema {
    * changes. A document that a merge or a stricter schema has made invalid thus stays editable.
    *
    * @param old the fields before the write; null if it creates the document
+   * @param changed the fields that differ
    */
-  List<Violation> violations(@Nullable JsonNode old, JsonNode doc) {
-    Content before = Content.live(old == null ? Content.EMPTY : old);
-    return violations(old, doc, Content.live(doc).changedSince(before));
-  }
-
-  /** Works like {@link #violations(JsonNode, JsonNode)}, given the fields that differ. */
   List<Violation> violations(@Nullable JsonNode old, JsonNode doc, List<String> changed) {
     if (old != null && setsOnlyValidFields(doc, changed)) {
       return List.of();

@@ -84,7 +84,7 @@ public final class RulesTestKit {
   /** Returns the schema's errors for a new document, each as {@code PATH: MESSAGE}. */
   public List<String> errors(String type, String json) {
     return book.schemaOf(known(type)).stream()
-        .flatMap(schema -> schema.violations(null, parse(json)).stream())
+        .flatMap(schema -> schema.violations(null, parse(json), List.of()).stream())
         .map(Object::toString)
         .toList();
   }

@@ -48,9 +48,12 @@ class DocumentSchemaTest {
   }
 
   private static List<String> paths(DocumentSchema schema, @Nullable String old, String doc) {
-    return schema.violations(old == null ? null : json(old), json(doc)).stream()
-        .map(Violation::path)
-        .toList();
+    return violated(schema, old == null ? null : json(old), json(doc));
+  }
+
+  static List<String> violated(DocumentSchema schema, @Nullable JsonNode old, JsonNode doc) {
+    List<String> changed = Content.live(doc).changedSince(Content.live(old == null ? Content.EMPTY : old));
+    return schema.violations(old, doc, changed).stream().map(Violation::path).toList();
   }
 
   @Test

@@ -22,11 +22,7 @@ class ShortcutsTest {
   }
 
   private static List<String> errors(String schema, String old, String doc) throws RuleException {
-    return DocumentSchema.compile(json(schema).toString(), SealedFields.NONE)
-        .violations(json(old), json(doc))
-        .stream()
-        .map(Violation::path)
-        .toList();
+    return DocumentSchemaTest.violated(DocumentSchema.compile(json(schema).toString(), SealedFields.NONE), json(old), json(doc));
   }
 
   @Test

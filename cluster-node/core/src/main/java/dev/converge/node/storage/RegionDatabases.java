@@ -55,12 +55,6 @@ public final class RegionDatabases {
     return Placement.read(first(config), group).serverOf(partition);
   }
 
-  /** Returns where a partition has its share of the store, which is beside its journal. */
-  public static DatabaseAddress storeOf(
-      NodeConfig config, PartitionId partition, JournalGroup group) {
-    return serverOf(config, partition, group).ofPartition(partition);
-  }
-
   /** Returns the server of each partition; empty before the region's first start. */
   public static List<DatabaseAddress> placement(NodeConfig config) {
     Placement placement = Placement.read(first(config));

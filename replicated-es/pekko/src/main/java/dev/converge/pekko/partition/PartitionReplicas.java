@@ -15,11 +15,6 @@ public final class PartitionReplicas {
         : replicaName.substring(0, replicaName.lastIndexOf('.'));
   }
 
-  /** See {@link PartitionId#own(VersionVector)}. */
-  public static VersionVector withoutOthers(PartitionId partition, VersionVector positions) {
-    return partition.own(positions);
-  }
-
   static int numberOf(String replicaName, int count) {
     int dot = replicaName.lastIndexOf('.');
     int digits = replicaName.length() - dot - 1;

@@ -17,22 +17,19 @@ final class SocketWire {
   private final Wire wire = new Wire(true);
   private final Deltas sent = new Deltas();
   private final Deltas received = new Deltas();
-  private volatile boolean sendsDeltas;
 
   /** Sends a message. The lock keeps deltas in the order in which they were encoded. */
   synchronized void send(List<Frame> frames, Consumer<String> text, Consumer<byte[]> binary) {
     List<Frame> message = new ArrayList<>(frames);
     message.replaceAll(frame -> frame instanceof Frame.Hello hello ? withDeltas(hello) : frame);
-    if (sendsDeltas) {
-      byte[] plain = FrameCodec.write(message);
-      if (plain.length <= Deltas.LARGEST) {
-        byte[] delta = sent.encode(plain);
-        wire.logSent(plain, delta);
-        binary.accept(delta);
-        return;
-      }
+    byte[] plain = FrameCodec.write(message);
+    if (wire.allowsDeltas() && plain.length <= Deltas.LARGEST) {
+      byte[] delta = sent.encode(plain);
+      wire.logSent(plain, delta);
+      binary.accept(delta);
+      return;
     }
-    byte[] bytes = wire.encode(message);
+    byte[] bytes = wire.encode(message, plain);
     if (Compression.isPacked(bytes)) {
       binary.accept(bytes);
     } else {
@@ -62,22 +59,12 @@ final class SocketWire {
   }
 
   List<Frame> decode(String text) {
-    return noted(wire.decode(text.getBytes(StandardCharsets.UTF_8)));
+    return wire.decode(text.getBytes(StandardCharsets.UTF_8));
   }
 
   List<Frame> decode(byte[] binary) {
-    return noted(
-        Compression.isPacked(binary)
-            ? wire.decode(binary)
-            : wire.decode(binary, received.decode(binary)));
-  }
-
-  private List<Frame> noted(List<Frame> message) {
-    for (Frame frame : message) {
-      if (frame instanceof Frame.Welcome welcome) {
-        sendsDeltas = welcome.can().contains(Capabilities.DELTA);
-      }
-    }
-    return message;
+    return Compression.isPacked(binary)
+        ? wire.decode(binary)
+        : wire.decode(binary, received.decode(binary));
   }
 }

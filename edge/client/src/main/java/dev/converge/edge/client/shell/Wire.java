@@ -22,6 +22,7 @@ public final class Wire {
   private volatile @Nullable String session;
   private volatile boolean compresses;
   private volatile boolean omitsSums;
+  private volatile boolean allowsDeltas;
 
   /** Begins to compress at once, or when the gateway has said that it reads gzip. */
   public Wire(boolean compresses) {
@@ -32,9 +33,17 @@ public final class Wire {
     return session;
   }
 
+  boolean allowsDeltas() {
+    return allowsDeltas;
+  }
+
   /** Returns the bytes to send. */
   public byte[] encode(List<Frame> message) {
-    byte[] plain = FrameCodec.write(message);
+    return encode(message, FrameCodec.write(message));
+  }
+
+  /** Returns the bytes to send for a message whose plain encoding is at hand. */
+  byte[] encode(List<Frame> message, byte[] plain) {
     byte[] packed = compresses ? Compression.pack(lean(message, plain)) : plain;
     byte[] sent = Compression.isPacked(packed) ? packed : plain;
     logSent(plain, sent);
@@ -67,6 +76,7 @@ public final class Wire {
       if (frame instanceof Frame.Welcome welcome) {
         session = welcome.sync();
         omitsSums = welcome.can().contains(Capabilities.CRC);
+        allowsDeltas = welcome.can().contains(Capabilities.DELTA);
         compresses = welcome.can().contains(Capabilities.GZIP);
       }
     }
