@@ -130,7 +130,8 @@ class RegionUpgradeTest {
 
   private void join(Workers workers, String name) throws Exception {
     workers.awaitHttp(name);
-    Members.await(name + " is ready", () -> workers.http(name).get("/health/ready").status() == 200);
+    Members.await(
+        name + " is ready", () -> workers.http(name).get("/health/ready").status() == 200);
     loads.put(name, new Load(workers.http(name)));
   }
 

@@ -52,7 +52,8 @@ class DocumentSchemaTest {
   }
 
   static List<String> violated(DocumentSchema schema, @Nullable JsonNode old, JsonNode doc) {
-    List<String> changed = Content.live(doc).changedSince(Content.live(old == null ? Content.EMPTY : old));
+    List<String> changed =
+        Content.live(doc).changedSince(Content.live(old == null ? Content.EMPTY : old));
     return schema.violations(old, doc, changed).stream().map(Violation::path).toList();
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.entity.SealedFields;
 import dev.converge.node.json.Json;
-import dev.converge.node.security.access.InvalidDocumentException.Violation;
 import dev.converge.node.security.access.User;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +21,8 @@ class ShortcutsTest {
   }
 
   private static List<String> errors(String schema, String old, String doc) throws RuleException {
-    return DocumentSchemaTest.violated(DocumentSchema.compile(json(schema).toString(), SealedFields.NONE), json(old), json(doc));
+    return DocumentSchemaTest.violated(
+        DocumentSchema.compile(json(schema).toString(), SealedFields.NONE), json(old), json(doc));
   }
 
   @Test

@@ -225,9 +225,6 @@ public final class StoreDatabase implements AutoCloseable {
     }
   }
 
-  /**
-   * @param unknown buckets with changes of which it is not stored when they were, as after a crash
-   */
   private IdleTable.Stored readIdle() throws SQLException {
     try {
       return idle.read();
@@ -236,6 +233,9 @@ public final class StoreDatabase implements AutoCloseable {
     }
   }
 
+  /**
+   * @param unknown buckets with changes of which it is not stored when they were, as after a crash
+   */
   private static void loadIdle(LocalStore store, IdleTable.Stored known, BitSet unknown) {
     store.idle().countTo(known.counted());
     Map<String, Long> changed = new HashMap<>();

@@ -73,6 +73,7 @@ class PackagesTest {
       }
     }
     assertThat(split)
-        .containsExactly("dev.converge.node.entity", "dev.converge.pekko", "dev.converge.pekko.wire");
+        .containsExactly(
+            "dev.converge.node.entity", "dev.converge.pekko", "dev.converge.pekko.wire");
   }
 }

@@ -56,8 +56,7 @@ class PartitionIdTest {
   @Test
   void a_session_keeps_the_entries_of_clusters_with_another_layout() {
     VersionVector all = positions("a.3", "a.13", "a.3.1", "a", "a.16");
-    assertThat(new PartitionId(3, 16).own(all))
-        .isEqualTo(positions("a.3", "a", "a.16"));
+    assertThat(new PartitionId(3, 16).own(all)).isEqualTo(positions("a.3", "a", "a.16"));
     assertThat(PartitionId.WHOLE.own(all)).isEqualTo(all);
   }
 
