@@ -229,7 +229,7 @@ final class Attachments {
     files.limit(bytes);
   }
 
-  /** Takes news, under the lock of the loop. */
+  /** Handles a client event, under the lock of the loop. */
   void hear(News news) {
     if (news instanceof News.Changed changed && files.entities().contains(changed.entity())) {
       sweepSoon(changed.entity());

@@ -12,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The checks by which a device accepts only what it can read back and a node will take. */
+/**
+ * Validates commands, so that a device accepts only what it can read back and a node will accept.
+ */
 final class Commands {
   /** The default of {@code converge.edge.max-write}. */
   static final int USUAL_LIMIT = 256 << 10;
@@ -72,7 +74,7 @@ final class Commands {
         text.length() > LONGEST_MESSAGE ? text.substring(0, LONGEST_MESSAGE) + "..." : text);
   }
 
-  /** Returns whether a write is within a gateway's limit; 0 stands for an unknown one. */
+  /** Returns whether a write is within a gateway's limit; 0 means that the limit is unknown. */
   static boolean fits(EntityName name, JsonNode command, int limit) {
     return limit == 0 || Checksum.content(name.type(), name.id(), command).length <= limit;
   }

@@ -28,7 +28,10 @@ import javax.crypto.SecretKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link EdgeConfig} as JSON. Everything has a usual value, and what is not known is an error. */
+/**
+ * Reads an {@link EdgeConfig} from a JSON file. Settings have defaults, and an unknown key is an
+ * error.
+ */
 final class ConfigFile {
   private static final Set<String> READY_MADE = Set.of("cart", "counter");
 

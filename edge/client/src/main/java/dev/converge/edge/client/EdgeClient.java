@@ -397,7 +397,7 @@ public final class EdgeClient implements AutoCloseable {
     attachments().drop(upload);
   }
 
-  /** Stores a write, and sees to it that the files which it references reach its entity. */
+  /** Stores a write, and ensures that the files which it references are uploaded for its entity. */
   Written write(EntityName name, Handling handling, JsonNode command) {
     Supplier<Written> write = () -> writes.write(name, handling, command);
     return attachments == null ? write.get() : attachments.withCopies(name, command, write);
@@ -430,7 +430,7 @@ public final class EdgeClient implements AutoCloseable {
     return Optional.ofNullable(damage);
   }
 
-  /** Runs a task during which no view changes but by the task itself. */
+  /** Runs a task during which only the task itself can change a view. */
   <T> T locked(Supplier<T> task) {
     synchronized (loop) {
       return task.get();
@@ -445,7 +445,7 @@ public final class EdgeClient implements AutoCloseable {
     return listeners.add(listener);
   }
 
-  /** Passes news on, under the lock of the loop. */
+  /** Dispatches a client event, under the lock of the loop. */
   private void hear(News news) {
     if (news instanceof News.Stopped stop) {
       stopped = stop.problem();

@@ -245,7 +245,8 @@ public record EdgeConfig(
 
   /** Returns a copy that includes the cluster's document type with the given name. */
   public EdgeConfig documents(String name) {
-    // How conflicts are judged is the cluster's business: own writes have none among themselves.
+    // The policy does not matter here: nodes resolve conflicts, and a device's own writes never
+    // conflict with each other.
     return type(
         new DocumentType(
             name,

@@ -59,7 +59,7 @@ record FileReference(String hash, int size, @Nullable SecretKey key) {
     return json;
   }
 
-  /** Returns the name of the field that tells nodes of a reference which they cannot read. */
+  /** Returns the name of the field that announces an encrypted reference to nodes. */
   String marker() {
     return HASH + ":" + hash + ":" + size;
   }

@@ -41,11 +41,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Does what the machine says: one step at a time, each stored before anything is sent or told. */
+/**
+ * Runs the sync state machine and executes its effects, one step at a time. Each step is stored
+ * before anything is sent or the application is notified.
+ */
 final class Loop implements Transport.Listener {
   private final Settings settings;
 
-  /** Makes a new run of a device. Each load needs one, as it numbers writes from 1 again. */
+  /** Creates the identity of a new run. Each load needs one, as it numbers writes from 1 again. */
   private final Function<String, Self> self;
 
   private final Transport transport;
@@ -54,7 +57,7 @@ final class Loop implements Transport.Listener {
   /** Null unless the transport's token comes from the application's supplier. */
   private final @Nullable TokenWatch tokenWatch;
 
-  /** Called under the lock, while the store still has what the news is about. */
+  /** Called under the lock, while the store still has the data that the event refers to. */
   private final Consumer<News> listener;
 
   private final SyncLog log;
@@ -62,7 +65,7 @@ final class Loop implements Transport.Listener {
   private final Platform platform;
   private final long start;
 
-  /** Changes of what is wanted that could not be stored yet, in order. */
+  /** Subscription changes that could not be stored yet, in order. */
   private final Deque<Input> unstored = new ArrayDeque<>();
 
   private DeviceStore store;
@@ -136,7 +139,10 @@ final class Loop implements Transport.Listener {
     }
   }
 
-  /** Takes an input whose failure to be stored is left to the back-off and the status. */
+  /**
+   * Processes an input. A storage failure is not thrown; it causes a back-off and appears in the
+   * status.
+   */
   synchronized void take(Input input) {
     try {
       if (input instanceof Input.Wake) {
@@ -148,7 +154,7 @@ final class Loop implements Transport.Listener {
     }
   }
 
-  /** Changes what is wanted. If that cannot be stored, it is tried again before each sync. */
+  /** Changes the subscriptions. If that cannot be stored, it is tried again before each sync. */
   synchronized void subscribe(Input input) {
     if (!input.equals(unstored.peekLast())) {
       unstored.add(input);
@@ -168,7 +174,7 @@ final class Loop implements Transport.Listener {
   }
 
   /**
-   * Takes an input of the application.
+   * Processes an input of the application.
    *
    * @param command of the write that it makes, or null
    * @throws StoreException if it could not be stored; then nothing has happened

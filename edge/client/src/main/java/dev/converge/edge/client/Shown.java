@@ -121,8 +121,9 @@ final class Shown {
   }
 
   /**
-   * Keeps what is shown of a text or list if its new confirmed state adds only this device's oldest
-   * writes, which saves decoding all runs after each sync. Returns null if it has anything else.
+   * Keeps the cached view of a text or list if its new confirmed state adds only this device's
+   * oldest writes, which saves decoding all runs after each sync. Returns null if it adds anything
+   * else.
    */
   private @Nullable One echoed(EntityName name, One old) {
     DeviceState state = loop.state();
@@ -200,9 +201,9 @@ final class Shown {
   }
 
   /**
-   * Puts a command on top of what is shown, then has it stored. Returns the number of its write.
+   * Applies a command to the cached view, then stores it. Returns the number of its write.
    *
-   * @throws RefusedException if it breaks a rule; what is shown stays as it is
+   * @throws RefusedException if it breaks a rule; the view is unchanged
    */
   long add(EntityName name, EngineView<?, ?, ?> type, JsonNode command, LongSupplier store) {
     One one = of(name, type);

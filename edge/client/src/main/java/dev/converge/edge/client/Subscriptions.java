@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The choice of entities that a device syncs. Thread-safe. */
+/** Manages the subscriptions that select the entities which a device syncs. Thread-safe. */
 final class Subscriptions {
   /** A gateway rejects a hello with more than 2,000 prefixes, and each type's ids may add one. */
   private static final int MAX_AREAS = 1_900;

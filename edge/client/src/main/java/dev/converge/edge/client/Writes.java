@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The app's writes, from the command to the verdict or the decided conflict. Thread-safe. */
+/**
+ * Handles the application's writes, from the command to the verdict or the resolved conflict.
+ * Thread-safe.
+ */
 final class Writes {
   /** The most bytes of a merge beside one element: its field names and four ids. */
   private static final int MERGE_OVERHEAD = 512;

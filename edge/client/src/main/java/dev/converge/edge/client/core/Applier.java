@@ -10,7 +10,10 @@ import dev.converge.pekko.SessionToken;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes in what a gateway says of writes and states. In any order, and as often as it likes. */
+/**
+ * Applies the verdicts and states that a gateway sends. They may arrive in any order, and more than
+ * once.
+ */
 final class Applier {
   private Applier() {}
 
@@ -73,7 +76,7 @@ final class Applier {
   }
 
   /**
-   * Delays a write for as long as the gateway asks. If that asks for no delay, the first retry is
+   * Delays a write for as long as the gateway requests. If it requests no delay, the first retry is
    * immediate and later ones back off.
    */
   static Queued postponed(Turn turn, Queued write, long after, @Nullable String why) {
@@ -86,7 +89,8 @@ final class Applier {
   }
 
   private static void renamed(Turn turn, Queued write) {
-    // In a disk that was put back, this is an early form of a write that grew before it was sent.
+    // On a disk that was restored from a backup, this is an early version of a write into which
+    // more commands were merged before it was sent.
     boolean isContained =
         write.handling().coalesces() && !write.name().run().equals(turn.self.run());
     turn.put(
@@ -103,7 +107,7 @@ final class Applier {
   private static void again(Turn turn, Session session, Queued write, Verdict verdict) {
     boolean isLate = Frame.Problem.LATE_BATCH.equals(verdict.rule());
     if (isLate || lacksOwn(verdict)) {
-      // An older gateway tells the time only in its welcome.
+      // An older gateway reports the time only in its welcome.
       turn.isStale |= isLate && write.tries() > 0 && !session.can(Capabilities.HISTORY);
       turn.put(postponed(turn, write, verdict.after(), verdict.why()));
     } else if (write.tries() + 1 >= turn.settings.maxTries()) {
@@ -129,7 +133,9 @@ final class Applier {
     }
   }
 
-  /** Records that a write is safe. It is done at once if no state will come that could show it. */
+  /**
+   * Records that a write is safe. It is done at once if no state will arrive that could include it.
+   */
   static void safe(Turn turn, Queued write) {
     if (write.status() == Status.APPLIED) {
       EntityName name = write.entity();
@@ -138,8 +144,8 @@ final class Applier {
   }
 
   /**
-   * Takes a state if nothing is lost by that: if it has all that the present one has, or if what it
-   * lacks can never come any more, as the node that had it is lost.
+   * Accepts a state if that loses nothing: it includes all events of the current state, or the
+   * missing events can never arrive because the node that had them is lost.
    */
   static void state(Turn turn, EntityState state, long finalTo) {
     EntityName name = new EntityName(state.type(), state.id());
@@ -194,13 +200,13 @@ final class Applier {
         return;
       }
       if (isMore && known.seen().covers(seen) && !known.isBehind()) {
-        return; // it is here
+        return; // the device already has this state
       }
     }
     Known taken = new Known(seen, state.time(), false, known.isMatch(), state.groups());
     turn.take(name, state, taken);
     if (known.isBehind() && turn.isStale) {
-      // The session may not know that it is wanted: its checkpoints would pass over changes.
+      // The session may not know that the entity is wanted, so its sync cursors would skip changes.
       turn.behind(name, taken);
     }
     for (Queued write : turn.queue.of(name)) {
@@ -211,7 +217,7 @@ final class Applier {
     }
   }
 
-  /** Sets an entity aside. It keeps the state that it has, unless it is denied. */
+  /** Excludes an entity from syncing. It keeps its state, unless access is denied. */
   private static void failed(Turn turn, EntityName name, Known known, SyncError error) {
     // The gateway would send the same bytes again; other causes may have passed by the next sync.
     boolean isLasting = error.code().equals(SyncError.UNREADABLE);
@@ -226,8 +232,9 @@ final class Applier {
 
   /**
    * Returns whether it is unknown if a state contains one of the device's writes, which could then
-   * be shown twice or not at all. A write without a verdict may be anywhere. One that has a place
-   * may have another one too, where an answer was lost; the gateway tells which, once it is asked.
+   * be shown twice or not at all. A write without a verdict may be at any log position. A write
+   * with a position may have a second one if a response was lost; the gateway reports which one
+   * applies when the write is resent.
    */
   private static boolean isUnsure(Turn turn, EntityName name, SessionToken seen) {
     boolean isUnsure = false;

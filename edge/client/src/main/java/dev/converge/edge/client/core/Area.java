@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All entities of a type whose ids begin alike.
+ * The entities of a type whose ids share a prefix, as a subscription or a query selects them.
  *
  * @param type the entity type
- * @param prefix what the ids begin with; empty for all of the type
+ * @param prefix the id prefix; empty for all entities of the type
  * @param where the {@linkplain Filter#where() conditions} on their states as canonical JSON; empty
  *     for none
  */
@@ -21,19 +21,19 @@ public record Area(String type, String prefix, String where) implements Comparab
   private static final Comparator<Area> ORDER =
       Comparator.comparing(Area::type).thenComparing(Area::prefix).thenComparing(Area::where);
 
-  /** Creates an area without conditions. */
+  /** Creates a range without conditions. */
   public Area(String type, String prefix) {
     this(type, prefix, "");
   }
 
-  /** Tells whether the name of an entity is in it, whatever the conditions. */
+  /** Returns whether an entity has this type and prefix, regardless of the conditions. */
   public boolean has(EntityName name) {
     return name.type().equals(type) && name.id().startsWith(prefix);
   }
 
   /**
-   * Returns it as the protocol has it; throws {@link IllegalArgumentException} if a condition is
-   * none.
+   * Converts this range to a filter of the protocol. Throws {@link IllegalArgumentException} if a
+   * condition is invalid.
    */
   public Filter filter() {
     Filter filter = Filter.all(type, prefix);

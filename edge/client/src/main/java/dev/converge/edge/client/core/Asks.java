@@ -4,9 +4,9 @@ import dev.converge.edge.client.core.value.Known;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 
-/** The application's reads from a gateway. Each ends with a state or an error. */
+/** Runs the application's reads that need a gateway. Each ends with a state or an error. */
 final class Asks {
-  /** A read may have to connect and greet first, so it gets so many timeouts. */
+  /** A read may need a connection and a handshake first, so it gets this many timeouts. */
   private static final int TIMEOUTS = 3;
 
   private Asks() {}
@@ -14,8 +14,8 @@ final class Asks {
   /**
    * A read in progress.
    *
-   * @param deadline by the steady clock
-   * @param isParked whether its state could not be taken, so that it is repeated after a sync
+   * @param deadline by the monotonic clock
+   * @param isParked whether its state could not be applied, so that it is repeated after a sync
    */
   record Open(Input.Ask ask, long deadline, boolean isParked) {}
 
@@ -70,7 +70,7 @@ final class Asks {
       Applier.state(turn, item, 0);
       Known now = turn.entities.get(name);
       if (before != null && before.isBehind() && now != null) {
-        // Others may have something that this gateway lacks, and that the checkpoint covers.
+        // Other nodes may have events that this gateway lacks and that the sync cursor covers.
         turn.behind(name, now);
       }
     }

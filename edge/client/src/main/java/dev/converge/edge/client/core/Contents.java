@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param device the device's name
  * @param writes in the order of their numbers
- * @param entities what it has, or wants to have
- * @param areas what it wants to have of entities that it need not know; true where not all of that
- *     has come
- * @param checkpoint what its states cover, or null
+ * @param entities the entities that it stores or has subscribed to
+ * @param areas the ranges that it has subscribed to; true for those that are not fully loaded
+ * @param checkpoint the sync cursor, or null
  * @param finalTo see {@link DeviceState#finalTo}
- * @param lastSync when a sync was last through; 0 for never
+ * @param lastSync when the last sync completed; 0 for never
  * @param facts what it has learned about the cluster
  */
 public record Contents(

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Writes that stand or fall with an earlier one: see {@link Handling#needs}. */
+/**
+ * Handles writes that depend on an earlier write and are refused with it; see {@link
+ * Handling#needs}.
+ */
 final class Dependencies {
   static final String RULE = "needs";
 

@@ -6,9 +6,9 @@ import dev.converge.edge.protocol.WriteItem.Corrected;
 /** A write's creation time, in cluster time. */
 record DeviceClock(long at, Corrected how) {
   /**
-   * Corrects the device's time. The steady clock tells exactly for writes of this run. For those of
-   * an earlier one the device's clock is taken to be off by as much as now, unless the write would
-   * be of the future then.
+   * Converts a write's creation time to cluster time. The monotonic clock gives the exact time for
+   * writes of this process run. For those of an earlier run, the wall clock is assumed to have had
+   * its current offset, unless that would put the write in the future.
    */
   static DeviceClock of(Queued write, String run, Session session, Moment now) {
     long present = session.time(now);

@@ -14,38 +14,37 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a device knows, but for commands and states, which are in its store.
+ * The state of a device's sync state machine. Commands and entity states are in the store instead.
  *
- * @param settings the numbers that it goes by
- * @param self who it is
+ * @param settings its timeouts, intervals and batch sizes
+ * @param self its identity
  * @param queue its writes
- * @param nextSeq the place of the next write in the queue
+ * @param nextSeq the sequence number of the next write in the queue
  * @param nextNumber the number of the next write in this run
- * @param entities what it has, or wants to have
- * @param areas what it wants to have of entities that it need not know; true where not all of that
- *     has come
- * @param checkpoint what of the cluster's logs its states cover; null for nothing
- * @param finalTo no event up to this time, by the cluster's clock, can come any more that is not in
- *     its states
- * @param lastSync when a sync was last through, by the device's clock; 0 for never
+ * @param entities the entities that it stores or has subscribed to
+ * @param areas the ranges that it has subscribed to; true for those that are not fully loaded
+ * @param checkpoint the sync cursor: the log positions that its states cover; null for none
+ * @param finalTo the cluster time up to which its states are final: no missing event up to this
+ *     time can still arrive
+ * @param lastSync when the last sync completed, by the device's wall clock; 0 for never
  * @param phase what it is doing
- * @param due when it will do something by itself, by the steady clock
- * @param failures how often it has failed since something came of a sync
- * @param gateway which of the gateways it turns to
- * @param link the connection that counts; messages of others are passed over
- * @param counter numbers batches and questions
- * @param session the gateway that it talks to; null if there is none
- * @param isStale whether it wants other entities than it has told the gateway
- * @param startUntil the cluster's time until which writes of earlier runs may be taken; 0 before
- *     the first gateway is met
- * @param round what has come of the sync under way; null if there is none
- * @param asks what the application wants to read from a gateway
+ * @param due when its next timer expires, by the monotonic clock
+ * @param failures the number of failures since a sync last made progress
+ * @param gateway selects the gateway to connect to
+ * @param link the number of the current connection; messages of others are ignored
+ * @param counter the source of batch and request numbers
+ * @param session its session with a gateway, or null
+ * @param isStale whether its subscriptions have changed since it sent them to the gateway
+ * @param startUntil the cluster time until which gateways may accept writes that earlier runs have
+ *     sent; 0 before the first session
+ * @param round the counts of the sync in progress, or null
+ * @param asks the application's pending reads from a gateway
  * @param pacing the sizes of messages
- * @param transfers the progress of the sync under way
+ * @param transfers the progress of the sync in progress
  * @param rooms the rooms that it has joined, with its state there
  * @param facts what it has learned about the cluster
  * @param connection the properties of the current link
- * @param schedule the turns of uploads and downloads
+ * @param schedule the alternation of uploads and downloads
  * @param health its problems
  */
 public record DeviceState(
@@ -131,7 +130,7 @@ public record DeviceState(
         Health.NONE);
   }
 
-  /** Returns when to give {@link Input.Wake}, by the steady clock, or {@link #NEVER}. */
+  /** Returns when to give {@link Input.Wake}, by the monotonic clock, or {@link #NEVER}. */
   public long wakeAt() {
     long at = phase.isAtRest() ? NEVER : due;
     for (Map.Entry<Long, Asks.Open> ask : asks) {
@@ -177,7 +176,7 @@ public record DeviceState(
                 || entities.findKey((name, known) -> name.type().equals(type)) != null);
   }
 
-  /** Returns whether an entity lies in a wanted area. */
+  /** Returns whether an entity lies in a subscribed range without conditions. */
   public boolean isInArea(EntityName name) {
     return isIn(areas, name);
   }
@@ -187,15 +186,17 @@ public record DeviceState(
   }
 
   /**
-   * Returns whether the confirmed state of an entity is in its last form: only events to come can
-   * change it, and none of those is ordered before what is in it.
+   * Returns whether the confirmed state of an entity is final: no event can still arrive that is
+   * ordered before the events that it includes.
    */
   public boolean isFinal(EntityName name) {
     Known known = entities.get(name);
     return isFetched(name) && (known == null || known.time() <= finalTo);
   }
 
-  /** Tells whether the checkpoint holds for an entity: its state is here, or there was none. */
+  /**
+   * Returns whether the sync cursor is valid for an entity: its state is stored, or it had none.
+   */
   public boolean isFetched(EntityName name) {
     Known known = entities.containsKey(name) || !isInArea(name) ? entities.get(name) : Known.ABSENT;
     return known != null
@@ -240,7 +241,7 @@ public record DeviceState(
             != null;
   }
 
-  /** Tells whether anybody is known to have written an entity. */
+  /** Returns whether an entity is known to have been written. */
   public boolean exists(EntityName name) {
     Known known = entities.get(name);
     return (known != null && !known.seen().equals(SessionToken.EMPTY))

@@ -5,14 +5,15 @@ import dev.converge.edge.protocol.Frame;
 import java.util.List;
 
 /**
- * The machine that keeps a device in step with a cluster: what to send, to store, to tell, and when
- * to wake up. Pure: time, chance and messages come as arguments, and a shell does what it says.
+ * The state machine that syncs a device with a cluster. It decides what to send and store, what to
+ * report to the application, and when to wake up. It is pure: time, randomness and messages are
+ * arguments, and a shell executes its effects.
  *
  * <pre>
  * IDLE, OFFLINE --wake--> CONNECTING --opened--> HANDSHAKE --welcome--> SYNCING
  * SYNCING --nothing to send, nothing new--> FINALIZING --stored--> IDLE
  * SYNCING --the same, with conflicts--> RESOLVING --decided, or time over--> SYNCING
- * any --link lost, no answer--> OFFLINE --back-off--> CONNECTING
+ * any --link lost, no response--> OFFLINE --back-off--> CONNECTING
  * OFFLINE --write--> QUEUING --stored--> OFFLINE
  * any --upgrade required, revoked--> STOPPED
  * any --pause--> PAUSED --resume--> IDLE
@@ -22,7 +23,7 @@ import java.util.List;
  * next time to wake up: {@link DeviceState#wakeAt}.
  */
 public final class DeviceSync {
-  /** The time limit for a batch to become events. */
+  /** The time limit for a gateway to commit a batch as events. */
   private static final long BATCH_TIME = 15_000;
 
   /** How often a gateway that holds pieces is tried again before the next one. */
@@ -166,7 +167,7 @@ public final class DeviceSync {
     }
   }
 
-  /** Looks for a connection. */
+  /** Opens a new connection. */
   static void begin(Turn turn) {
     if (turn.session != null) {
       turn.send(new Effect.Close(turn.link));
@@ -215,7 +216,9 @@ public final class DeviceSync {
     turn.tell(new News.Stopped(problem));
   }
 
-  /** Ends the connection and what depends on it. What is under way has no verdict then. */
+  /**
+   * Closes the connection and fails what depends on it. Writes in flight remain without a verdict.
+   */
   private static void end(Turn turn, SyncError error) {
     Rooms.disconnected(turn);
     turn.send(new Effect.Close(turn.link));
@@ -225,7 +228,7 @@ public final class DeviceSync {
     Rounds.over(turn, error);
   }
 
-  /** Returns the deadline by which a batch sent now must become events. */
+  /** Returns the deadline by which a gateway must commit a batch that is sent now. */
   static long until(Session session, Moment now) {
     return session.time(now) + BATCH_TIME;
   }

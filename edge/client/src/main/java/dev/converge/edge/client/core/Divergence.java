@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The detection and repair of a difference between what a device and its cluster hold. */
+/** Detects and repairs differences between the data of a device and that of its cluster. */
 final class Divergence {
   private static final long DIGEST_INTERVAL = 3_600_000;
 
@@ -77,7 +77,7 @@ final class Divergence {
     return SessionToken.of(VersionVector.of(lower));
   }
 
-  /** Returns a digest if one is due and the device's states all match its checkpoint. */
+  /** Returns a digest if one is due and the device's states all match its sync cursor. */
   static @Nullable Digest digest(Turn turn, Session session) {
     if (!isDigestDue(turn, session)) {
       return null;
@@ -98,7 +98,7 @@ final class Divergence {
     }
     turn.health = turn.health.digestAt(turn.now.steady() + DIGEST_INTERVAL);
     if (named > Filter.MAX_IDS) {
-      return null; // its hello names more than it keeps
+      return null; // its hello subscribes to more entities than it stores
     }
     Digest digest = Digest.sample(held.size(), (long) (turn.now.chance() * Integer.MAX_VALUE));
     for (Map.Entry<EntityName, Known> entity : held.entrySet()) {

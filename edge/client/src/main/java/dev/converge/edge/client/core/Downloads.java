@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/** The way down: questions for states, and their answers. */
+/** Requests states from the gateway and processes the responses. */
 final class Downloads {
   /**
-   * A guess at the bytes of a state, so that a question names about as many as its answer holds.
+   * The estimated bytes of a state, so that a request names about as many as its response holds.
    */
   private static final int STATE = 128;
 
@@ -22,7 +22,7 @@ final class Downloads {
   private Downloads() {}
 
   /**
-   * Asks for what is new, and for what is lacking whatever the checkpoint says.
+   * Requests the changes since the sync cursor, and the states that are missing regardless of it.
    *
    * @param isInterim whether more writes are to be sent afterwards
    */
@@ -67,7 +67,7 @@ final class Downloads {
                 Groups.holds(turn, ask))));
   }
 
-  /** Returns whether an entity would have to be fetched again after writes that are about to go. */
+  /** Returns whether an entity would have to be fetched again after its pending writes are sent. */
   private static boolean awaitsUpload(Turn turn, EntityName name, Known known) {
     Queued last = turn.queue.last(name);
     return last != null
@@ -75,14 +75,14 @@ final class Downloads {
         && (known.seen().equals(SessionToken.EMPTY) || hasBacklog(turn, name));
   }
 
-  /** Returns whether taking each state during an upload would make its cost quadratic. */
+  /** Returns whether applying each state during an upload would make its cost quadratic. */
   static boolean hasBacklog(Turn turn, EntityName name) {
     List<Queued> writes = turn.queue.of(name);
     return writes.size() > BACKLOG
         && writes.get(writes.size() - BACKLOG).status() == Status.PENDING;
   }
 
-  /** Returns whether anything is wanted that the checkpoint would not bring. */
+  /** Returns whether a state is needed that the changes since the sync cursor would not include. */
   static boolean lacksAny(Turn turn) {
     return !turn.connection.suspects().isEmpty()
         || turn.areas.findKey((area, isLacking) -> isLacking) != null
@@ -96,7 +96,7 @@ final class Downloads {
         && turn.now.steady() < session.pollAt() + turn.settings.poll() + turn.settings.answer();
   }
 
-  /** Lets the gateway tell what is new as soon as it is. */
+  /** Starts a long poll, so that the gateway sends changes as they happen. */
   static void poll(Turn turn, Session session) {
     long most = turn.settings.poll();
     if (most > 0 && !isPolling(turn, session)) {
@@ -115,9 +115,9 @@ final class Downloads {
   }
 
   /**
-   * Takes states.
+   * Applies the states of a response.
    *
-   * @param isNews whether the message has told anything
+   * @param isNews whether the message contains any change
    */
   static void changes(Turn turn, Frame.Changes changes, boolean isNews) {
     if (changes.ask() < turn.connection.firstAsk()) {
@@ -162,12 +162,12 @@ final class Downloads {
       boolean isEarly = !isNews && turn.now.steady() < session.pollAt() + turn.settings.poll() / 2;
       if (turn.phase == Phase.IDLE
           && !isEarly
-          && !changes.more()) { // else the next sync asks again
+          && !changes.more()) { // otherwise the next sync polls again
         poll(turn, turn.session);
       }
       if (turn.phase == Phase.IDLE
           && (mustAskAgain || changes.more() || !session.lacking().isEmpty())) {
-        turn.due = turn.now.steady(); // to fetch what has not come, or could not be taken
+        turn.due = turn.now.steady(); // to fetch what has not arrived, or could not be applied
       }
     }
   }
@@ -187,7 +187,7 @@ final class Downloads {
     turn.transfers =
         turn.transfers.unfetched(isFull ? turn.transfers.unfetched() - changes.items().size() : 0);
     if (isFull) {
-      // Those that could not be taken must not keep the others from being asked for.
+      // States that could not be applied must not keep the others from being requested.
       List<EntityName> served = new ArrayList<>(changes.more() ? List.of() : requested);
       for (EntityState state : changes.items()) {
         if (state.patch() == null) {
@@ -206,14 +206,14 @@ final class Downloads {
     return known != null && known.isBehind();
   }
 
-  /** All has come that was there when the gateway answered. */
+  /** Records that all changes have arrived that the gateway had when it responded. */
   private static void whole(Turn turn, Frame.Changes changes) {
     long before = turn.finalTo;
     turn.finalTo = changes.finalTo();
     turn.entities.forEach(
         (name, known) -> {
           if (known.time() > before && known.time() <= turn.finalTo) {
-            turn.tell(new News.Changed(name)); // to its last form
+            turn.tell(new News.Changed(name)); // its state is now final
           }
         });
     if (turn.session != null && changes.ask() == turn.session.asked() && !turn.isStale) {

@@ -18,21 +18,20 @@ import org.jspecify.annotations.Nullable;
 /** An action for the shell, which executes actions in order. */
 public sealed interface Effect {
   /**
-   * Store all of this, or nothing; then give {@link Input.Stored}. If it fails, drop the machine's
-   * state and start again from what is stored.
+   * Stores these changes atomically, and then reports {@link Input.Stored}. After a failure, the
+   * shell discards the machine's state and reloads it from the store.
    *
-   * @param made a write whose command is to be stored with it, in place of any with its number, or
-   *     null
+   * @param made a new write, stored with its command in place of any write with its number; or null
    * @param writes writes that have changed
    * @param forgotten writes that are not needed any more
    * @param states states of entities
-   * @param behind entities that are wanted and whose newest state is not here
+   * @param behind wanted entities whose latest state is not stored
    * @param left entities to delete, before any are stored
    * @param areas all that are wanted now, if they have changed, else null; see {@link
    *     DeviceState#areas}
-   * @param checkpoint the new one; empty for none, null if it is unchanged
+   * @param checkpoint the new sync cursor; empty for none, null if it is unchanged
    * @param finalTo see {@link DeviceState#finalTo}
-   * @param lastSync when a sync was last through, by the device's clock; 0: as before
+   * @param lastSync when the last sync completed, by the device's wall clock; 0 if unchanged
    * @param matches the {@code Known.isMatch} of entities, stored after their states
    * @param facts the new ones, or null
    * @param scrubbed the writes whose commands are to be replaced by an empty object
@@ -59,20 +58,20 @@ public sealed interface Effect {
       implements Effect {}
 
   /**
-   * Look for a connection.
+   * Opens a connection.
    *
-   * @param gateway which one: a number that goes round those that are configured
+   * @param gateway the index of the gateway, modulo the number of configured gateways
    */
   record Open(long link, long gateway) implements Effect {}
 
-  /** End a connection; nothing has to come of it. */
+  /** Closes a connection. No input has to follow. */
   record Close(long link) implements Effect {}
 
-  /** Send a frame. */
+  /** Sends a frame. */
   record Send(long link, Frame frame) implements Effect {}
 
   /**
-   * Send writes, with their commands.
+   * Sends writes, with their commands.
    *
    * @param access see {@link Frame.Write#access}
    */
@@ -117,7 +116,7 @@ public sealed interface Effect {
   record Draft(
       Queued write, List<WriteName> own, long at, WriteItem.Corrected how, boolean isInParts) {}
 
-  /** Send at most {@code length} bytes of a large command, from the offset {@code at}. */
+  /** Sends at most {@code length} bytes of a large command, from the offset {@code at}. */
   record SendPart(long link, long ask, long seq, int at, int length) implements Effect {
     /** Makes the frame, given the commands of writes by their {@link Queued#seq}. */
     public Frame.Piece frame(LongFunction<JsonNode> commands) {
@@ -125,6 +124,6 @@ public sealed interface Effect {
     }
   }
 
-  /** Tell the application. */
+  /** Notifies the application of an event. */
   record Tell(News news) implements Effect {}
 }

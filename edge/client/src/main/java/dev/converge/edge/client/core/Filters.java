@@ -9,13 +9,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The entities and areas of a device as filters of the protocol. */
+/** Converts the entities and ranges of a device to filters of the protocol. */
 final class Filters {
   private Filters() {}
 
   /**
-   * Makes filters. Beyond the most ids that a gateway takes, each type is named by the beginning
-   * that its ids have in common; the device passes over what it gets too much.
+   * Builds the filters. If there are more ids than a gateway accepts, a type's ids are replaced by
+   * their common prefix, and the device ignores the extra entities that it receives.
    */
   static List<Filter> of(
       SortedSet<EntityName> names, PersistentMap<Area, Boolean> areas, boolean isLackingOnly) {

@@ -29,7 +29,9 @@ final class Groups {
     return turn.session != null && turn.session.can(Capabilities.GROUPS);
   }
 
-  /** Returns the token of the user's groups, which a gateway must reach before it judges writes. */
+  /**
+   * Returns the token of the user's groups, which a gateway must reach before it authorizes writes.
+   */
   static @Nullable String token(Turn turn) {
     Frame.Access access = turn.facts.access();
     return !govern(turn) || access == null || access.token().isEmpty() ? null : access.token();
@@ -42,7 +44,7 @@ final class Groups {
         && (before == null || !new HashSet<>(before.groups()).containsAll(next.groups()));
   }
 
-  /** Takes the user's groups, and deletes the states that are in none of them. */
+  /** Records the user's groups, and deletes the states that are in none of them. */
   static void changed(Turn turn, Frame.Access access) {
     turn.facts = turn.facts.withAccess(access);
     Set<String> own = new HashSet<>(access.groups());
@@ -59,7 +61,7 @@ final class Groups {
   }
 
   /**
-   * Takes the notice that an entity does not exist or may not be read.
+   * Handles the notice that an entity does not exist or may not be read.
    *
    * @param seen the gateway's position
    * @param isUnsure whether a write of this device may be missing from that position
@@ -100,8 +102,8 @@ final class Groups {
   }
 
   /**
-   * Asks for the entities whose applied writes no state has confirmed since the last sync. No state
-   * comes by itself if the author may not read what it wrote.
+   * Requests the entities whose applied writes no state has confirmed since the last sync. No state
+   * arrives by itself if the author may not read what it wrote.
    */
   static void askForUnconfirmed(Turn turn) {
     if (govern(turn)) {
@@ -115,7 +117,9 @@ final class Groups {
     }
   }
 
-  /** Forgets the absent entities of areas that were kept only for writes which are now finished. */
+  /**
+   * Forgets the absent entities of ranges that were kept only for writes which are now finished.
+   */
   static void forgetAbsent(Turn turn) {
     if (govern(turn)) {
       for (Queued write : turn.queue.done()) {
@@ -165,7 +169,7 @@ final class Groups {
     return holds;
   }
 
-  /** Clears the suspects that a complete response has judged. */
+  /** Clears the suspects that a complete response has confirmed or removed. */
   static void answered(Turn turn, Frame.Changes changes) {
     List<EntityName> suspects = turn.connection.suspects();
     if (!suspects.isEmpty() && !changes.more() && changes.ask() == turn.connection.holdsAsk()) {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param error the last failure; null once a sync has succeeded
  * @param welcome the last one, which says what is denied and which types the cluster has
- * @param entities the entities whose latest state could not be taken
+ * @param entities the entities whose latest state could not be applied
  * @param isReloading whether the device was reset and has not completed a sync since
- * @param digestAt when the next digest is due, by the steady clock
+ * @param digestAt when the next digest is due, by the monotonic clock
  */
 record Health(
     @Nullable SyncError error,
@@ -54,7 +54,7 @@ record Health(
     return new Health(error, welcome, entities, isReloading, next);
   }
 
-  /** Takes a welcome, which supersedes earlier denials. */
+  /** Records a welcome, which supersedes earlier denials. */
   Health welcomed(Frame.Welcome next) {
     PersistentMap<EntityName, Trouble> kept = entities;
     for (Map.Entry<EntityName, Trouble> entity : entities) {

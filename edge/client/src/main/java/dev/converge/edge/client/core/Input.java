@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An input to a device's state machine. */
 public sealed interface Input {
-  /** The application writes. Its command has been checked, and stays with the shell. */
+  /** A write by the application. Its command has been validated, and stays with the shell. */
   record Command(EntityName entity, int schema, int size, Handling handling) implements Input {
     /** Creates an ordinary write. */
     public Command(EntityName entity, int schema, int size) {
@@ -31,7 +31,7 @@ public sealed interface Input {
   /** The completion of an {@link Effect.Save}. */
   record Stored() implements Input {}
 
-  /** The time that {@link DeviceState#wakeAt} names has come, or somebody wants a sync. */
+  /** The time of {@link DeviceState#wakeAt} has come, or a sync is requested. */
   record Wake(boolean isWanted) implements Input {}
 
   /**
@@ -62,17 +62,17 @@ public sealed interface Input {
   /**
    * The stored state of an entity was written by another version of its type.
    *
-   * @param isUnreadable whether it is of no use until it is replaced
+   * @param isUnreadable whether it cannot be decoded, and must be replaced
    */
   record Outdated(EntityName entity, boolean isUnreadable) implements Input {}
 
-  /** A message has come. */
+  /** A message has arrived. */
   record Received(long link, List<Frame> frames) implements Input {}
 
   /**
-   * A connection has ended, or there is none.
+   * A connection has ended, or could not be established.
    *
-   * @param after how long the gateway wants to be left alone, in milliseconds
+   * @param after the delay that the gateway requests before the next attempt, in milliseconds
    */
   record Lost(long link, SyncError error, long after) implements Input {
     /** Reports a failure of the network. */
@@ -81,29 +81,31 @@ public sealed interface Input {
     }
   }
 
-  /** The application wants to have these entities from now on. */
+  /** The application subscribes to these entities. */
   record Want(Set<EntityName> entities) implements Input {}
 
-  /** The application does not need them any more. Their writes are still sent. */
+  /** The application unsubscribes from these entities. Their writes are still sent. */
   record Leave(Set<EntityName> entities) implements Input {}
 
-  /** The application wants to have all entities there, also those that it does not know. */
+  /**
+   * The application subscribes to all entities of a range, including those that it does not know.
+   */
   record WantAll(Area area) implements Input {}
 
-  /** The application does not need them any more. Their writes are still sent. */
+  /** The application unsubscribes from a range. The writes to its entities are still sent. */
   record LeaveAll(Area area) implements Input {}
 
   /**
-   * The application wants to read what a gateway has.
+   * The application reads an entity from a gateway.
    *
-   * @param ask a number for the answer
-   * @param after a token that the answer has to cover, or null
+   * @param ask the number that identifies the response
+   * @param after a session token that the response has to cover, or null
    */
   record Ask(long ask, EntityName entity, boolean strong, @Nullable String after)
       implements Input {}
 
   /**
-   * The application has been asked about a conflict, and has written what it decided, if it has.
+   * The application has handled a conflict, and has written its resolution if it has decided one.
    */
   record Resolved(long seq, boolean isDecided) implements Input {}
 
@@ -116,17 +118,15 @@ public sealed interface Input {
   /** The application has another token than the connection. */
   record NewToken() implements Input {}
 
-  /** No sync until {@link Resume}. */
+  /** The application suspends syncing until {@link Resume}. */
   record Pause() implements Input {}
 
-  /** Sync again, at once. */
+  /** The application resumes syncing at once. */
   record Resume() implements Input {}
 
-  /**
-   * The application takes a write that is {@linkplain Status#isLeft left to it} out of the queue.
-   */
+  /** The application removes a {@linkplain Status#isLeft failed} write from the queue. */
   record Drop(long seq) implements Input {}
 
-  /** The application wants a write that is left to it to be sent after all. */
+  /** The application retries a failed write. */
   record Again(long seq) implements Input {}
 }

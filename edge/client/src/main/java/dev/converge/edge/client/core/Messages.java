@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The handling of messages between device and gateway, other than writes. */
+/** Performs the handshake, and dispatches the frames that a gateway sends. */
 final class Messages {
   private Messages() {}
 
@@ -54,8 +54,8 @@ final class Messages {
   }
 
   /**
-   * Tells the gateway what the device wants now. That needs a new session where an earlier hello
-   * could overtake this one, or where the gateway would keep earlier long polls open.
+   * Sends the device's current subscriptions to the gateway. That needs a new session where an
+   * earlier hello could overtake this one, or where the gateway would keep earlier long polls open.
    */
   static void helloAgain(Turn turn, Session session) {
     if (turn.connection.keepsOrder() && session.can(Capabilities.HISTORY)) {
@@ -69,7 +69,7 @@ final class Messages {
 
   static void take(Turn turn, List<Frame> frames) {
     if (frames.isEmpty() && (turn.phase == Phase.SYNCING || turn.phase == Phase.HANDSHAKE)) {
-      turn.expect(); // a busy gateway is still working on the answer
+      turn.expect(); // a busy gateway is still working on the response
     }
     boolean isNews = frames.stream().anyMatch(Messages::isNews);
     for (Frame frame : frames) {
@@ -135,7 +135,7 @@ final class Messages {
 
   private static void take(Turn turn, Session session, Frame frame, boolean isNews) {
     if (frame instanceof Frame.Verdicts verdicts) {
-      if (verdicts.batch() == session.batch()) { // else it comes again, or too late
+      if (verdicts.batch() == session.batch()) { // otherwise it is a duplicate, or too late
         Uploads.verdicts(turn, session, verdicts.items());
       }
       Applier.safe(turn, verdicts.safe());
@@ -157,7 +157,7 @@ final class Messages {
     }
   }
 
-  /** Returns whether that ends the session. */
+  /** Handles a problem frame, and returns whether it ends the session. */
   private static boolean problem(Turn turn, Frame.Problem problem) {
     if (problem.code().equals(Frame.Problem.UNKNOWN_FRAME)) {
       return false;
@@ -165,7 +165,7 @@ final class Messages {
     if (problem.isFinal()) {
       DeviceSync.stop(turn, problem);
     } else if (problem.code().equals(Frame.Problem.HELLO_FIRST) && turn.failures == 0) {
-      turn.failures = 1; // once: a gateway that forgets at once is no gateway
+      turn.failures = 1; // only once: a gateway that loses the session again has failed
       DeviceSync.begin(turn);
     } else {
       DeviceSync.fail(turn, SyncError.of(problem), problem.after());

@@ -1,19 +1,20 @@
 package dev.converge.edge.client.core;
 
 /**
- * The pace that link and gateways bear. Outlasts sessions.
+ * The message sizes and send rate that the connection and the gateways can sustain. It outlasts
+ * sessions.
  *
  * @param up the window for commands
  * @param down the window for states
- * @param quality the platform's opinion of the network
- * @param notBefore the end of the pause that a gateway has asked for, by the steady clock
- * @param items the most writes that it wants in the next message; 0 for any number
- * @param suspects the most writes in a message while one that gets messages rejected is searched
- *     for; 0 otherwise
+ * @param quality the network quality that the platform reports
+ * @param notBefore the end of the pause that a gateway has asked for, by the monotonic clock
+ * @param items the most writes that the gateway accepts in the next message; 0 for any number
+ * @param suspects the most writes per message while the device searches for the write that gets
+ *     messages rejected; 0 otherwise
  */
 record Pacing(
     Window up, Window down, NetworkQuality quality, long notBefore, int items, int suspects) {
-  /** Begins with sizes that 50 kbit/s carry in time even if nothing can be compressed. */
+  /** Starts with sizes that a 50 kbit/s link carries in time, even without compression. */
   static Pacing on(NetworkQuality quality) {
     return new Pacing(
         new Window(8 << 10, 0), new Window(16 << 10, 0), quality, Long.MIN_VALUE, 0, 0);

@@ -8,14 +8,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step before {@link Input.Received} for a shell that takes patches, as only it has the states.
+ * Applies patches to stored states. The shell does this before {@link Input.Received}, because the
+ * state machine has no access to the states.
  */
 public final class Patches {
   private Patches() {}
 
   /**
-   * Replaces patches by whole states. One that does not fit stays, and the machine asks for the
-   * state.
+   * Replaces patches with complete states. A patch that does not match its base remains, and the
+   * state machine then requests the state.
    */
   public static Frame.Changes applied(
       Frame.Changes changes, Function<EntityName, @Nullable EntityState> stored) {

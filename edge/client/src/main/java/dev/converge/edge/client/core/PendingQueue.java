@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * O(log n).
  */
 public final class PendingQueue {
-  /** Nothing. */
+  /** The empty queue. */
   public static final PendingQueue EMPTY =
       new PendingQueue(
           PersistentLongMap.empty(),
@@ -78,12 +78,12 @@ public final class PendingQueue {
     return byName.get(name);
   }
 
-  /** Writes for which something is to be done, in their order. */
+  /** Returns the writes that still need work, in order. */
   public List<Queued> open() {
     return list(open);
   }
 
-  /** Writes that are done: safe and confirmed, or left to the application. */
+  /** Returns the writes that are done: safe and confirmed, or failed. */
   public List<Queued> done() {
     return list(done);
   }

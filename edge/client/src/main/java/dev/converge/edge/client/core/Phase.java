@@ -25,7 +25,7 @@ public enum Phase {
    */
   STOPPED;
 
-  /** Returns whether it waits without a time to wake up. */
+  /** Returns whether syncing is suspended, so that no wake-up is scheduled. */
   boolean isAtRest() {
     return this == PAUSED || this == STOPPED;
   }

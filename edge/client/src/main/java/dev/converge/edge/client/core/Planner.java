@@ -18,10 +18,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what the gateway lacks. Writes to one entity go in their order, and wait for each other;
- * those to others pass them. A batch has the writes of one priority with what they depend on,
- * entity by entity: so they share commits and need to name few others. Under access rules, {@link
- * Related} writes keep their order across entities too.
+ * Selects the next batch of writes to upload. Writes to one entity are sent in order and wait for
+ * each other; writes to other entities may overtake them. A batch has the writes of one priority
+ * and those that they depend on, grouped by entity, so that they share commits and need to name few
+ * other writes. Under access rules, {@link Related} writes also keep their order across entities.
  */
 final class Planner {
   private final Turn turn;
@@ -56,7 +56,8 @@ final class Planner {
 
   /**
    * Returns the next writes to send; none once the gateway has all that this sync covers and that
-   * can be sent now. Later writes go along, but do not keep the sync from ending. O(open writes).
+   * can be sent now. Later writes are included, but do not keep the sync from ending. O(open
+   * writes).
    */
   static List<Queued> next(Turn turn, Session session) {
     long horizon = turn.schedule.horizon();
@@ -81,10 +82,11 @@ final class Planner {
   }
 
   /**
-   * Returns the writes that may pass a request for states. A write in flight keeps the state of its
-   * entity from being taken, so it waits if that has happened before.
+   * Returns the writes that may be sent while a request for states is pending. A write in flight
+   * keeps the state of its entity from being applied, so it waits if that has happened before.
    *
-   * @param isUploading whether a long upload goes on meanwhile; otherwise only critical writes do
+   * @param isUploading whether a long upload continues meanwhile; otherwise only critical writes
+   *     are sent
    */
   static List<Queued> duringFetch(Turn turn, Session session, boolean isUploading) {
     return next(
@@ -99,8 +101,9 @@ final class Planner {
   }
 
   /**
-   * Those without a verdict go first, and what is known to stand somewhere is not sent just because
-   * the gateway is another one: so a queue gets through that is longer than any connection lasts.
+   * Selects the writes without a verdict first. Writes that another gateway has committed are
+   * resent only afterwards, so that a queue drains even if no connection lasts long enough for all
+   * of it.
    */
   private static List<Queued> next(
       Turn turn, Session session, Priority lowest, Predicate<Queued> isHeld) {

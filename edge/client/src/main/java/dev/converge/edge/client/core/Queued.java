@@ -85,7 +85,7 @@ public record Queued(
         handling);
   }
 
-  /** Returns this write as it stands after a restart, when it is unknown what was sent. */
+  /** Returns this write as it is after a restart, when it is unknown what was sent. */
   Queued old() {
     return status == Status.PENDING
         ? copy(name, Status.SENDING, isIn, place, tried, lastTry, tries, 0, rule, why)
@@ -110,12 +110,15 @@ public record Queued(
     return !status.isLeft() && !isIn;
   }
 
-  /** Returns whether a gateway may have taken it without this device knowing where. */
+  /**
+   * Returns whether a gateway may have committed the write at a position that the device does not
+   * know.
+   */
   boolean isUnsure() {
     return status == Status.SENDING;
   }
 
-  /** Returns whether it has, or may have, an event of which {@code token} knows nothing. */
+  /** Returns whether the write has, or may have, an event that {@code token} does not cover. */
   boolean isBeyond(SessionToken token) {
     return switch (status) {
       case PENDING, SENDING -> true;

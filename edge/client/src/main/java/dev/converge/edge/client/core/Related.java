@@ -6,9 +6,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of writes, which tells whether another write has to keep its order with one of them. Writes
- * to one entity always do. Under access rules, so do writes with the same id, which {@code like}
- * may connect, and a write that grants groups keeps its order with all others. Not thread-safe.
+ * A set of writes that determines whether another write must stay in order with one of them. Writes
+ * to one entity always must. Under access rules, so must writes with the same id, which {@code
+ * like} may connect, and a write that grants groups stays in order with all others. Not
+ * thread-safe.
  */
 final class Related {
   private final Turn turn;

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The removal of data that a device may no longer hold: denied or erased entities. */
+/** Removes the data that a device may no longer hold: that of denied or erased entities. */
 final class Removals {
   private Removals() {}
 
@@ -31,7 +31,7 @@ final class Removals {
   static void denied(Turn turn, EntityName name) {
     Known known = turn.entities.get(name);
     if (known != null && !known.seen().equals(SessionToken.EMPTY)) {
-      // Access may return before a checkpoint that records the denial is stored.
+      // Access may return before a sync cursor that records the denial is stored.
       turn.reloadAreas(area -> area.has(name));
       turn.discard(name);
       turn.mustScrub = true;
@@ -62,7 +62,10 @@ final class Removals {
     }
   }
 
-  /** Reloads the areas, and tells the watchers, of what was denied until the last welcome. */
+  /**
+   * Reloads the ranges that were denied until the last welcome, and notifies the watchers of their
+   * entities.
+   */
   static void granted(Turn turn, Health earlier) {
     Frame.Welcome before = earlier.welcome();
     Frame.Welcome now = turn.health.welcome();

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The second attempt at what an old token is denied. A connection keeps its token for hours, while
- * the user may gain scopes or a role. So a denial counts only if the token is fresh; otherwise the
- * device reconnects, which asks the application's supplier, and repeats the request.
+ * Retries with a new token what was denied to an old one. A connection keeps its token for hours,
+ * while the user may gain scopes or a role. A denial therefore counts only if the token is fresh.
+ * Otherwise the device reconnects, which calls the application's supplier, and repeats the request.
  */
 final class Renewal {
   private Renewal() {}
@@ -38,7 +38,7 @@ final class Renewal {
     return problem != null && problem.code().equals(Frame.Problem.NOT_ALLOWED);
   }
 
-  /** Returns the denied writes of a batch to the queue, and takes the other verdicts. */
+  /** Returns the denied writes of a batch to the queue, and applies the other verdicts. */
   private static boolean takesBack(Turn turn, Session session, Frame.Verdicts verdicts) {
     // An access rule may deny one write to an entity and accept the next, which must not pass it.
     if (verdicts.batch() != session.batch() || session.can(Capabilities.GROUPS)) {

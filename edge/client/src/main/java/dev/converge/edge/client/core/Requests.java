@@ -7,7 +7,7 @@ import dev.converge.pekko.SessionToken;
 import java.util.Objects;
 import java.util.Set;
 
-/** The handling of the application's requests. */
+/** Handles the application's inputs: writes, subscriptions, reads and changes to the queue. */
 final class Requests {
   private Requests() {}
 
@@ -109,7 +109,7 @@ final class Requests {
   private static void want(Turn turn, EntityName name) {
     Known known = turn.entities.get(name);
     if (known == null && turn.isInArea(name)) {
-      turn.entities = turn.entities.put(name, Known.ABSENT); // it comes with its area
+      turn.entities = turn.entities.put(name, Known.ABSENT); // it arrives with its range
     } else if (known == null || known.isMatch()) {
       turn.behind(name, known == null ? Known.NOTHING : known.match(false));
       turn.isStale |= !turn.isInArea(name);

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The time for which a device remembers its writes. */
+/** Limits how long a device retains and resends its writes. */
 final class Retention {
   /** The most writes that are remembered when they are done. */
   private static final int KEPT = 5_000;
@@ -12,7 +12,8 @@ final class Retention {
   private Retention() {}
 
   /**
-   * Returns whether the cluster may have forgotten a write's name, so that it could count twice.
+   * Returns whether the cluster may have forgotten a write's name, so that a retry could be applied
+   * twice.
    */
   static boolean isTooOld(Turn turn, Session session, Queued write) {
     return write.tried() > 0
@@ -30,7 +31,7 @@ final class Retention {
             turn.put(
                 write.left(Status.ASKED, "forgotten", "sent too long ago to be retried safely"));
           } else {
-            Applier.safe(turn, write); // or lost long ago, with all who had it
+            Applier.safe(turn, write); // or it was lost long ago, with all nodes that had it
           }
         });
   }
@@ -44,7 +45,7 @@ final class Retention {
       boolean isSurplus = i < done.size() - KEPT && write.conflict() == null;
       if (write.status() == Status.SAFE
           && (isSurplus || Math.abs(turn.now.wall() - write.lastTry()) > turn.settings.keepSynced())
-          && !turn.hasChanged(write) // its news is not out yet
+          && !turn.hasChanged(write) // the application has not been notified of the change yet
           && isQuiet.computeIfAbsent(
               write.entity(), name -> turn.queue.of(name).stream().allMatch(Queued::isDone))) {
         turn.forget(write);

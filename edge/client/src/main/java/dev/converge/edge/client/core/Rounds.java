@@ -5,7 +5,7 @@ import dev.converge.edge.protocol.Capabilities;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A sync from its first write to its last state. */
+/** Drives one sync: uploads, downloads, conflict resolution and the return to idle. */
 final class Rounds {
   /** The time after which a write that is not safe is resent to the gateway that has it. */
   private static final long FORGOTTEN = 60_000;
@@ -44,8 +44,9 @@ final class Rounds {
   }
 
   /**
-   * Does what comes next: the writes that the sync covers, then states, then the end. States are
-   * also fetched during a long upload, and writes go between the pages of a long download.
+   * Starts the next action: first the writes that the sync covers, then states, then the end.
+   * States are also fetched during a long upload, and writes are sent between the pages of a long
+   * download.
    */
   static void go(Turn turn) {
     Session session = turn.session;
@@ -101,7 +102,7 @@ final class Rounds {
         && !Downloads.lacksAny(turn);
   }
 
-  /** Asks the application, which sees now what the others have written. */
+  /** Reports conflicts to the application, whose view now includes the concurrent writes. */
   private static void resolve(Turn turn, Session session) {
     turn.go(Phase.RESOLVING);
     turn.due = turn.now.steady() + DECISION;
@@ -127,7 +128,7 @@ final class Rounds {
     }
   }
 
-  /** Sends what was decided. */
+  /** Resumes the sync after conflict resolution, to send the resolutions. */
   static void goOn(Turn turn, Session session) {
     turn.session = session.open(PersistentSet.empty()).asking(0, false);
     turn.schedule = turn.schedule.horizon(turn.nextSeq).fetched(turn.now);
@@ -186,7 +187,7 @@ final class Rounds {
     return write.steady() + (isUrgent ? 0 : turn.settings.debounce());
   }
 
-  /** Tells how the sync went, if there was one. */
+  /** Reports the result of the sync, if there was one. */
   static void over(Turn turn, @Nullable SyncError error) {
     News.Synced round = turn.round;
     if (round != null || error != null) {

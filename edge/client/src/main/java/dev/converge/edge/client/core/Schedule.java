@@ -3,12 +3,12 @@ package dev.converge.edge.client.core;
 import dev.converge.edge.client.core.value.Moment;
 
 /**
- * The sharing of a link between uploads and downloads, so that neither starves the other.
+ * Alternates uploads and downloads on a connection, so that neither starves the other.
  *
- * @param horizon the sync under way ends once the writes below this number are sent
- * @param fetchAt when states are next fetched during an upload, by the steady clock
+ * @param horizon the sync in progress ends once the writes below this number are sent
+ * @param fetchAt when states are next fetched during an upload, by the monotonic clock
  * @param isInterim whether the last request for states interrupted an upload
- * @param isRequested whether the application has asked for the sync under way
+ * @param isRequested whether the application has asked for the sync in progress
  * @param isRepeated whether it has asked too late for that one, so that another has to follow
  * @param cuts how many uploads in a row have lost their connection
  */

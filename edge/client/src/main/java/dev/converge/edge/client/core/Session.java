@@ -8,19 +8,20 @@ import dev.converge.edge.protocol.Frame;
 /**
  * A device's session with its current gateway.
  *
- * @param welcome what the gateway has said of itself
- * @param lead by how much other clocks were ahead of the steady one when the gateway told the time
+ * @param welcome the gateway's handshake response
+ * @param lead how far the cluster's clock and the wall clock were ahead of the monotonic clock when
+ *     the gateway reported the time
  * @param verified writes that have got a verdict in this session: the gateway has them
- * @param lacking writes that the gateway does not have, or may have in another place than the one
- *     that is known: to be sent whatever others have said of them
- * @param open writes whose conflicts the application is to be asked about
- * @param batch the last writes that were sent
- * @param flying those of them without a verdict, with what {@link Queued#tried} was before
+ * @param lacking writes that the gateway does not have, or may have at another log position than
+ *     the known one; they are sent regardless of earlier verdicts
+ * @param open writes whose conflicts are to be reported to the application
+ * @param batch the number of the last batch that was sent
+ * @param flying its writes without a verdict, with the previous value of {@link Queued#tried}
  * @param early those of them that were reported as safe before their verdict arrived
- * @param asked the question for states that is not answered; 0 for none
- * @param poll the question whose answer may wait for something new; 0 for none
- * @param pollAt when that was asked, by the steady clock
- * @param isThrough whether all states have come that were there when the sync began
+ * @param asked the number of the pending request for states; 0 for none
+ * @param poll the number of the pending long poll; 0 for none
+ * @param pollAt when the long poll was sent, by the monotonic clock
+ * @param isThrough whether all states have arrived that existed when the sync began
  */
 record Session(
     Frame.Welcome welcome,
@@ -35,7 +36,7 @@ record Session(
     long poll,
     long pollAt,
     boolean isThrough) {
-  /** A change between the wall and the steady clock beyond this is a suspend or a clock step. */
+  /** A change between the wall and the monotonic clock beyond this is a suspend or a clock step. */
   private static final long DRIFT = 2_000;
 
   record Lead(long cluster, long wall) {
@@ -70,12 +71,12 @@ record Session(
     return now.steady() + lead.cluster();
   }
 
-  /** Returns whether the steady clock may have stood still since the gateway told the time. */
+  /** Returns whether the monotonic clock may have stopped since the gateway reported the time. */
   boolean hasDrifted(Moment now) {
     return Math.abs(now.wall() - now.steady() - lead.wall()) > DRIFT;
   }
 
-  /** Takes the cluster's time from the gateway. */
+  /** Records the cluster time that the gateway has reported. */
   Session timed(long clusterTime, Moment now) {
     Lead next = new Lead(clusterTime, now);
     return new Session(
@@ -106,8 +107,8 @@ record Session(
   }
 
   /**
-   * Records a write's verdict. What the gateway was thought to lack is in its states only from now
-   * on, so they are asked for again.
+   * Records a write's verdict. A write that the gateway was thought to lack is in its states only
+   * from now on, so the states are requested again.
    */
   Session answered(long seq, boolean isVerified) {
     return new Session(
@@ -168,7 +169,7 @@ record Session(
         isThrough);
   }
 
-  /** Returns a copy with these conflicts to ask about. */
+  /** Returns a copy with these conflicts to report. */
   Session open(PersistentSet<Long> nowOpen) {
     return new Session(
         welcome, lead, verified, lacking, nowOpen, batch, flying, early, asked, poll, pollAt,

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of long transfers within one sync.
  *
- * @param large the large command that is going up in pieces, or null
+ * @param large the large command that is being uploaded in pieces, or null
  * @param uploaded the writes sent since states were last fetched
  * @param unfetched the earlier writes of a long upload whose states may not have arrived
- * @param requested the entities asked for by name if there were more to ask for, else none
- * @param skipped entities that stay behind and are not asked for again in this sync
+ * @param requested the entities that were requested by name if more remained to request, else none
+ * @param skipped outdated entities that are not requested again in this sync
  */
 record Transfers(
     @Nullable Large large,
@@ -24,7 +24,7 @@ record Transfers(
   /**
    * A command in pieces.
    *
-   * @param ask the number of the piece without an answer; 0 for none
+   * @param ask the number of the request for the piece in flight; 0 for none
    * @param upTo the bytes that the gateway has; -1 until it has said so
    * @param yields whether other writes go before the next piece
    */

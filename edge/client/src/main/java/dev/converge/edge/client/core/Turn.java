@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step under way: the state as it changes, and what is to be done. Everything that is stored in
- * a step is stored together, before anything is sent.
+ * One step of the state machine in progress: a mutable copy of the state, and the effects so far.
+ * All changes of a step are stored together, before anything is sent.
  */
 final class Turn {
   final Settings settings;
@@ -108,7 +108,7 @@ final class Turn {
     health = before.health();
   }
 
-  /** Takes over what is not stored from the state before the store was read again. */
+  /** Copies the fields that are not stored from the state before the store was reloaded. */
   void continueFrom(DeviceState earlier) {
     nextSeq = Math.max(nextSeq, earlier.nextSeq());
     phase = earlier.phase();
@@ -133,7 +133,7 @@ final class Turn {
     }
   }
 
-  /** Returns whether the gateway has said in this session where a write is. */
+  /** Returns whether the gateway has reported a write's log position in this session. */
   boolean isVerified(Queued write) {
     return session != null && session.verified().contains(write.seq());
   }
@@ -211,7 +211,7 @@ final class Turn {
     behind.add(name);
   }
 
-  /** Returns whether an entity lies in a wanted area. */
+  /** Returns whether an entity lies in a subscribed range without conditions. */
   boolean isInArea(EntityName name) {
     return DeviceState.isIn(areas, name);
   }
@@ -220,7 +220,7 @@ final class Turn {
     return entities.containsKey(name) || isInArea(name);
   }
 
-  /** Has these areas listed again, whatever the checkpoint says. */
+  /** Marks these ranges to be loaded again, regardless of the sync cursor. */
   void reloadAreas(Predicate<Area> which) {
     areas.forEach(
         (area, isLacking) -> {
@@ -230,7 +230,7 @@ final class Turn {
         });
   }
 
-  /** Tells whether an entity is wanted if its state meets some conditions. */
+  /** Returns whether an entity is wanted if its state meets some conditions. */
   boolean mayMatch(EntityName name) {
     return areas.findKey((area, isLacking) -> !area.where().isEmpty() && area.has(name)) != null;
   }
@@ -239,7 +239,7 @@ final class Turn {
     return changed.containsKey(write.seq());
   }
 
-  /** Waits anew for an answer. */
+  /** Restarts the response timeout. */
   void expect() {
     due = now.steady() + settings.answer();
   }
@@ -254,7 +254,9 @@ final class Turn {
     }
   }
 
-  /** Deletes the state of an entity. One that was opened stays wanted; others return with areas. */
+  /**
+   * Deletes the state of an entity. One that was opened stays wanted; others return with ranges.
+   */
   void discard(EntityName name) {
     Known known = entities.get(name);
     if (known == null || (known.isMatch() && !isInArea(name))) {

@@ -16,14 +16,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The way up: batches of writes, large commands in pieces, and the answers to both. */
+/** Sends batches of writes, and large commands in pieces, and processes the responses. */
 final class Uploads {
-  /** The most that a lost connection can cost of a large command. */
+  /** The most bytes of a large command that must be resent after a lost connection. */
   private static final int PIECE = 32 << 10;
 
   private Uploads() {}
 
-  /** Tells whether a command goes in pieces, which have no deadline. */
+  /** Returns whether a command is sent in pieces, which have no deadline. */
   static boolean isLarge(Turn turn, Session session, Queued write) {
     return (write.size() >= Parts.THRESHOLD
             || turn.pacing.up().isTooSlowFor(write.size())
@@ -121,7 +121,7 @@ final class Uploads {
   private static List<WriteName> own(
       Queued write, List<Queued> same, PersistentMap<Long, Long> batch, boolean byRuns) {
     List<WriteName> own = new ArrayList<>();
-    // A write that was renamed has a higher number than later ones, which so do not stand for it.
+    // A renamed write has a higher number than later writes, so their names do not cover it.
     Map<String, Long> highest = new HashMap<>();
     for (int i = Collections.binarySearch(same, write, Comparator.comparingLong(Queued::seq)) - 1;
         i >= 0;
@@ -143,7 +143,7 @@ final class Uploads {
     return own;
   }
 
-  /** Takes the verdicts of the batch under way. */
+  /** Applies the verdicts of the batch in flight. */
   static void verdicts(Turn turn, Session session, List<Verdict> verdicts) {
     int size = 0;
     Set<Long> refused = new HashSet<>();
@@ -188,7 +188,9 @@ final class Uploads {
     }
   }
 
-  /** Takes back a batch that the shell could not send, and refuses the writes that caused it. */
+  /**
+   * Requeues a batch that the shell could not send, and refuses the writes that caused the failure.
+   */
   static void unsendable(Turn turn, Map<Long, String> reasons) {
     Session session = turn.session;
     if (session == null) {

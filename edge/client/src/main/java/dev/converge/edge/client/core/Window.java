@@ -4,11 +4,11 @@ import dev.converge.edge.client.core.value.Moment;
 
 /**
  * The size of messages in one direction, adapted so that an exchange takes about two seconds: long
- * enough to fill a thin link, short enough that a cut loses little and an urgent write need not
- * wait.
+ * enough to fill a slow link, and short enough that a disconnection loses little and an urgent
+ * write need not wait.
  *
  * @param size characters of commands or states in a message
- * @param sentAt when the last exchange began, by the steady clock
+ * @param sentAt when the last exchange began, by the monotonic clock
  */
 record Window(int size, long sentAt) {
   private static final int SMALLEST = 2 << 10;
@@ -20,7 +20,10 @@ record Window(int size, long sentAt) {
     return new Window(size, now.steady());
   }
 
-  /** Adapts to an answer. A message that was mostly empty says nothing about larger ones. */
+  /**
+   * Adapts the size to a response time. A message that was mostly empty says nothing about larger
+   * ones.
+   */
   Window answered(Moment now, int used) {
     long took = now.steady() - sentAt;
     if (took > SLOW) {

@@ -14,7 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The preparation of received states for the machine, which has neither the store nor the types.
+ * Reorders, patches and validates received states for the state machine, which has neither the
+ * store nor the entity types.
  */
 public final class Arrivals {
   private final DeviceStore store;

@@ -8,7 +8,7 @@ public final class BearerToken {
   private final Supplier<? extends @Nullable String> supplier;
   private volatile @Nullable String last;
 
-  /** Asks {@code supplier} for each request or connection. */
+  /** Creates a source that calls {@code supplier} for each request or connection. */
   public BearerToken(Supplier<? extends @Nullable String> supplier) {
     this.supplier = supplier;
   }

@@ -108,7 +108,7 @@ public final class FileClient {
     }
   }
 
-  /** Adds to {@code bytes} what it lacks of a file. What arrives before a failure stays in it. */
+  /** Downloads the rest of a file into {@code bytes}. What arrives before a failure stays in it. */
   public Reply fetch(long gateway, String path, int size, ByteArrayOutputStream bytes) {
     try {
       HttpURLConnection request = open(gateway, path);

@@ -24,8 +24,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /v1/sync}: each message is a request, and its answer a message. An answer that may
- * wait for something new does not hold up others.
+ * The transport over {@code POST /v1/sync}, with one HTTP request for each message and its
+ * response. A long poll does not block other requests.
  */
 public final class HttpTransport implements Transport {
   private static final String SESSION = "X-Session-Id";
@@ -61,9 +61,9 @@ public final class HttpTransport implements Transport {
    *
    * @param gateways their addresses, such as {@code http://127.0.0.1:8551}
    * @param credential for the header {@code Authorization}, as a bearer token; or null
-   * @param authorities whose certificates are taken, as a PEM file; null for those of the JVM
-   * @param answerMillis how long to wait for an answer that has nothing to wait for
-   * @throws IllegalArgumentException if an address is none, or the file cannot be read
+   * @param authorities a PEM file with the trusted CA certificates; null for the JVM's trust store
+   * @param answerMillis the response timeout, in addition to the duration of a long poll
+   * @throws IllegalArgumentException if an address is invalid, or the file cannot be read
    */
   public HttpTransport(
       List<String> gateways,

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.shell;
 
-/** Addresses as messages show them. */
+/** Removes secrets from addresses, for messages and logs. */
 public final class ShownAddress {
   private ShownAddress() {}
 

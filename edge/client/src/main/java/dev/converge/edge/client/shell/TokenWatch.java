@@ -36,7 +36,9 @@ public final class TokenWatch {
     this.reconnect = reconnect;
   }
 
-  /** Takes the denials of a welcome. The back-off continues if a new token has changed nothing. */
+  /**
+   * Records the denials of a welcome. The back-off continues if a new token has changed nothing.
+   */
   public synchronized void welcomed(List<Filter> nowDenied) {
     if (!nowDenied.equals(denied)) {
       denied = nowDenied;

@@ -23,24 +23,24 @@ import org.java_websocket.protocols.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One WebSocket for all messages, which spares each the headers of HTTP. Where none comes about, as
- * at an older gateway or behind some proxies, the connection goes over HTTP. That also tells best
- * why a device is not let in.
+ * The transport over one WebSocket, which saves the HTTP headers of each message. If no WebSocket
+ * can be opened, as at an older gateway or behind some proxies, it falls back to HTTP. HTTP also
+ * gives the most precise reason when a device is rejected.
  */
 public final class WebSocketTransport implements Transport {
-  /** A handshake that is given up sooner was not waited for: the application has paused. */
+  /** A handshake that is abandoned sooner has not timed out; the application has paused. */
   private static final long SILENT_NANOS = 2_000_000_000L;
 
   private final HttpTransport http;
   private final Predicate<String> allowsCleartext;
   private final Map<Long, Link> links = new ConcurrentHashMap<>();
 
-  /** Gateways whose last handshake got no answer: the next connection goes over HTTP at once. */
+  /** Gateways whose last handshake got no response: the next connection goes over HTTP at once. */
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
   /**
-   * Connects to the gateways of {@code http}, with its credential and authorities, and closes it in
-   * the end.
+   * Creates a transport with the gateways, credential and CA certificates of {@code http}. Closing
+   * it closes {@code http} too.
    */
   public WebSocketTransport(HttpTransport http) {
     this(http, host -> true);
@@ -219,7 +219,7 @@ public final class WebSocketTransport implements Transport {
       }
     }
 
-    /** Closes without the closing handshake, which a dead link would never answer. */
+    /** Closes without the closing handshake, which would never complete on a dead connection. */
     void abort() {
       closeConnection(CloseFrame.GOING_AWAY, "");
     }

@@ -21,7 +21,9 @@ public final class Listeners {
     return () -> listeners.remove(listener);
   }
 
-  /** Runs {@code refresh} now and after relevant news, once for all that has piled up. */
+  /**
+   * Runs {@code refresh} now and after relevant events. Events that queue up cause a single run.
+   */
   public Runnable watch(Predicate<News> isRelevant, Runnable refresh) {
     AtomicBoolean isDue = new AtomicBoolean(true);
     AtomicBoolean isStopped = new AtomicBoolean();

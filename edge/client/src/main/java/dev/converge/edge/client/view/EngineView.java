@@ -38,8 +38,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows entities of a type as a node would if it had the device's writes: by the same code, over
- * the same fold. The events that come of it never leave the device. Thread-safe.
+ * Computes the local view of an entity by applying the device's pending writes to its confirmed
+ * state, with the same code and fold as a node. The resulting events never leave the device.
+ * Thread-safe.
  *
  * @param <C> commands
  * @param <E> events
@@ -62,8 +63,8 @@ public final class EngineView<C, E, S> {
   /**
    * An entity as its user sees it.
    *
-   * @param value as HTTP shows it
-   * @param refusals for each command why it leads to nothing now, or null
+   * @param value the state in the JSON format of the HTTP API
+   * @param refusals for each command, the reason why it is refused now, or null
    */
   public record Look(JsonNode value, List<@Nullable String> refusals) {}
 
@@ -83,11 +84,11 @@ public final class EngineView<C, E, S> {
   }
 
   /**
-   * Puts commands on top of a state. Costs some 40 µs each.
+   * Applies commands on top of a state. Each costs about 40 µs.
    *
    * @param confirmed what a gateway has sent, or null
-   * @param commands as HTTP takes them, in their order
-   * @throws dev.converge.node.json.BadInputException if one is no command of this type
+   * @param commands the commands in order, in the format of the HTTP API
+   * @throws dev.converge.node.json.BadInputException if one is not a command of this type
    */
   public Look look(String id, @Nullable EntityState confirmed, List<JsonNode> commands) {
     Stack stack = stack(id, confirmed);
@@ -155,7 +156,7 @@ public final class EngineView<C, E, S> {
           && document.status() != Document.Status.LIVE;
     }
 
-    /** Returns the state as HTTP shows it. */
+    /** Returns the state in the JSON format of the HTTP API. */
     public JsonNode value() {
       S state = replica.state();
       if (type instanceof TextType && state instanceof Text text) {
@@ -170,7 +171,7 @@ public final class EngineView<C, E, S> {
     }
 
     /**
-     * Returns the events that a command would lead to, as HTTP shows them.
+     * Returns the events that a command would lead to, in the JSON format of the HTTP API.
      *
      * @throws CommandRefusedException if the type refuses it
      */
@@ -190,14 +191,14 @@ public final class EngineView<C, E, S> {
     /**
      * Puts a command on top. If that throws, the state is unchanged.
      *
-     * @return why it leads to nothing, or null
-     * @throws dev.converge.node.json.BadInputException if it is no command of this type
+     * @return why it is refused, or null
+     * @throws dev.converge.node.json.BadInputException if it is not a command of this type
      * @throws dev.converge.engine.fold.UserCodeException if its events cannot be folded, or the
      *     type's code threw an error
      */
     public @Nullable String add(JsonNode json) {
       if (Decision.is(json)) {
-        return null; // what comes of it depends on what others wrote
+        return null; // its effect depends on concurrent writes
       }
       Effect<E> effect = UserCode.call(code("a command"), () -> decide(command(json)));
       if (effect instanceof Effect.Persist<E> persist) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param user the user that the device's data belongs to; null until a gateway has named one
  * @param commandLimit the size in bytes of the largest write that the last gateway accepts; 0 if
  *     unknown
- * @param access the user's groups at the checkpoint; null without access rules
+ * @param access the user's groups at the sync cursor; null without access rules
  * @param subject {@code user}, if that is known to be a JWT's subject. Release 3 also stored the
  *     name of a static token as the user
  * @param owner the user that the application has named, or null
@@ -61,7 +61,7 @@ public record ClusterFacts(
     return new ClusterFacts(history, null, commandLimit, access, null, owner, fileLimit, isGrowing);
   }
 
-  /** Takes a welcome that names no other user. It drops a user that was only a token's name. */
+  /** Records a welcome that names no other user. It drops a user that was only a token's name. */
   public ClusterFacts welcomed(Frame.Welcome welcome) {
     int limit = welcome.limits().item();
     long file = welcome.limits().file();

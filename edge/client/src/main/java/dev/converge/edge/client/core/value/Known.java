@@ -4,20 +4,20 @@ import dev.converge.pekko.SessionToken;
 import java.util.List;
 
 /**
- * An entity that the device wants to have.
+ * The sync metadata of an entity that the device stores or has subscribed to.
  *
- * @param seen which events are in the confirmed state; nothing if there is none
- * @param time of the newest of them
- * @param isBehind whether a gateway may have something newer that is covered by the checkpoint
+ * @param seen the session token of the confirmed state; empty if there is no state
+ * @param time the time of the newest event in that state
+ * @param isBehind whether a gateway may have newer events that the sync cursor already covers
  * @param isMatch whether it is wanted only as long as it meets the conditions of an {@code Area}
  * @param groups those of the user's groups that may read the state; empty without access rules
  */
 public record Known(
     SessionToken seen, long time, boolean isBehind, boolean isMatch, List<String> groups) {
-  /** In an area, and not written up to the checkpoint. */
+  /** An entity in a subscribed range that has no events up to the sync cursor. */
   public static final Known ABSENT = new Known(SessionToken.EMPTY, 0, false);
 
-  /** Wanted, and not here. */
+  /** An entity that is wanted but not loaded yet. */
   public static final Known NOTHING = new Known(SessionToken.EMPTY, 0, true);
 
   /** Creates one that is wanted without conditions. */

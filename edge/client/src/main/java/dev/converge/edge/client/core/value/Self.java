@@ -7,11 +7,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Who a device is.
+ * The identity and capabilities of a device, which it sends in the handshake.
  *
  * @param device its name
- * @param run the name of this opening of its data, see {@link
- *     dev.converge.edge.protocol.WriteName}; stored before the first write
+ * @param run the name of this process run, see {@link dev.converge.edge.protocol.WriteName}; stored
+ *     before the first write
  * @param client name and version of its program
  * @param types the versions of the types that it knows
  * @param code the types whose code it has

@@ -8,13 +8,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parser whose tokens share the names of replicas, which halves the memory of each. Not
- * thread-safe.
+ * A parser of session tokens that shares replica ids among them, which halves the memory of each.
+ * Not thread-safe.
  */
 public final class Tokens {
   private final Map<ReplicaId, ReplicaId> replicas = new HashMap<>();
 
-  /** Reads a token; none or the empty text covers nothing. */
+  /** Parses a session token. Null and the empty string cover nothing. */
   public SessionToken parse(@Nullable String text) {
     if (text == null || text.isEmpty()) {
       return SessionToken.EMPTY;
