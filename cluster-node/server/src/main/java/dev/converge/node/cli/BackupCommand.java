@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Gets a backup of a running node, or checks one. */
+/** Downloads a backup from a running node, or verifies a backup file. */
 @Command(
     name = "backup",
     description = {
@@ -99,7 +99,7 @@ final class BackupCommand implements Callable<Integer> {
     if (Files.exists(file)) {
       throw new CommandFailedException(file + " already exists; choose another file name.");
     }
-    // Under its own name it is whole, or not there.
+    // The file gets its final name only once it is intact.
     Path part = file.resolveSibling(file.getFileName() + ".part");
     BackupContents contents;
     try (OutputStream copy = Files.newOutputStream(part)) {
@@ -131,11 +131,11 @@ final class BackupCommand implements Callable<Integer> {
     try {
       Files.deleteIfExists(part);
     } catch (IOException e) {
-      // It says by its name what it is.
+      // The suffix marks the leftover file as incomplete.
     }
   }
 
-  /** Reads it while it is written, so that what is told of it holds of the file. */
+  /** Verifies the backup while writing it, so that the summary describes the bytes in the file. */
   private BackupContents get(URI node, OutputStream copy) throws CommandFailedException {
     String path = "/v1/backup" + (complete ? "?complete=true" : "");
     InputStream body;

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes certificates for those who have no authority of their own. */
+/** Creates TLS certificates for deployments that have no certificate authority of their own. */
 @Command(
     name = "certs",
     description = {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Reads a configuration as a node would. */
+/** Validates a configuration file by loading it as a node would. */
 @Command(
     name = "config",
     description = {

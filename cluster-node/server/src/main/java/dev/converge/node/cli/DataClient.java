@@ -169,7 +169,7 @@ final class DataClient {
     return status == 408 || status == 429 || (status >= 502 && status <= 504);
   }
 
-  /** A node or a proxy that gives up waiting for a write does not cancel it. */
+  /** Returns whether a write may have run: a node or a proxy that times out does not cancel it. */
   private static boolean mayHaveExecuted(Response response) {
     return response.status() >= 502
         && !response.body().path("type").asText().equals("/problems/starting");

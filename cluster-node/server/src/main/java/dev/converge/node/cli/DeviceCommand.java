@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A phone in a terminal: a real client with data of its own. */
+/** Runs a device client with its own data directory in an interactive shell. */
 @Command(
     name = "device",
     description = {

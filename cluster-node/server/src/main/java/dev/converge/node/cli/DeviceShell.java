@@ -78,7 +78,7 @@ final class DeviceShell {
     return outcome;
   }
 
-  /** Returns the answer to a line, in lines. */
+  /** Executes one line of input, and returns the lines to print. */
   List<String> answer(String line) throws InterruptedException {
     List<String> words = Arrays.asList(line.trim().split("\\s+", 4));
     try {

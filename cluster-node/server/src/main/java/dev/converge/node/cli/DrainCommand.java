@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Stops a node once its clients have gone. */
+/** Drains a node and waits until it has stopped. */
 @Command(
     name = "drain",
     description = {

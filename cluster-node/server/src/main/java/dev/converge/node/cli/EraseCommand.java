@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Has an entity erased with its history, by the first node that answers. */
+/** Erases an entity and its history through the first node that responds. */
 @Command(
     name = "erase",
     description = {

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lists the examples, each a command of its own below this one. */
+/** Lists the examples, each of which is a subcommand of this command. */
 @Command(
     name = "example",
     description = {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs a cluster of nodes on this machine and keeps it alive. */
+/** Runs a local cluster and restarts the processes that exit. */
 @Command(
     name = "local",
     description = {

@@ -35,8 +35,8 @@ public final class Main {
   }
 
   /**
-   * Names the log's configuration, unless the user has. The jar has no logback.xml, which would
-   * bind programs that embed a node.
+   * Selects the logging configuration, unless the user has. The jar has no logback.xml, because
+   * that would also apply to programs that embed a node.
    */
   private static void configureLogging() {
     if (Main.class.getResource("/logback.xml") == null

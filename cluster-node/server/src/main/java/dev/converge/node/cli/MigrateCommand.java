@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Takes an old journal over as the first history of entities. */
+/** Imports a pekko-persistence-jdbc journal as the initial history of entities. */
 @Command(
     name = "migrate",
     description = {
@@ -163,7 +163,7 @@ final class MigrateCommand implements Callable<Integer> {
   }
 
   /** Returns the type's adapter from the class path, or else one that reads the type's own JSON. */
-  @SuppressWarnings("unchecked") // the adapter says that it makes this type's events
+  @SuppressWarnings("unchecked") // the adapter declares that it creates this type's events
   private <E> MigrationAdapter<E> adapter(HostedType<?, E, ?> hosted) {
     for (MigrationAdapter<?> adapter : ServiceLoader.load(MigrationAdapter.class)) {
       if (adapter.type().equals(type)) {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs one node in the foreground until a signal, its own end, or the end of its supervisor. */
+/**
+ * Runs one node in the foreground until it receives a signal, stops by itself, or its supervisor
+ * exits.
+ */
 @Command(
     name = "node",
     description = {
@@ -71,10 +74,10 @@ final class NodeCommand implements Callable<Integer> {
   private static void exitAtEndOf(InputStream input) {
     try {
       while (input.read() >= 0) {
-        // Only the end counts.
+        // The input is discarded; only its end matters.
       }
     } catch (IOException e) {
-      // A broken pipe is an end as well.
+      // A broken pipe also means that the supervisor has exited.
     }
     System.exit(0);
   }

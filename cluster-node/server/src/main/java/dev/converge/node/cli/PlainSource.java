@@ -11,10 +11,10 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection after the other, for reading.
+ * A data source without a pool, for reading a database.
  *
- * @param url of JDBC
- * @param user who logs in; empty if nobody has to
+ * @param url the JDBC URL
+ * @param user the user name; empty if the database needs none
  * @param password may be empty
  */
 record PlainSource(String url, String user, String password) implements DataSource {

@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /**
- * Puts a node to work for a moment, so that the JVM knows the classes of one when it ends. The
- * script {@code converge} has it write them into a file, and starts nodes from that.
+ * Runs a temporary node and sends it a few requests, so that the JVM loads the classes that a node
+ * needs. The {@code converge} script makes the JVM write them to a class data archive on exit, and
+ * starts nodes faster with that archive.
  */
 @Command(
     name = "prepare",

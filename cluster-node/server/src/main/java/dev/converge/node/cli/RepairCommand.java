@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Has nodes replace the damaged rows of entities, and fold their states again. */
+/** Makes nodes replace the damaged rows of entities and refold their states. */
 @Command(
     name = "repair",
     description = {

@@ -37,7 +37,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Has a new cluster begin with a backup. */
+/** Restores a backup into a stopped, empty node, which then starts a new cluster. */
 @Command(
     name = "restore-from",
     description = {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Has the others decide that replicas are gone for good. */
+/** Permanently removes replicas from the replica set, through a node that remains in it. */
 @Command(
     name = "retire",
     description = {

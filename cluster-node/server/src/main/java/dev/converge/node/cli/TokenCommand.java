@@ -24,7 +24,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes, lists and removes the tokens by which a node knows who asks. */
+/** Creates, lists and revokes the tokens with which callers authenticate. */
 @Command(
     name = "token",
     description = {

@@ -21,9 +21,10 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * The options that say which nodes a command speaks to, whom it believes and who asks. What no
- * option says, the variables {@code CONVERGE_URL}, {@code CONVERGE_CA} and {@code CONVERGE_TOKEN}
- * may. A token is never an option's value: other users see it in the list of processes.
+ * The options that select the nodes to contact, the trusted CA certificates and the caller's token.
+ * The variables {@code CONVERGE_URL}, {@code CONVERGE_CA} and {@code CONVERGE_TOKEN} supply the
+ * defaults. A token is never an option's value, because other users could see it in the process
+ * list.
  */
 public final class Addresses {
   private final Map<String, String> environment;
@@ -76,7 +77,7 @@ public final class Addresses {
   /**
    * Returns the nodes that were named, or those of the local cluster.
    *
-   * @throws ParameterException if an option makes no sense
+   * @throws ParameterException if an option is invalid
    */
   public List<URI> all() {
     List<URI> named = named();
@@ -110,7 +111,7 @@ public final class Addresses {
       throw new ParameterException(
           spec.commandLine(), "--nodes must be from 1 to 16 and --http-port must be a valid port");
     }
-    // Whoever names an authority means a cluster with certificates.
+    // CA certificates imply a cluster with TLS.
     String scheme = authorities().isPresent() ? "https://" : "http://";
     List<URI> local = new ArrayList<>();
     for (int n = 0; n < nodes; n++) {
@@ -147,7 +148,7 @@ public final class Addresses {
     }
   }
 
-  /** Returns the one node that was named, for what is done to a node and not to the cluster. */
+  /** Returns the one node that was named, for commands that act on a single node. */
   public URI one() {
     List<URI> named = named();
     if (named.size() != 1) {
@@ -158,10 +159,7 @@ public final class Addresses {
     return all().get(0);
   }
 
-  /**
-   * Returns the PEM file with the authorities of the nodes' certificates; empty for those of the
-   * JVM.
-   */
+  /** Returns the PEM file with the trusted CA certificates; empty for the JVM's trust store. */
   public Optional<Path> authorities() {
     return authorities != null
         ? Optional.of(authorities)
@@ -173,7 +171,7 @@ public final class Addresses {
   /**
    * Returns the caller's token; empty if none is given.
    *
-   * @throws CommandFailedException if the file cannot be read, or the token is none
+   * @throws CommandFailedException if the file cannot be read, or the token is malformed
    */
   public Optional<String> token() throws CommandFailedException {
     Optional<String> token = readToken();
@@ -203,10 +201,10 @@ public final class Addresses {
   }
 
   /**
-   * Returns a client that presents the token and trusts the authorities.
+   * Returns a client that presents the token and trusts the CA certificates.
    *
-   * @param limit how long an answer may take
-   * @throws CommandFailedException if a file of them cannot be read
+   * @param limit the response timeout
+   * @throws CommandFailedException if the token file or the CA file cannot be read
    */
   public NodeClient client(Duration limit) throws CommandFailedException {
     return new NodeClient(limit, token(), authorities());

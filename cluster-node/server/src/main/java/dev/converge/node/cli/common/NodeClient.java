@@ -39,9 +39,9 @@ public final class NodeClient {
   private final Optional<String> token;
 
   /**
-   * An answer, whatever it says.
+   * A response of any status.
    *
-   * @param body JSON's null if it is no JSON
+   * @param body JSON null if the body is not JSON
    */
   public record Answer(int status, JsonNode body) {
     public boolean isSuccess() {
@@ -60,9 +60,9 @@ public final class NodeClient {
   /**
    * Creates a client.
    *
-   * @param limit how long it waits for an answer
-   * @param token who asks; empty for nobody
-   * @param authorities of the nodes' certificates, as a PEM file; empty for those of the JVM
+   * @param limit the response timeout
+   * @param token the caller's bearer token, if any
+   * @param authorities a PEM file with the trusted CA certificates; empty for the JVM's trust store
    * @throws CommandFailedException if the file cannot be read
    */
   NodeClient(Duration limit, Optional<String> token, Optional<Path> authorities)
@@ -91,12 +91,15 @@ public final class NodeClient {
         .attemptTimeout(limit);
   }
 
-  /** Fails with an {@link IOException} whose message is for people, if the node does not answer. */
+  /**
+   * Sends a GET request. The future fails with an {@link IOException} that has a message for the
+   * user if the node does not respond.
+   */
   public CompletableFuture<Answer> getAsync(URI node, String path) {
     return call(node, "GET", path, null);
   }
 
-  /** Calls {@link #getAsync} and waits for the answer. */
+  /** Calls {@link #getAsync} and waits for the response. */
   public Answer get(URI node, String path) throws IOException {
     return await(getAsync(node, path));
   }
@@ -109,7 +112,7 @@ public final class NodeClient {
   /**
    * Streams the body of a response.
    *
-   * @throws IOException if the node does not answer, or something else than 200; the message says
+   * @throws IOException if the node does not respond, or the status is not 200; the message says
    *     why
    */
   public InputStream download(URI node, String path) throws IOException {

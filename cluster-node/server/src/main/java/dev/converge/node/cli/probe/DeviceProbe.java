@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 final class DeviceProbe implements ProbeRound.Source, AutoCloseable {
   private static final String WHAT = "device";
 
-  /** Short pauses and no debounce, so that the times are the cluster's; nothing is kept. */
+  /**
+   * Short back-offs and no debounce, so that only the cluster is measured. Completed writes are not
+   * retained.
+   */
   private static final Settings EAGER =
       new Settings(100, 1_000, 0.25, 30_000, 0, 25_000, 10_000, 500, 1 << 18, 5, 0);
 
@@ -46,8 +49,8 @@ final class DeviceProbe implements ProbeRound.Source, AutoCloseable {
   /**
    * Creates the devices that write.
    *
-   * @param name of all devices, so that one enrolment serves, and of the counter
-   * @param limit for each step
+   * @param name the name of the counter and of all devices, so that one enrolment suffices
+   * @param limit the timeout of each step
    */
   DeviceProbe(
       List<URI> nodes,

@@ -16,9 +16,9 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A client that writes at each node in turn and looks when the others show it: one key of the store
- * and one counter, the same for ever, so that nothing grows but their events, until these are
- * compacted.
+ * A client that writes at each node in turn and measures when the other nodes show the write. It
+ * always uses the same store key and the same counter, so that only their events accumulate, until
+ * these are compacted.
  */
 final class Probe implements AutoCloseable {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -43,9 +43,9 @@ final class Probe implements AutoCloseable {
   /**
    * The result of one write.
    *
-   * @param answer until the answer; null if there was none
-   * @param seen by node; null where it was not seen in time
-   * @param trouble why there was no answer
+   * @param answer the response time; null if the write failed
+   * @param seen the time until each node showed the write; absent if it did not within the limit
+   * @param trouble why the write failed
    */
   record Result(
       URI from,
@@ -55,10 +55,10 @@ final class Probe implements AutoCloseable {
       String trouble) {}
 
   /**
-   * Begins to follow at all nodes.
+   * Subscribes to the key and the counter at all nodes.
    *
-   * @param name of the key and the counter; each of several probes needs one of its own
-   * @param limit within which each node is to show a write
+   * @param name the name of the key and the counter; concurrent probes need distinct names
+   * @param limit the time within which each node must show a write
    */
   Probe(NodeClient client, List<URI> nodes, String name, Duration limit, ProbeMetrics metrics) {
     this.client = client;
@@ -102,9 +102,10 @@ final class Probe implements AutoCloseable {
   }
 
   /**
-   * Waits until all streams have begun, or the time is over: connecting is no part of a write.
+   * Waits until all streams have started or the timeout expires, so that the time to connect is not
+   * attributed to a write.
    *
-   * @return how long each node took that shows something, from the connection on
+   * @return the time from the connection to the first event, for each node that has sent one
    */
   Map<URI, Duration> connect(Duration atMost) throws InterruptedException {
     long end = System.nanoTime() + atMost.toNanos();

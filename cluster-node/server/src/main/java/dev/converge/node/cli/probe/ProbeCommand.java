@@ -35,7 +35,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Measures a cluster as its clients see it. */
+/** Measures a cluster's write latency and replication lag as its clients see them. */
 @Command(
     name = "probe",
     description = {
@@ -99,7 +99,7 @@ public final class ProbeCommand implements Callable<Integer> {
               + " connection. Default: ${DEFAULT-VALUE}.")
   private int loss;
 
-  /** Durations as configurations have them, such as 500ms. */
+  /** Parses durations in the format of configuration files, such as 500ms. */
   public static final class Times implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
@@ -109,7 +109,7 @@ public final class ProbeCommand implements Callable<Integer> {
           return time;
         }
       } catch (ConfigException e) {
-        // Told below.
+        // Reported below.
       }
       throw new TypeConversionException("must be a duration such as 500ms or 10s, not " + text);
     }

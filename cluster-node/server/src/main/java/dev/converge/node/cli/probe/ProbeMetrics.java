@@ -79,7 +79,7 @@ final class ProbeMetrics {
     return Unit.nanosToSeconds(time.toNanos());
   }
 
-  /** Answers {@code GET /metrics} there, until the process ends. */
+  /** Serves {@code GET /metrics} at this address until the process exits. */
   void serve(InetSocketAddress address) throws IOException {
     HttpServer server = HttpServer.create(address, 0);
     server.createContext("/metrics", this::answer);

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 final class SyntheticDevice implements AutoCloseable {
   private record Heard(long at, News news, SessionToken confirmed) {}
 
-  /** A write that a gateway has taken, with the times at which it was made and answered. */
+  /** A write that a gateway has accepted, with the times of its creation and of its verdict. */
   record Taken(long madeAt, long answeredAt, SessionToken place) {}
 
   private final EdgeClient client;
   private final EdgeEntity counter;
   private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
 
-  /** Takes over {@code client}, and closes it in the end. */
+  /** Creates a device that owns {@code client} and closes it. */
   SyntheticDevice(EdgeClient client, String counterId) {
     this.client = client;
     client.pause();
@@ -45,13 +45,13 @@ final class SyntheticDevice implements AutoCloseable {
     return token.isEmpty() ? SessionToken.EMPTY : SessionToken.parse(token);
   }
 
-  /** Opens a new connection, and returns the time until the device is in step with the node. */
+  /** Opens a new connection, and returns the time until the device is in sync with the node. */
   Duration connect(Duration limit) throws IOException, InterruptedException {
     client.pause();
     heard.clear();
     long begin = System.nanoTime();
     client.resume();
-    // News of the previous connection may still be on its way.
+    // Events of the previous connection may still be in flight.
     await(one -> one.news().equals(new News.Now(Phase.CONNECTING)), begin, limit);
     Heard synced =
         await(one -> one.news() instanceof News.Synced sync && sync.error() == null, begin, limit);
@@ -60,7 +60,7 @@ final class SyntheticDevice implements AutoCloseable {
 
   /** Increments the counter and waits for the verdict. */
   Taken write(Duration limit) throws IOException, InterruptedException {
-    // The queue must not grow for as long as a node refuses writes or puts them off.
+    // The queue must not grow while a node refuses or postpones writes.
     for (QueuedWrite earlier : client.queue().all()) {
       if (earlier.status() == Status.REFUSED) {
         client.queue().drop(earlier.number());

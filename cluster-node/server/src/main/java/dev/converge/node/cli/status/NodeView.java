@@ -10,13 +10,13 @@ sealed interface NodeView {
   /** Returns the URL that was queried. */
   URI url();
 
-  /** Returns whether it answers and is ready. */
+  /** Returns whether the node responds and is ready. */
   default boolean isWell() {
     return this instanceof Answering a && a.ready();
   }
 
   /**
-   * A node that answers.
+   * A node that responds.
    *
    * @param cause why it is not ready; empty if it is, or if its version does not say
    */
@@ -30,7 +30,7 @@ sealed interface NodeView {
       Optional<Replicas> replicas)
       implements NodeView {}
 
-  /** A node that does not answer, with the reason. */
+  /** A node that does not respond, with the reason. */
   record Silent(URI url, String reason) implements NodeView {}
 
   /** A node's report on a member of its cluster. */
@@ -39,11 +39,11 @@ sealed interface NodeView {
   /**
    * A node's report on the set of replicas.
    *
-   * @param refusesWrites why it takes no commands, if it takes none
-   * @param heldBackBy whom finality waits for
+   * @param refusesWrites why it rejects commands, if it does
+   * @param heldBackBy the replicas that finality waits for
    * @param proposals changes that are being decided
    * @param notes what an operator should know
-   * @param forms how far an upgrade is
+   * @param forms the format versions, which show the progress of an upgrade
    */
   record Replicas(
       long epoch,

@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks nodes over HTTP, all at once. */
+/** Requests the status of nodes over HTTP, concurrently. */
 final class NodeViews {
   private final NodeClient client;
 
-  /** Asks by that client. */
+  /** Creates a reader that uses this client. */
   NodeViews(NodeClient client) {
     this.client = client;
   }

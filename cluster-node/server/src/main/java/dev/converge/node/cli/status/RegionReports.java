@@ -18,7 +18,10 @@ final class RegionReports {
   private final List<JsonNode> statuses;
   private final List<JsonNode> regions;
 
-  /** Takes the responses by URL: the views, {@code /v1/status} and {@code /v1/region}. */
+  /**
+   * Creates a selection from the responses of each URL: the views, {@code /v1/status} and {@code
+   * /v1/region}.
+   */
   RegionReports(List<NodeView> views, List<JsonNode> statuses, List<JsonNode> regions) {
     this.views = views;
     this.statuses = statuses;
@@ -73,7 +76,7 @@ final class RegionReports {
     return shown.stream().sorted().map(all::get).toList();
   }
 
-  /** Ranks a ready worker highest, because one that is cut off sees no host for anything. */
+  /** Ranks a ready worker highest, because one that is isolated sees no host for any partition. */
   private int rank(int index) {
     boolean hasFault =
         !WorkersTable.isWell(regions.get(index))

@@ -74,7 +74,7 @@ final class ReplicasTable {
       if (view instanceof Answering a && a.replicas().isPresent()) {
         Forms forms = a.replicas().get().forms();
         written = Math.max(written, forms.written());
-        // A node that holds back tells the others less than it reads.
+        // A node that holds back an upgrade advertises a lower format version than it reads.
         forms.read().forEach((node, form) -> read.merge(node, form, Math::max));
         if (forms.isHeld()) {
           holding.add(a.self());

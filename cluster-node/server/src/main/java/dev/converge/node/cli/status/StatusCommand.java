@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Asks each node what it sees. */
+/** Prints each node's view of the cluster. */
 @Command(
     name = "status",
     description = {
