@@ -11,7 +11,7 @@ import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -55,8 +55,8 @@ final class FleetDevice {
   FleetDevice(String name, int firstNode, Map<String, Integer> types, Shared shared) {
     this.shared = shared;
     this.store = new MemoryStore(name);
-    Self self =
-        new Self(name, "1", "edge-fleet", types, new TreeSet<>(), Set.of(Capabilities.GZIP));
+    DeviceIdentity self =
+        new DeviceIdentity(name, "1", "edge-fleet", types, new TreeSet<>(), Set.of(Capabilities.GZIP));
     this.state = DeviceState.of(Settings.DEFAULT, self, store.load(), firstNode, now());
   }
 
@@ -122,7 +122,7 @@ final class FleetDevice {
               open.link(),
               input -> shared.thread().execute(() -> take(input)),
               shared.tally());
-    } else if (effect instanceof Effect.Tell tell && tell.news() instanceof News.Synced synced) {
+    } else if (effect instanceof Effect.Publish tell && tell.news() instanceof News.Synced synced) {
       online(synced.error() == null);
       if (synced.error() != null) {
         shared.tally().error(synced.error());

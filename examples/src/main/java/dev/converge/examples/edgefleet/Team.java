@@ -1,7 +1,7 @@
 package dev.converge.examples.edgefleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
 import dev.converge.node.json.Json;
@@ -34,7 +34,7 @@ final class Team {
     this.name = name;
     for (int i = 0; i < size; i++) {
       FleetDevice van = new FleetDevice(name + "-" + i, i, Map.of(VAN, 1, COUNTER, 1), shared);
-      van.take(new Input.WantAll(new Area(VAN, name + "/")));
+      van.take(new Input.WantAll(new EntityRange(VAN, name + "/")));
       van.take(new Input.Want(Set.of(counter())));
       van.take(new Input.Wake(true));
       vans.add(van);

@@ -230,7 +230,7 @@ final class Attachments {
   }
 
   /** Handles a client event, under the lock of the loop. */
-  void hear(News news) {
+  void onNews(News news) {
     if (news instanceof News.Changed changed && files.entities().contains(changed.entity())) {
       sweepSoon(changed.entity());
     } else if (news instanceof News.Synced && !files.entities().isEmpty()) {

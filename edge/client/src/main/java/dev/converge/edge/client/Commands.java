@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Commands {
   /** The default of {@code converge.edge.max-write}. */
-  static final int USUAL_LIMIT = 256 << 10;
+  static final int DEFAULT_LIMIT = 256 << 10;
 
   private static final int LONGEST_MESSAGE = 400;
 

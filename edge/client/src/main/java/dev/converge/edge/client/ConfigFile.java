@@ -33,10 +33,10 @@ import org.slf4j.LoggerFactory;
  * error.
  */
 final class ConfigFile {
-  private static final Set<String> READY_MADE = Set.of("cart", "counter");
+  private static final Set<String> BUILT_IN = Set.of("cart", "counter");
 
   /** Nodes may declare document types of these names, so only the file can say which is meant. */
-  private static final Set<String> READY_MADE_OR_DOCUMENT = Set.of("value", "text", "list");
+  private static final Set<String> BUILT_IN_OR_DOCUMENT = Set.of("value", "text", "list");
 
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFile.class);
 
@@ -133,27 +133,27 @@ final class ConfigFile {
   }
 
   private static Settings settings(Fields storage, Fields transport) {
-    Settings usual = Settings.DEFAULT;
+    Settings defaults = Settings.DEFAULT;
     Fields backoff = part(transport, "backoff");
     Settings settings =
         new Settings(
-            time(backoff, "initial", usual.firstBackoff()),
-            time(backoff, "max", usual.longestBackoff()),
-            backoff.has("jitter") ? backoff.any("jitter").asDouble(-1) : usual.jitter(),
-            time(transport, "every", usual.every()),
-            time(transport, "debounce", usual.debounce()),
-            time(transport, "poll", usual.poll()),
-            time(transport, "answer", usual.answer()),
-            number(transport, "batch", usual.batch()),
-            number(transport, "batchSize", usual.batchSize()),
-            number(transport, "maxTries", usual.maxTries()),
-            time(storage, "keepSynced", usual.keepSynced()));
+            time(backoff, "initial", defaults.firstBackoff()),
+            time(backoff, "max", defaults.longestBackoff()),
+            backoff.has("jitter") ? backoff.any("jitter").asDouble(-1) : defaults.jitter(),
+            time(transport, "every", defaults.every()),
+            time(transport, "debounce", defaults.debounce()),
+            time(transport, "poll", defaults.poll()),
+            time(transport, "answer", defaults.answer()),
+            number(transport, "batch", defaults.batch()),
+            number(transport, "batchSize", defaults.batchSize()),
+            number(transport, "maxTries", defaults.maxTries()),
+            time(storage, "keepSynced", defaults.keepSynced()));
     backoff.end();
     return settings;
   }
 
   private static EdgeConfig type(EdgeConfig before, String name, Fields type) {
-    if (READY_MADE_OR_DOCUMENT.contains(name) && !type.has("readyMade")) {
+    if (BUILT_IN_OR_DOCUMENT.contains(name) && !type.has("readyMade")) {
       LOG.warn(
           "The type '{}' is configured as a document type, which hides the built-in type of that"
               + " name. Set \"readyMade\" to true to use the built-in type, or to false to keep the"
@@ -161,7 +161,7 @@ final class ConfigFile {
           name);
     }
     EdgeConfig config =
-        type.flag("readyMade", READY_MADE.contains(name)) ? before : before.documents(name);
+        type.flag("readyMade", BUILT_IN.contains(name)) ? before : before.documents(name);
     String level = type.oneOf("read", "session", "strong", "eventual");
     ReadLevel read =
         switch (level) {

@@ -1,7 +1,7 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
@@ -9,7 +9,7 @@ import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.NetworkQuality;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Phase;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.client.store.Damage;
@@ -95,9 +95,9 @@ public final class EdgeClient implements AutoCloseable {
     this.folder = config.folder();
     this.types = new DeviceTypes(config);
     Map<String, Integer> schemas = types.schemas();
-    Function<String, Self> self =
+    Function<String, DeviceIdentity> self =
         device ->
-            new Self(
+            new DeviceIdentity(
                 device,
                 name(),
                 config.client(),
@@ -109,14 +109,14 @@ public final class EdgeClient implements AutoCloseable {
                     Capabilities.HISTORY,
                     Capabilities.PATCH,
                     Capabilities.PROBLEMS));
-    this.loop = new Loop(config, types, self, store, transport, supplied, this::hear);
-    Shown shown = new Shown(loop);
-    this.reads = new Reads(loop, shown, types, config.levels(), callbacks);
+    this.loop = new Loop(config, types, self, store, transport, supplied, this::onNews);
+    ViewCache views = new ViewCache(loop);
+    this.reads = new Reads(loop, views, types, config.levels(), callbacks);
     this.writes =
         new Writes(
             loop,
             types,
-            shown,
+            views,
             reads,
             callbacks,
             config.credential() != null || config.supplier() != null);
@@ -316,7 +316,7 @@ public final class EdgeClient implements AutoCloseable {
   /** Returns the subset of {@link #entities()} that has the given type and id prefix. */
   public SortedSet<EntityName> entities(String type, String prefix) {
     SortedSet<EntityName> names = entities();
-    names.removeIf(name -> !new Area(type, prefix).has(name));
+    names.removeIf(name -> !new EntityRange(type, prefix).has(name));
     return names;
   }
 
@@ -446,7 +446,7 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   /** Dispatches a client event, under the lock of the loop. */
-  private void hear(News news) {
+  private void onNews(News news) {
     if (news instanceof News.Stopped stop) {
       stopped = stop.problem();
     } else if (news instanceof News.Changed changed) {
@@ -461,9 +461,9 @@ public final class EdgeClient implements AutoCloseable {
       syncs.ended(synced, loop.state());
     }
     if (attachments != null) {
-      attachments.hear(news);
+      attachments.onNews(news);
     }
-    listeners.tell(news);
+    listeners.publish(news);
   }
 
   /**

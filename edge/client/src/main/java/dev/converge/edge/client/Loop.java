@@ -11,8 +11,8 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
-import dev.converge.edge.client.shell.Arrivals;
+import dev.converge.edge.client.core.value.DeviceIdentity;
+import dev.converge.edge.client.shell.ReceivedStates;
 import dev.converge.edge.client.shell.BearerToken;
 import dev.converge.edge.client.shell.SyncLog;
 import dev.converge.edge.client.shell.TokenWatch;
@@ -49,10 +49,10 @@ final class Loop implements Transport.Listener {
   private final Settings settings;
 
   /** Creates the identity of a new run. Each load needs one, as it numbers writes from 1 again. */
-  private final Function<String, Self> self;
+  private final Function<String, DeviceIdentity> self;
 
   private final Transport transport;
-  private final Arrivals arrivals;
+  private final ReceivedStates arrivals;
 
   /** Null unless the transport's token comes from the application's supplier. */
   private final @Nullable TokenWatch tokenWatch;
@@ -77,7 +77,7 @@ final class Loop implements Transport.Listener {
   Loop(
       EdgeConfig config,
       DeviceTypes types,
-      Function<String, Self> self,
+      Function<String, DeviceIdentity> self,
       DeviceStore store,
       Transport transport,
       @Nullable BearerToken supplied,
@@ -88,7 +88,7 @@ final class Loop implements Transport.Listener {
     this.self = self;
     this.store = store;
     this.transport = transport;
-    this.arrivals = new Arrivals(store, types::find);
+    this.arrivals = new ReceivedStates(store, types::find);
     this.listener = listener;
     this.state = load();
     this.log = new SyncLog(LoggerFactory.getLogger(EdgeClient.class), state.self().device());
@@ -195,8 +195,8 @@ final class Loop implements Transport.Listener {
       recover(e);
       // The step may have been committed after all, and indexes and watches must not miss it.
       for (Effect effect : last) {
-        if (effect instanceof Effect.Tell tell && tell.news() instanceof News.Changed) {
-          listener.accept(tell.news());
+        if (effect instanceof Effect.Publish publish && publish.news() instanceof News.Changed) {
+          listener.accept(publish.news());
         }
       }
       throw e;
@@ -252,10 +252,10 @@ final class Loop implements Transport.Listener {
       send(writes, inputs);
     } else if (effect instanceof Effect.SendPart part) {
       transport.send(part.link(), List.of(part.frame(store::command)));
-    } else if (effect instanceof Effect.Tell tell) {
-      hasScrubFailed &= !(tell.news() instanceof News.Synced synced && synced.error() == null);
-      log.told(tell.news());
-      listener.accept(tell.news());
+    } else if (effect instanceof Effect.Publish publish) {
+      hasScrubFailed &= !(publish.news() instanceof News.Synced synced && synced.error() == null);
+      log.published(publish.news());
+      listener.accept(publish.news());
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.News;
@@ -47,7 +47,7 @@ final class Queries {
   }
 
   List<Query.Row> query(Query query) {
-    types.get(query.area().type());
+    types.get(query.range().type());
     return select(query, query.maxRows()).first(query.maxRows());
   }
 
@@ -57,7 +57,7 @@ final class Queries {
       return indexed;
     }
     Selection scanned = new Selection(query.ordering(), wanted);
-    List<String> ids = rows.ids(query.area().type(), query.area().prefix());
+    List<String> ids = rows.ids(query.range().type(), query.range().prefix());
     boolean isById = query.ordering().keys().isEmpty();
     if (isById) {
       Comparator<String> ascending = Comparator.naturalOrder();
@@ -82,15 +82,15 @@ final class Queries {
   }
 
   int count(Query query) {
-    types.get(query.area().type());
+    types.get(query.range().type());
     synchronized (loop) {
       int[] count = {0};
-      TypeIndexes ofType = indexes.of(query.area().type());
+      TypeIndexes ofType = indexes.of(query.range().type());
       IndexPlan plan = ofType == null ? null : ofType.plan(query, true);
       if (ofType != null && plan != null) {
         Predicate<String> matches = id -> rows.matching(query, id) != null;
         Predicate<String> inRange =
-            plan.isExact() ? id -> id.startsWith(query.area().prefix()) : matches;
+            plan.isExact() ? id -> id.startsWith(query.range().prefix()) : matches;
         if (propose(
             ofType, plan, Long.MAX_VALUE, counting(inRange, count), counting(matches, count))) {
           return count[0];
@@ -98,7 +98,7 @@ final class Queries {
       }
     }
     int count = 0;
-    for (String id : rows.ids(query.area().type(), query.area().prefix())) {
+    for (String id : rows.ids(query.range().type(), query.range().prefix())) {
       count += rows.matching(query, id) == null ? 0 : 1;
     }
     return count;
@@ -115,7 +115,7 @@ final class Queries {
   /** Passes the candidates of the best index to {@code take}; returns false if a scan is needed. */
   private boolean useIndex(Query query, long wanted, Predicate<String> take) {
     synchronized (loop) {
-      TypeIndexes ofType = indexes.of(query.area().type());
+      TypeIndexes ofType = indexes.of(query.range().type());
       IndexPlan plan = ofType == null ? null : ofType.plan(query, false);
       return ofType != null && plan != null && propose(ofType, plan, wanted, take, take);
     }
@@ -139,19 +139,19 @@ final class Queries {
 
   /** Returns whether a subscription that includes all matches of a query has been loaded. */
   boolean isComplete(Query query) {
-    Area asked = query.area();
+    EntityRange asked = query.range();
     types.get(asked.type());
     DeviceState state = loop.state();
     EntityName first = new EntityName(asked.type(), asked.prefix());
     return !state.facts().isGrowing()
         && state
-                .areas()
-                .findKey((area, isLacking) -> !isLacking && area.has(first) && implies(query, area))
+                .ranges()
+                .findKey((range, isLacking) -> !isLacking && range.has(first) && implies(query, range))
             != null;
   }
 
-  private static boolean implies(Query query, Area area) {
-    for (Map.Entry<String, List<JsonNode>> wanted : area.filter().where().entrySet()) {
+  private static boolean implies(Query query, EntityRange range) {
+    for (Map.Entry<String, List<JsonNode>> wanted : range.filter().where().entrySet()) {
       Set<String> allowed = new HashSet<>();
       wanted.getValue().forEach(value -> allowed.add(CanonicalJson.text(value)));
       if (query.conditions().stream()
@@ -167,13 +167,13 @@ final class Queries {
   }
 
   Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
-    types.get(query.area().type());
+    types.get(query.range().type());
     loop.requireOpen();
     QueryWatch watch = new QueryWatch(query, rows, wanted -> select(query, wanted), watcher);
     watches.add(watch);
     Runnable stop =
         listeners.watch(
-            news -> news instanceof News.Changed changed && query.area().has(changed.entity()),
+            news -> news instanceof News.Changed changed && query.range().has(changed.entity()),
             () -> watch.refresh(takeChanged(watch)));
     return () -> {
       stop.run();
@@ -184,7 +184,7 @@ final class Queries {
   private List<String> takeChanged(QueryWatch watch) {
     synchronized (loop) {
       // Without indexes, a predicate may depend on more than the value, such as the time.
-      if (indexes.of(watch.query().area().type()) == null) {
+      if (indexes.of(watch.query().range().type()) == null) {
         watch.forgetRows();
       }
       return watch.takeChanged();
@@ -195,7 +195,7 @@ final class Queries {
   void changed(EntityName name) {
     indexes.markChanged(name);
     for (QueryWatch watch : watches) {
-      if (watch.query().area().has(name)) {
+      if (watch.query().range().has(name)) {
         watch.markChanged(name.id());
       }
     }

@@ -2,7 +2,7 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.query.Condition;
 import dev.converge.edge.client.query.JsonOrder;
 import dev.converge.edge.protocol.CanonicalJson;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Query {
-  private final Area area;
+  private final EntityRange range;
   private final List<Condition> conditions;
   private final Ordering ordering;
   private final @Nullable Row previous;
@@ -41,8 +41,8 @@ public final class Query {
   public record Row(String id, View view) {}
 
   private Query(
-      Area area, List<Condition> conditions, Ordering ordering, @Nullable Row previous, int limit) {
-    this.area = area;
+      EntityRange range, List<Condition> conditions, Ordering ordering, @Nullable Row previous, int limit) {
+    this.range = range;
     this.conditions = conditions;
     this.ordering = ordering;
     this.previous = previous;
@@ -51,7 +51,7 @@ public final class Query {
 
   /** Selects all entities of a type, ordered by id. */
   public static Query of(String type) {
-    return new Query(new Area(type, ""), List.of(), Ordering.BY_ID, null, Integer.MAX_VALUE);
+    return new Query(new EntityRange(type, ""), List.of(), Ordering.BY_ID, null, Integer.MAX_VALUE);
   }
 
   /**
@@ -59,7 +59,7 @@ public final class Query {
    * read.
    */
   public Query prefix(String prefix) {
-    return new Query(new Area(area.type(), prefix), conditions, ordering, previous, limit);
+    return new Query(new EntityRange(range.type(), prefix), conditions, ordering, previous, limit);
   }
 
   /** Restricts the query to entities whose value at a path equals {@code value}. */
@@ -139,7 +139,7 @@ public final class Query {
   private Query and(Condition condition) {
     List<Condition> more = new ArrayList<>(conditions);
     more.add(condition);
-    return new Query(area, more, ordering, previous, limit);
+    return new Query(range, more, ordering, previous, limit);
   }
 
   /**
@@ -170,7 +170,7 @@ public final class Query {
   }
 
   private Query sorted(Ordering next) {
-    return new Query(area, conditions, next, previous, limit);
+    return new Query(range, conditions, next, previous, limit);
   }
 
   /**
@@ -178,7 +178,7 @@ public final class Query {
    * previous page. Its entity may have changed or been deleted since.
    */
   public Query after(Row row) {
-    return new Query(area, conditions, ordering, row, limit);
+    return new Query(range, conditions, ordering, row, limit);
   }
 
   /** Limits the result to the first {@code rows} rows. The limit must be positive. */
@@ -186,11 +186,11 @@ public final class Query {
     if (rows < 1) {
       throw new IllegalArgumentException("limit must be positive, but was " + rows);
     }
-    return new Query(area, conditions, ordering, previous, rows);
+    return new Query(range, conditions, ordering, previous, rows);
   }
 
-  Area area() {
-    return area;
+  EntityRange range() {
+    return range;
   }
 
   List<Condition> conditions() {

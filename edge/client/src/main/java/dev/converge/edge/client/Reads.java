@@ -7,7 +7,7 @@ import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.SyncError;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.threads.Callbacks;
@@ -27,7 +27,7 @@ final class Reads {
   private final Map<Long, Open> open = new HashMap<>();
   private final Callbacks callbacks;
   private final Loop loop;
-  private final Shown shown;
+  private final ViewCache views;
   private final DeviceTypes types;
   private final Map<String, ReadLevel> levels;
   private long asks;
@@ -36,21 +36,21 @@ final class Reads {
 
   Reads(
       Loop loop,
-      Shown shown,
+      ViewCache views,
       DeviceTypes types,
       Map<String, ReadLevel> levels,
       Callbacks callbacks) {
     this.callbacks = callbacks;
     this.loop = loop;
-    this.shown = shown;
+    this.views = views;
     this.types = types;
     this.levels = levels;
   }
 
   View view(EntityName name) {
     synchronized (loop) {
-      Shown.One one = shown.of(name, types.get(name.type()));
-      List<String> problems = new ArrayList<>(one.problems);
+      ViewCache.CachedView cached = views.of(name, types.get(name.type()));
+      List<String> problems = new ArrayList<>(cached.problems);
       SyncError error = error(name);
       if (error != null) {
         problems.add(error.toString());
@@ -60,12 +60,12 @@ final class Reads {
               && (error.code().equals(SyncError.ERASED)
                   || error.code().equals(SyncError.NOT_ALLOWED));
       SealedDocument sealed = sealed(name);
-      JsonNode value = sealed == null ? one.stack.value() : sealed.value();
+      JsonNode value = sealed == null ? cached.stack.value() : sealed.value();
       return new View(
           isRemoved ? NullNode.instance : value,
-          one.writes.size(),
-          one.confirmed != null || loop.state().isFetched(name),
-          one.writes.isEmpty() && loop.state().isFinal(name),
+          cached.writes.size(),
+          cached.confirmed != null || loop.state().isFetched(name),
+          cached.writes.isEmpty() && loop.state().isFinal(name),
           age(loop.state()),
           problems,
           sealed == null ? Map.of() : sealed.unreadable());
@@ -74,7 +74,7 @@ final class Reads {
 
   @Nullable SyncError error(EntityName name) {
     synchronized (loop) {
-      EntityState confirmed = shown.of(name, types.get(name.type())).confirmed;
+      EntityState confirmed = views.of(name, types.get(name.type())).confirmed;
       String erased = confirmed == null ? null : confirmed.erased();
       return erased == null ? loop.state().error(name) : new SyncError(SyncError.ERASED, erased);
     }
@@ -85,7 +85,7 @@ final class Reads {
     Sealing sealing = types.sealing(name.type());
     return sealing == null
         ? null
-        : new SealedDocument(sealing, name, shown.of(name, types.get(name.type())).stack.value());
+        : new SealedDocument(sealing, name, views.of(name, types.get(name.type())).stack.value());
   }
 
   private @Nullable Duration age(DeviceState state) {
@@ -94,7 +94,7 @@ final class Reads {
   }
 
   String token(EntityName name) {
-    Known known = loop.state().entities().get(name);
+    TrackedEntity known = loop.state().entities().get(name);
     return (known == null ? SessionToken.EMPTY : known.seen()).text();
   }
 
@@ -117,7 +117,7 @@ final class Reads {
         loop.subscribe(new Input.Want(Set.of(name))); // else its state would not be kept
       }
       open.put(++asks, new Open(name, level, result));
-      loop.take(new Input.Ask(asks, name, level.kind() == ReadLevel.Kind.STRONG, level.after()));
+      loop.take(new Input.Read(asks, name, level.kind() == ReadLevel.Kind.STRONG, level.after()));
     }
     return result;
   }

@@ -58,7 +58,7 @@ final class Rows {
 
   /** Returns the row of an entity if it matches a query, or null. */
   Query.@Nullable Row matching(Query query, String id) {
-    Query.Row row = id.startsWith(query.area().prefix()) ? row(query.area().type(), id) : null;
+    Query.Row row = id.startsWith(query.range().prefix()) ? row(query.range().type(), id) : null;
     return row != null && query.matches(row) ? row : null;
   }
 }

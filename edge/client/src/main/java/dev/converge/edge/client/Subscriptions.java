@@ -1,10 +1,10 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.EntityIds;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.edge.protocol.Filter;
@@ -17,7 +17,7 @@ import java.util.Set;
 /** Manages the subscriptions that select the entities which a device syncs. Thread-safe. */
 final class Subscriptions {
   /** A gateway rejects a hello with more than 2,000 prefixes, and each type's ids may add one. */
-  private static final int MAX_AREAS = 1_900;
+  private static final int MAX_RANGES = 1_900;
 
   private final Loop loop;
   private final DeviceTypes types;
@@ -31,7 +31,7 @@ final class Subscriptions {
     types.get(type);
     EntityIds.check(id);
     EntityName name = new EntityName(type, id);
-    Known known = loop.state().entities().get(name);
+    TrackedEntity known = loop.state().entities().get(name);
     if (known == null || known.isMatch()) {
       loop.subscribe(new Input.Want(Set.of(name)));
     }
@@ -42,17 +42,17 @@ final class Subscriptions {
     types.get(type);
     EntityIds.checkPrefix(prefix);
     where.keySet().forEach(path -> requireReadableByNodes(type, path));
-    Area area =
-        new Area(
+    EntityRange range =
+        new EntityRange(
             type,
             prefix,
             where.isEmpty() ? "" : CanonicalJson.text(Commands.checked(Json.tree(where))));
-    Set<Area> all = new HashSet<>(Set.of(area));
-    loop.state().areas().forEach((other, isLacking) -> all.add(other));
-    if (all.size() > MAX_AREAS) {
+    Set<EntityRange> all = new HashSet<>(Set.of(range));
+    loop.state().ranges().forEach((other, isLacking) -> all.add(other));
+    if (all.size() > MAX_RANGES) {
       throw new IllegalArgumentException(
           "a device can subscribe to at most "
-              + MAX_AREAS
+              + MAX_RANGES
               + " prefixes; use shorter prefixes, or remove some with leaveAll");
     }
     if (all.stream()
@@ -63,7 +63,7 @@ final class Subscriptions {
       throw new IllegalArgumentException(
           "subscription conditions must have at most " + Filter.MAX_VALUES + " values in total");
     }
-    loop.subscribe(new Input.WantAll(area));
+    loop.subscribe(new Input.WantAll(range));
   }
 
   /** Refuses a condition that would reveal its values to nodes, and match nothing there. */
@@ -78,13 +78,13 @@ final class Subscriptions {
 
   void leaveAll(String type, String prefix) {
     loop.state()
-        .areas()
+        .ranges()
         .forEach(
-            (area, isLacking) -> {
-              if (area.type().equals(type) && area.prefix().equals(prefix)) {
-                loop.subscribe(new Input.LeaveAll(area));
+            (range, isLacking) -> {
+              if (range.type().equals(type) && range.prefix().equals(prefix)) {
+                loop.subscribe(new Input.LeaveAll(range));
               }
             });
-    loop.subscribe(new Input.LeaveAll(new Area(type, prefix))); // also those opened one by one
+    loop.subscribe(new Input.LeaveAll(new EntityRange(type, prefix))); // also those opened one by one
   }
 }

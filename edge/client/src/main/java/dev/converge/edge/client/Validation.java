@@ -24,12 +24,12 @@ final class Validation {
   private final Map<String, Validator> validators = new ConcurrentHashMap<>();
   private final Loop loop;
   private final DeviceTypes types;
-  private final Shown shown;
+  private final ViewCache views;
 
-  Validation(Loop loop, DeviceTypes types, Shown shown) {
+  Validation(Loop loop, DeviceTypes types, ViewCache views) {
     this.loop = loop;
     this.types = types;
-    this.shown = shown;
+    this.views = views;
   }
 
   void set(String type, Validator validator) {
@@ -49,12 +49,12 @@ final class Validation {
     if (validator == null || !command.isObject()) {
       return;
     }
-    Shown.One one = shown.of(name, types.get(name.type()));
-    EngineView<?, ?, ?>.Stack trial = one.stack.fork();
+    ViewCache.CachedView cached = views.of(name, types.get(name.type()));
+    EngineView<?, ?, ?>.Stack trial = cached.stack.fork();
     if (trial.add(command) != null || trial.value().path("deleted").booleanValue()) {
       return; // the type's own refusal follows, or nothing is left to validate
     }
-    Map<String, JsonNode> before = fields(name, one.stack.value());
+    Map<String, JsonNode> before = fields(name, cached.stack.value());
     Map<String, JsonNode> after = fields(name, trial.value());
     Map<String, String> errors = new TreeMap<>(validator.errors(copy(after)));
     if (!errors.isEmpty() && !isWhole(name, command, before)) {

@@ -32,7 +32,7 @@ final class Writes {
   private final Map<String, ConflictRule> rules = new ConcurrentHashMap<>();
   private final Loop loop;
   private final DeviceTypes types;
-  private final Shown shown;
+  private final ViewCache views;
   private final Reads reads;
   private final Callbacks callbacks;
   private final Validation validation;
@@ -41,17 +41,17 @@ final class Writes {
   Writes(
       Loop loop,
       DeviceTypes types,
-      Shown shown,
+      ViewCache views,
       Reads reads,
       Callbacks callbacks,
       boolean hasToken) {
     this.hasToken = hasToken;
     this.loop = loop;
     this.types = types;
-    this.shown = shown;
+    this.views = views;
     this.reads = reads;
     this.callbacks = callbacks;
-    this.validation = new Validation(loop, types, shown);
+    this.validation = new Validation(loop, types, views);
   }
 
   void validate(String type, Validator validator) {
@@ -91,8 +91,8 @@ final class Writes {
   }
 
   private long add(EntityName name, EngineView<?, ?, ?> type, Handling handling, JsonNode command) {
-    Handling onCreation = onCreation(handling, shown.of(name, type).creationUnder(command));
-    return shown.add(name, type, command, () -> store(name, handling, onCreation, command));
+    Handling onCreation = onCreation(handling, views.of(name, type).creationUnder(command));
+    return views.add(name, type, command, () -> store(name, handling, onCreation, command));
   }
 
   /** Makes a write depend on its document's creation, without which it would store a fragment. */
@@ -118,7 +118,7 @@ final class Writes {
       EngineView<?, ?, ?> type = types.get(name.type());
       JsonNode command = loop.command(held.seq());
       if (!RefusedException.NEEDS.equals(held.rule())
-          || shown.of(name, type).creationUnder(command) < held.seq()) {
+          || views.of(name, type).creationUnder(command) < held.seq()) {
         return false;
       }
       add(name, type, new Handling(held.handling().priority(), false, 0), command);
@@ -162,7 +162,7 @@ final class Writes {
   /** Returns the size beyond which the device does not let a write grow where it has the choice. */
   private int splitLimit() {
     int limit = loop.state().facts().commandLimit();
-    return limit == 0 ? Commands.USUAL_LIMIT : Math.min(limit, Commands.USUAL_LIMIT);
+    return limit == 0 ? Commands.DEFAULT_LIMIT : Math.min(limit, Commands.DEFAULT_LIMIT);
   }
 
   /**
@@ -172,7 +172,7 @@ final class Writes {
   Written splice(EntityName name, Handling handling, Splice splice) {
     synchronized (loop) {
       loop.requireOpen();
-      EngineView<?, ?, ?>.Stack stack = shown.of(name, types.get(name.type())).stack;
+      EngineView<?, ?, ?>.Stack stack = views.of(name, types.get(name.type())).stack;
       JsonNode merge;
       try {
         merge = splice.byIds(stack, loop.state().self().author());

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.store.JdbcDatabase;
 import dev.converge.edge.client.store.SqlDatabase;
@@ -96,8 +96,8 @@ class EncryptedFolderTest {
               phone
                   .loop
                   .state()
-                  .areas()
-                  .get(new Area("note", "x", "{\"fields.title\":\"" + SECRET + "\"}")))
+                  .ranges()
+                  .get(new EntityRange("note", "x", "{\"fields.title\":\"" + SECRET + "\"}")))
           .isNotNull();
       assertThat(sensor.since(0, 9))
           .extracting(reading -> reading.fields().get("name").asText())

@@ -212,7 +212,7 @@ class IndexedQueriesTest {
   private static List<String> scan(List<Query.Row> all, Query query) {
     Ordering ordering = query.ordering();
     return all.stream()
-        .filter(row -> row.id().startsWith(query.area().prefix()) && query.matches(row))
+        .filter(row -> row.id().startsWith(query.range().prefix()) && query.matches(row))
         .map(ordering::rank)
         .sorted(ordering::compare)
         .limit(query.maxRows())

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.SetAside;
@@ -331,8 +331,8 @@ class SafeApiTest {
   @Test
   void a_prefix_beyond_what_a_gateway_accepts_is_refused() {
     MemoryStore store = new MemoryStore("phone");
-    Map<Area, Boolean> areas = new HashMap<>();
-    IntStream.range(0, 1_900).forEach(i -> areas.put(new Area("note", i + "/"), false));
+    Map<EntityRange, Boolean> ranges = new HashMap<>();
+    IntStream.range(0, 1_900).forEach(i -> ranges.put(new EntityRange("note", i + "/"), false));
     store.save(
         new Effect.Save(
             null,
@@ -341,7 +341,7 @@ class SafeApiTest {
             List.of(),
             new TreeSet<>(),
             new TreeSet<>(),
-            areas,
+            ranges,
             null,
             0,
             0,
@@ -420,7 +420,7 @@ class SafeApiTest {
       isFull.set(false);
       assertThat(phone.sync().get().error()).isNull();
       assertThat(written.verdict().get().status()).isEqualTo(Status.APPLIED);
-      assertThat(memory.load().areas()).containsOnlyKeys(new Area("note", "later/"));
+      assertThat(memory.load().ranges()).containsOnlyKeys(new EntityRange("note", "later/"));
     }
   }
 

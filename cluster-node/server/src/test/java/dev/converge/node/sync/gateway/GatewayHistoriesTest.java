@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.Dot;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
@@ -204,7 +204,7 @@ class GatewayHistoriesTest {
       String prefix = List.of("", "north/", "south/", "north/b").get(random.nextInt(4));
       phone.take(
           random.nextBoolean()
-              ? new Input.WantAll(new Area("tags", prefix))
+              ? new Input.WantAll(new EntityRange("tags", prefix))
               : new Input.Want(Set.of(any())));
     }
 
@@ -444,7 +444,7 @@ class GatewayHistoriesTest {
         phone.refused.forEach(tag -> assertThat(all).as("refused writes").doesNotContain(tag));
         if (narrowed.contains(phone.name) && entity.id().startsWith("south/")) {
           assertThat(phone.view(entity)).as("denied %s at %s", entity, phone.name).isEmpty();
-        } else if (state.entities().get(entity) != null || state.isInArea(entity)) {
+        } else if (state.entities().get(entity) != null || state.isInRange(entity)) {
           assertThat(phone.view(entity)).as("%s at %s", entity, phone.name).isEqualTo(all);
           assertThat(all.isEmpty() || state.isFinal(entity)).as("%s is final", entity).isTrue();
         }

@@ -11,7 +11,7 @@ import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -61,8 +61,8 @@ final class SimulatedPhone {
       made.putAll(before.made);
       refused.addAll(before.refused);
     }
-    Self self =
-        new Self(
+    DeviceIdentity self =
+        new DeviceIdentity(
             name,
             "r" + run,
             "test",

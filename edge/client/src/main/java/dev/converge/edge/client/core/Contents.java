@@ -1,7 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param device the device's name
  * @param writes in the order of their numbers
  * @param entities the entities that it stores or has subscribed to
- * @param areas the ranges that it has subscribed to; true for those that are not fully loaded
+ * @param ranges the ranges that it has subscribed to; true for those that are not fully loaded
  * @param checkpoint the sync cursor, or null
  * @param finalTo see {@link DeviceState#finalTo}
  * @param lastSync when the last sync completed; 0 for never
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public record Contents(
     String device,
     List<Queued> writes,
-    Map<EntityName, Known> entities,
-    Map<Area, Boolean> areas,
+    Map<EntityName, TrackedEntity> entities,
+    Map<EntityRange, Boolean> ranges,
     @Nullable String checkpoint,
     long finalTo,
     long lastSync,

@@ -15,15 +15,15 @@ final class Dependencies {
   private Dependencies() {}
 
   /** Returns the write whose verdict this one waits for, or null. */
-  static @Nullable Queued awaited(Turn turn, Queued write) {
+  static @Nullable Queued awaited(SyncStep step, Queued write) {
     if (write.handling().needs() == 0 || write.lastTry() != 0) {
       return null;
     }
-    Queued needed = turn.queue.get(write.handling().needs());
+    Queued needed = step.queue.get(write.handling().needs());
     if (isUndecided(needed)) {
       return needed;
     }
-    Queued creation = creation(turn, write);
+    Queued creation = creation(step, write);
     return isUndecided(creation) ? creation : null;
   }
 
@@ -39,9 +39,9 @@ final class Dependencies {
    * Returns the creation of a write's entity if the write cannot name it, because it already names
    * a write to another entity.
    */
-  private static @Nullable Queued creation(Turn turn, Queued write) {
-    Queued needed = turn.queue.get(write.handling().needs());
-    Queued first = turn.queue.first(write.entity());
+  private static @Nullable Queued creation(SyncStep step, Queued write) {
+    Queued needed = step.queue.get(write.handling().needs());
+    Queued first = step.queue.first(write.entity());
     return first != null
             && needed != null
             && !needed.entity().equals(write.entity())
@@ -53,32 +53,32 @@ final class Dependencies {
   }
 
   /** Refuses a retried write again while its entity's creation is refused. */
-  static void refuseWithCreation(Turn turn, Queued write) {
-    Queued needed = turn.queue.get(write.handling().needs());
+  static void refuseWithCreation(SyncStep step, Queued write) {
+    Queued needed = step.queue.get(write.handling().needs());
     Queued creation =
-        needed != null && needed.entity().equals(write.entity()) ? needed : creation(turn, write);
+        needed != null && needed.entity().equals(write.entity()) ? needed : creation(step, write);
     if (creation != null && creation.status() == Status.REFUSED) {
-      refuseWith(turn, Set.of(creation.seq()));
+      refuseWith(step, Set.of(creation.seq()));
     }
   }
 
   /** Refuses the writes that need one of these, directly or not. They were never sent. */
-  static void refuseWith(Turn turn, Set<Long> failed) {
+  static void refuseWith(SyncStep step, Set<Long> failed) {
     if (failed.isEmpty()) {
       return;
     }
     Set<Long> all = new HashSet<>(failed);
-    turn.queue.forEachOpen(
+    step.queue.forEachOpen(
         (seq, write) -> {
           long needs = write.handling().needs();
           if (needs == 0 || write.lastTry() != 0) {
             return;
           }
-          Queued creation = creation(turn, write);
+          Queued creation = creation(step, write);
           long cause = all.contains(needs) || creation == null ? needs : creation.seq();
           if (all.contains(cause)) {
             all.add(seq);
-            turn.put(
+            step.put(
                 write.left(
                     Status.REFUSED,
                     RULE,

@@ -2,9 +2,9 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.pekko.SessionToken;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param nextSeq the sequence number of the next write in the queue
  * @param nextNumber the number of the next write in this run
  * @param entities the entities that it stores or has subscribed to
- * @param areas the ranges that it has subscribed to; true for those that are not fully loaded
+ * @param ranges the ranges that it has subscribed to; true for those that are not fully loaded
  * @param checkpoint the sync cursor: the log positions that its states cover; null for none
  * @param finalTo the cluster time up to which its states are final: no missing event up to this
  *     time can still arrive
@@ -49,12 +49,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeviceState(
     Settings settings,
-    Self self,
+    DeviceIdentity self,
     PendingQueue queue,
     long nextSeq,
     long nextNumber,
-    PersistentMap<EntityName, Known> entities,
-    PersistentMap<Area, Boolean> areas,
+    PersistentMap<EntityName, TrackedEntity> entities,
+    PersistentMap<EntityRange, Boolean> ranges,
     @Nullable String checkpoint,
     long finalTo,
     long lastSync,
@@ -68,7 +68,7 @@ public record DeviceState(
     boolean isStale,
     long startUntil,
     News.@Nullable Synced round,
-    PersistentMap<Long, Asks.Open> asks,
+    PersistentMap<Long, GatewayReads.Open> asks,
     Pacing pacing,
     Transfers transfers,
     PersistentMap<EntityName, Frame.Presence> rooms,
@@ -86,14 +86,14 @@ public record DeviceState(
    * @param gateway which gateway to begin with: any number
    */
   public static DeviceState of(
-      Settings settings, Self self, Contents contents, long gateway, Moment now) {
+      Settings settings, DeviceIdentity self, Contents contents, long gateway, Moment now) {
     PendingQueue queue = PendingQueue.EMPTY;
     long last = 0;
-    PersistentMap<EntityName, Known> entities = PersistentMap.copyOf(contents.entities());
-    PersistentMap<Area, Boolean> areas = PersistentMap.copyOf(contents.areas());
+    PersistentMap<EntityName, TrackedEntity> entities = PersistentMap.copyOf(contents.entities());
+    PersistentMap<EntityRange, Boolean> ranges = PersistentMap.copyOf(contents.ranges());
     for (Queued write : contents.writes()) {
-      if (isIn(areas, write.entity())) {
-        entities = entities.putIfAbsent(write.entity(), Known.ABSENT);
+      if (isIn(ranges, write.entity())) {
+        entities = entities.putIfAbsent(write.entity(), TrackedEntity.ABSENT);
       }
       boolean needsNoState = write.status() == Status.SAFE && !entities.containsKey(write.entity());
       queue = queue.put(needsNoState ? write.in(true) : write.old());
@@ -106,7 +106,7 @@ public record DeviceState(
         last + 1,
         1,
         entities,
-        areas,
+        ranges,
         contents.checkpoint(),
         contents.finalTo(),
         contents.lastSync(),
@@ -133,7 +133,7 @@ public record DeviceState(
   /** Returns when to give {@link Input.Wake}, by the monotonic clock, or {@link #NEVER}. */
   public long wakeAt() {
     long at = phase.isAtRest() ? NEVER : due;
-    for (Map.Entry<Long, Asks.Open> ask : asks) {
+    for (Map.Entry<Long, GatewayReads.Open> ask : asks) {
       at = Math.min(at, ask.getValue().deadline());
     }
     return at;
@@ -150,8 +150,8 @@ public record DeviceState(
           !isStale
               && schedule.horizon() == nextSeq
               && session != null
-              && session.asked() == 0
-              && !session.isThrough();
+              && session.pendingRequest() == 0
+              && !session.isComplete();
       case FINALIZING -> false;
       default -> true;
     };
@@ -172,17 +172,17 @@ public record DeviceState(
     return health.setAside(
         self,
         type ->
-            areas.findKey((area, isLacking) -> area.type().equals(type)) != null
-                || entities.findKey((name, known) -> name.type().equals(type)) != null);
+            ranges.findKey((range, isLacking) -> range.type().equals(type)) != null
+                || entities.findKey((name, tracked) -> name.type().equals(type)) != null);
   }
 
   /** Returns whether an entity lies in a subscribed range without conditions. */
-  public boolean isInArea(EntityName name) {
-    return isIn(areas, name);
+  public boolean isInRange(EntityName name) {
+    return isIn(ranges, name);
   }
 
-  static boolean isIn(PersistentMap<Area, Boolean> areas, EntityName name) {
-    return areas.findKey((area, isLacking) -> area.where().isEmpty() && area.has(name)) != null;
+  static boolean isIn(PersistentMap<EntityRange, Boolean> ranges, EntityName name) {
+    return ranges.findKey((range, isLacking) -> range.where().isEmpty() && range.has(name)) != null;
   }
 
   /**
@@ -190,21 +190,21 @@ public record DeviceState(
    * ordered before the events that it includes.
    */
   public boolean isFinal(EntityName name) {
-    Known known = entities.get(name);
-    return isFetched(name) && (known == null || known.time() <= finalTo);
+    TrackedEntity tracked = entities.get(name);
+    return isFetched(name) && (tracked == null || tracked.time() <= finalTo);
   }
 
   /**
    * Returns whether the sync cursor is valid for an entity: its state is stored, or it had none.
    */
   public boolean isFetched(EntityName name) {
-    Known known = entities.containsKey(name) || !isInArea(name) ? entities.get(name) : Known.ABSENT;
-    return known != null
-        && !known.isBehind()
+    TrackedEntity tracked = entities.containsKey(name) || !isInRange(name) ? entities.get(name) : TrackedEntity.ABSENT;
+    return tracked != null
+        && !tracked.isBehind()
         && !health.isDenied(name)
-        && (!known.equals(Known.ABSENT)
-            || areas.findKey(
-                    (area, isLacking) -> (isLacking || facts.isGrowing()) && area.has(name))
+        && (!tracked.equals(TrackedEntity.ABSENT)
+            || ranges.findKey(
+                    (range, isLacking) -> (isLacking || facts.isGrowing()) && range.has(name))
                 == null);
   }
 
@@ -214,16 +214,16 @@ public record DeviceState(
    */
   public @Nullable Queued coalescible(EntityName name, Handling handling) {
     Queued last = queue.last(name);
-    Known known = entities.get(name);
+    TrackedEntity tracked = entities.get(name);
     return last != null
-            && known != null
+            && tracked != null
             && handling.coalesces()
             && last.handling().equals(handling)
             && last.status() == Status.PENDING
             && last.lastTry() == 0
             && last.size() < Parts.THRESHOLD
             && last.name().run().equals(self.run())
-            && last.seen().equals(known.seen())
+            && last.seen().equals(tracked.seen())
         ? last
         : null;
   }
@@ -232,7 +232,7 @@ public record DeviceState(
   public boolean awaitsVerdict(EntityName name) {
     return session != null
         && session
-                .flying()
+                .inFlight()
                 .findKey(
                     (seq, tried) -> {
                       Queued write = queue.get(seq);
@@ -243,8 +243,8 @@ public record DeviceState(
 
   /** Returns whether an entity is known to have been written. */
   public boolean exists(EntityName name) {
-    Known known = entities.get(name);
-    return (known != null && !known.seen().equals(SessionToken.EMPTY))
+    TrackedEntity tracked = entities.get(name);
+    return (tracked != null && !tracked.seen().equals(SessionToken.EMPTY))
         || queue.of(name).stream().anyMatch(Queued::isOnTop);
   }
 

@@ -41,23 +41,23 @@ public final class DeviceSync {
 
   /** Processes one input and returns the next state and its effects. */
   public static Next step(DeviceState state, Moment now, Input input) {
-    Turn turn = new Turn(state, now);
+    SyncStep step = new SyncStep(state, now);
     if (input instanceof Input.Received received) {
       if (received.link() != state.link() || state.phase().isAtRest()) {
-        return turn.end();
+        return step.end();
       }
       try {
-        Messages.take(turn, received.frames());
+        Messages.take(step, received.frames());
       } catch (IllegalArgumentException e) {
         // Nothing of a message counts if a part of it cannot be read.
-        turn = new Turn(state, now);
+        step = new SyncStep(state, now);
         String why = "the gateway's response is invalid: " + e.getMessage();
-        fail(turn, new SyncError(Frame.Problem.BAD_FRAME, why), 0);
+        fail(step, new SyncError(Frame.Problem.BAD_FRAME, why), 0);
       }
     } else {
-      take(turn, input);
+      take(step, input);
     }
-    return turn.end();
+    return step.end();
   }
 
   /**
@@ -67,165 +67,165 @@ public final class DeviceSync {
    * @param stored the state that the store holds
    */
   public static Next recover(DeviceState before, DeviceState stored, Moment now, SyncError error) {
-    Turn turn = new Turn(stored, now);
-    turn.continueFrom(before);
+    SyncStep step = new SyncStep(stored, now);
+    step.continueFrom(before);
     // Failed writes of the application must not postpone the next attempt forever.
-    if (turn.phase == Phase.PAUSED || (turn.phase == Phase.OFFLINE && now.steady() < turn.due)) {
-      turn.health = turn.health.failed(error);
-      Rounds.over(turn, error);
-    } else if (turn.phase != Phase.STOPPED) {
-      fail(turn, error, 0);
+    if (step.phase == Phase.PAUSED || (step.phase == Phase.OFFLINE && now.steady() < step.due)) {
+      step.health = step.health.failed(error);
+      SyncRound.over(step, error);
+    } else if (step.phase != Phase.STOPPED) {
+      fail(step, error, 0);
     }
-    return turn.end();
+    return step.end();
   }
 
-  private static void take(Turn turn, Input input) {
+  private static void take(SyncStep step, Input input) {
     if (input instanceof Input.Command command) {
-      Requests.write(turn, command);
+      Requests.write(step, command);
     } else if (input instanceof Input.Stored) {
-      stored(turn);
+      stored(step);
     } else if (input instanceof Input.Wake wake) {
-      Asks.expire(turn);
-      if (wake.isWanted() && !turn.phase.isAtRest()) {
-        turn.schedule = turn.schedule.requested(turn.before.isCoveredByNextSync());
+      GatewayReads.expire(step);
+      if (wake.isWanted() && !step.phase.isAtRest()) {
+        step.schedule = step.schedule.requested(step.before.isCoveredByNextSync());
       }
-      wake(turn, wake.isWanted());
+      wake(step, wake.isWanted());
     } else if (input instanceof Input.Opened opened) {
-      if (opened.link() == turn.link && turn.phase == Phase.CONNECTING) {
-        turn.connection = Link.of(opened);
-        Messages.hello(turn);
+      if (opened.link() == step.link && step.phase == Phase.CONNECTING) {
+        step.connection = Link.of(opened);
+        Messages.hello(step);
       }
     } else if (input instanceof Input.Lost lost) {
-      if (lost.link() == turn.link && !turn.phase.isAtRest() && turn.phase != Phase.OFFLINE) {
-        fail(turn, lost.error(), lost.after());
+      if (lost.link() == step.link && !step.phase.isAtRest() && step.phase != Phase.OFFLINE) {
+        fail(step, lost.error(), lost.after());
       }
     } else if (input instanceof Input.Unsendable unsendable) {
-      Uploads.unsendable(turn, unsendable.reasons());
+      Uploads.unsendable(step, unsendable.reasons());
     } else if (input instanceof Input.Progress progress) {
-      if (progress.link() == turn.link
-          && (turn.phase == Phase.SYNCING || turn.phase == Phase.HANDSHAKE)) {
-        turn.expect();
+      if (progress.link() == step.link
+          && (step.phase == Phase.SYNCING || step.phase == Phase.HANDSHAKE)) {
+        step.expect();
       }
     } else if (input instanceof Input.Pause) {
-      end(turn, new SyncError(SyncError.PAUSED, ""));
-      turn.go(Phase.PAUSED);
+      end(step, new SyncError(SyncError.PAUSED, ""));
+      step.go(Phase.PAUSED);
     } else if (input instanceof Input.AcceptNewUser) {
-      turn.facts = turn.facts.withoutUser();
-      if (turn.phase != Phase.PAUSED) {
-        begin(turn);
+      step.facts = step.facts.withoutUser();
+      if (step.phase != Phase.PAUSED) {
+        begin(step);
       }
     } else if (input instanceof Input.Claim claim) {
-      turn.facts = turn.facts.ownedBy(claim.owner());
+      step.facts = step.facts.ownedBy(claim.owner());
     } else if (input instanceof Input.NewToken) {
-      if (turn.phase == Phase.IDLE) {
-        begin(turn);
+      if (step.phase == Phase.IDLE) {
+        begin(step);
       }
     } else if (input instanceof Input.Resume) {
-      if (turn.phase.isAtRest()) {
-        turn.failures = 0;
-        begin(turn);
+      if (step.phase.isAtRest()) {
+        step.failures = 0;
+        begin(step);
       }
     } else {
-      Requests.take(turn, input);
+      Requests.take(step, input);
     }
   }
 
-  private static void stored(Turn turn) {
-    if (turn.phase == Phase.QUEUING) {
-      turn.go(Phase.OFFLINE);
-    } else if (turn.phase == Phase.FINALIZING) {
-      Rounds.rest(turn);
+  private static void stored(SyncStep step) {
+    if (step.phase == Phase.QUEUING) {
+      step.go(Phase.OFFLINE);
+    } else if (step.phase == Phase.FINALIZING) {
+      SyncRound.rest(step);
     }
   }
 
-  private static void wake(Turn turn, boolean isWanted) {
-    if (turn.phase.isAtRest() || (!isWanted && turn.now.steady() < turn.due)) {
+  private static void wake(SyncStep step, boolean isWanted) {
+    if (step.phase.isAtRest() || (!isWanted && step.now.steady() < step.due)) {
       return;
     }
-    switch (turn.phase) {
+    switch (step.phase) {
       case IDLE -> {
-        if (turn.session == null) {
-          begin(turn);
-        } else if (turn.isStale || turn.session.hasDrifted(turn.now)) {
-          Messages.helloAgain(turn, turn.session);
+        if (step.session == null) {
+          begin(step);
+        } else if (step.isStale || step.session.hasDrifted(step.now)) {
+          Messages.helloAgain(step, step.session);
         } else {
-          Rounds.start(turn, turn.session);
+          SyncRound.start(step, step.session);
         }
       }
-      case OFFLINE, QUEUING -> begin(turn);
+      case OFFLINE, QUEUING -> begin(step);
       case RESOLVING -> {
-        if (turn.now.steady() >= turn.due && turn.session != null) {
-          Rounds.goOn(turn, turn.session);
+        if (step.now.steady() >= step.due && step.session != null) {
+          SyncRound.resume(step, step.session);
         }
       }
       default -> {
-        if (turn.now.steady() >= turn.due) {
-          String why = "no response within " + turn.settings.answer() + " ms";
-          fail(turn, new SyncError(SyncError.TIMEOUT, why), 0);
+        if (step.now.steady() >= step.due) {
+          String why = "no response within " + step.settings.answer() + " ms";
+          fail(step, new SyncError(SyncError.TIMEOUT, why), 0);
         }
       }
     }
   }
 
   /** Opens a new connection. */
-  static void begin(Turn turn) {
-    if (turn.session != null) {
-      turn.send(new Effect.Close(turn.link));
-      turn.session = null;
+  static void begin(SyncStep step) {
+    if (step.session != null) {
+      step.send(new Effect.Close(step.link));
+      step.session = null;
     }
-    turn.link++;
-    turn.connection = Link.NONE;
-    turn.go(Phase.CONNECTING);
-    turn.expect();
-    turn.send(new Effect.Open(turn.link, turn.gateway));
+    step.link++;
+    step.connection = Link.NONE;
+    step.go(Phase.CONNECTING);
+    step.expect();
+    step.send(new Effect.Open(step.link, step.gateway));
   }
 
   /** Abandons the current gateway, and tries the next after a back-off. */
-  static void fail(Turn turn, SyncError error, long after) {
-    Session session = turn.session;
-    if (session != null && (!session.flying().isEmpty() || turn.transfers.awaitsPiece())) {
-      turn.pacing = turn.pacing.up(turn.pacing.up().halved());
-      turn.schedule = turn.schedule.cuts(turn.schedule.cuts() + 1);
-    } else if (session != null && session.asked() != 0) {
-      turn.pacing = turn.pacing.down(turn.pacing.down().halved());
+  static void fail(SyncStep step, SyncError error, long after) {
+    Session session = step.session;
+    if (session != null && (!session.inFlight().isEmpty() || step.transfers.awaitsPiece())) {
+      step.pacing = step.pacing.up(step.pacing.up().halved());
+      step.schedule = step.schedule.disconnects(step.schedule.disconnects() + 1);
+    } else if (session != null && session.pendingRequest() != 0) {
+      step.pacing = step.pacing.down(step.pacing.down().halved());
     }
     // The pieces of a large command are at this gateway alone.
-    Transfers.Large large = turn.transfers.large();
-    boolean staysHere = large != null && large.upTo() > 0 && turn.failures < STAYS && after == 0;
-    end(turn, error);
-    turn.health = turn.health.failed(error);
-    turn.failures++;
-    turn.gateway += staysHere ? 0 : 1;
-    turn.due =
-        turn.now.steady()
-            + Math.max(after, turn.settings.backoff(turn.failures, turn.now.chance()));
-    turn.go(Phase.OFFLINE);
+    Transfers.Large large = step.transfers.large();
+    boolean staysHere = large != null && large.upTo() > 0 && step.failures < STAYS && after == 0;
+    end(step, error);
+    step.health = step.health.failed(error);
+    step.failures++;
+    step.gateway += staysHere ? 0 : 1;
+    step.due =
+        step.now.steady()
+            + Math.max(after, step.settings.backoff(step.failures, step.now.chance()));
+    step.go(Phase.OFFLINE);
     if (session != null
-        && !session.flying().isEmpty()
+        && !session.inFlight().isEmpty()
         && (error.code().equals(Frame.Problem.BAD_FRAME)
             || error.code().equals(Frame.Problem.TOO_LARGE))) {
-      Uploads.rejected(turn, session.flying(), error, turn.due);
+      Uploads.rejected(step, session.inFlight(), error, step.due);
     }
   }
 
   /** Stops syncing, because no gateway will accept this device. */
-  static void stop(Turn turn, Frame.Problem problem) {
-    end(turn, SyncError.of(problem));
-    turn.health = turn.health.failed(SyncError.of(problem));
-    turn.go(Phase.STOPPED);
-    turn.tell(new News.Stopped(problem));
+  static void stop(SyncStep step, Frame.Problem problem) {
+    end(step, SyncError.of(problem));
+    step.health = step.health.failed(SyncError.of(problem));
+    step.go(Phase.STOPPED);
+    step.publish(new News.Stopped(problem));
   }
 
   /**
    * Closes the connection and fails what depends on it. Writes in flight remain without a verdict.
    */
-  private static void end(Turn turn, SyncError error) {
-    Rooms.disconnected(turn);
-    turn.send(new Effect.Close(turn.link));
-    turn.link++;
-    turn.session = null;
-    Asks.failAll(turn, error);
-    Rounds.over(turn, error);
+  private static void end(SyncStep step, SyncError error) {
+    Rooms.disconnected(step);
+    step.send(new Effect.Close(step.link));
+    step.link++;
+    step.session = null;
+    GatewayReads.failAll(step, error);
+    SyncRound.over(step, error);
   }
 
   /** Returns the deadline by which a gateway must commit a batch that is sent now. */

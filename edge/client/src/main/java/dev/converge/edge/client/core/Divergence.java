@@ -2,7 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.Filter;
@@ -20,32 +20,32 @@ final class Divergence {
   private Divergence() {}
 
   /** Discards all confirmed states, requeues the writes that the cluster lost, and reconnects. */
-  static void reset(Turn turn, Frame.Reset reset) {
-    turn.facts = turn.facts.history(reset.history()).withAccess(null);
-    turn.checkpoint = null;
-    turn.finalTo = 0;
-    turn.mustScrub |= reset.removed();
-    turn.reloadAreas(area -> true);
-    turn.entities.forEach((name, known) -> turn.discard(name));
+  static void reset(SyncStep step, Frame.Reset reset) {
+    step.facts = step.facts.history(reset.history()).withAccess(null);
+    step.checkpoint = null;
+    step.finalTo = 0;
+    step.mustScrub |= reset.removed();
+    step.reloadRanges(range -> true);
+    step.entities.forEach((name, tracked) -> step.discard(name));
     if (reset.kept() != null) {
-      SessionToken kept = turn.tokens.parse(reset.kept());
+      SessionToken kept = step.tokens.parse(reset.kept());
       Map<SessionToken, SessionToken> cut = new HashMap<>();
-      List<Queued> writes = turn.queue.done();
-      writes.addAll(turn.queue.open());
+      List<Queued> writes = step.queue.done();
+      writes.addAll(step.queue.open());
       for (Queued write : writes) {
         SessionToken seen = cut.computeIfAbsent(write.seen(), token -> meet(token, kept));
-        turn.put(afterReset(write.madeFrom(seen), kept, reset.removed()));
+        step.put(afterReset(write.madeFrom(seen), kept, reset.removed()));
       }
     }
-    boolean isRepeated = turn.health.isReloading();
-    turn.health = turn.health.reloading();
+    boolean isRepeated = step.health.isReloading();
+    step.health = step.health.reloading();
     if (isRepeated) {
       DeviceSync.fail(
-          turn,
+          step,
           new SyncError(SyncError.RESET, "the gateways report different cluster histories"),
           0);
     } else {
-      DeviceSync.begin(turn);
+      DeviceSync.begin(step);
     }
   }
 
@@ -78,47 +78,47 @@ final class Divergence {
   }
 
   /** Returns a digest if one is due and the device's states all match its sync cursor. */
-  static @Nullable Digest digest(Turn turn, Session session) {
-    if (!isDigestDue(turn, session)) {
+  static @Nullable Digest digest(SyncStep step, Session session) {
+    if (!isDigestDue(step, session)) {
       return null;
     }
     List<Filter> granted = session.welcome().want();
-    Map<EntityName, Known> held = new HashMap<>();
+    Map<EntityName, TrackedEntity> held = new HashMap<>();
     int named = 0;
-    for (Map.Entry<EntityName, Known> entity : turn.entities) {
+    for (Map.Entry<EntityName, TrackedEntity> entity : step.entities) {
       EntityName name = entity.getKey();
-      Known known = entity.getValue();
-      named += known.isMatch() || turn.isInArea(name) ? 0 : 1;
+      TrackedEntity tracked = entity.getValue();
+      named += tracked.isMatch() || step.isInRange(name) ? 0 : 1;
       if (granted.stream().anyMatch(filter -> filter.has(name.type(), name.id()))) {
-        if (known.isBehind() && turn.health.isWorthAsking(name, turn.link)) {
+        if (tracked.isBehind() && step.health.isWorthRequesting(name, step.link)) {
           return null;
         }
-        held.put(name, known);
+        held.put(name, tracked);
       }
     }
-    turn.health = turn.health.digestAt(turn.now.steady() + DIGEST_INTERVAL);
+    step.health = step.health.digestAt(step.now.steady() + DIGEST_INTERVAL);
     if (named > Filter.MAX_IDS) {
       return null; // its hello subscribes to more entities than it stores
     }
-    Digest digest = Digest.sample(held.size(), (long) (turn.now.chance() * Integer.MAX_VALUE));
-    for (Map.Entry<EntityName, Known> entity : held.entrySet()) {
+    Digest digest = Digest.sample(held.size(), (long) (step.now.chance() * Integer.MAX_VALUE));
+    for (Map.Entry<EntityName, TrackedEntity> entity : held.entrySet()) {
       EntityName name = entity.getKey();
-      Known known = entity.getValue();
+      TrackedEntity tracked = entity.getValue();
       if (digest.has(name.type(), name.id())) {
-        digest = digest.with(name.type(), name.id(), known.seen().text(), known.time());
+        digest = digest.with(name.type(), name.id(), tracked.seen().text(), tracked.time());
       }
     }
     return digest;
   }
 
-  private static boolean isDigestDue(Turn turn, Session session) {
+  private static boolean isDigestDue(SyncStep step, Session session) {
     return session.can(Capabilities.HISTORY)
         && !session.can(Capabilities.GROUPS)
-        && turn.self.can().contains(Capabilities.HISTORY)
-        && turn.now.steady() >= turn.health.digestAt()
-        && turn.connection.isCaughtUp()
-        && !turn.isStale
-        && turn.health.entities().isEmpty()
-        && turn.areas.findKey((area, isLacking) -> isLacking) == null;
+        && step.self.can().contains(Capabilities.HISTORY)
+        && step.now.steady() >= step.health.digestAt()
+        && step.connection.isCaughtUp()
+        && !step.isStale
+        && step.health.entities().isEmpty()
+        && step.ranges.findKey((range, isLacking) -> isLacking) == null;
   }
 }

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.pekko.SessionToken;
@@ -26,166 +26,166 @@ final class Downloads {
    *
    * @param isInterim whether more writes are to be sent afterwards
    */
-  static void ask(Turn turn, boolean isInterim) {
-    Session session = Objects.requireNonNull(turn.session);
-    int most = turn.pacing.down().size() / STATE;
+  static void request(SyncStep step, boolean isInterim) {
+    Session session = Objects.requireNonNull(step.session);
+    int most = step.pacing.down().size() / STATE;
     TreeSet<EntityName> names = new TreeSet<>();
-    turn.entities.forEach(
-        (name, known) -> {
-          if (known.isBehind()
+    step.entities.forEach(
+        (name, tracked) -> {
+          if (tracked.isBehind()
               && (names.size() < most || name.compareTo(names.last()) < 0)
-              && !turn.transfers.skipped().contains(name)
-              && turn.health.isWorthAsking(name, turn.link)
-              && !(isInterim && awaitsUpload(turn, name, known))
-              && turn.queue.of(name).stream().noneMatch(Queued::isUnsure)) {
+              && !step.transfers.skipped().contains(name)
+              && step.health.isWorthRequesting(name, step.link)
+              && !(isInterim && awaitsUpload(step, name, tracked))
+              && step.queue.of(name).stream().noneMatch(Queued::isUnsure)) {
             names.add(name);
             if (names.size() > most) {
               names.pollLast();
             }
           }
         });
-    long ask = ++turn.counter;
-    turn.session = session.asking(ask, false);
-    turn.schedule = turn.schedule.fetching(isInterim);
-    turn.transfers =
-        turn.transfers
-            .unfetched(isInterim ? turn.transfers.awaitingStates() : 0)
+    long ask = ++step.counter;
+    step.session = session.requesting(ask, false);
+    step.schedule = step.schedule.fetching(isInterim);
+    step.transfers =
+        step.transfers
+            .unfetched(isInterim ? step.transfers.awaitingStates() : 0)
             .uploaded(0)
             .requested(names.size() < most ? List.of() : List.copyOf(names));
-    turn.pacing = turn.pacing.down(turn.pacing.down().sent(turn.now));
-    turn.expect();
-    turn.send(
+    step.pacing = step.pacing.down(step.pacing.down().sent(step.now));
+    step.expect();
+    step.send(
         new Effect.Send(
-            turn.link,
+            step.link,
             new Frame.Got(
                 ask,
-                turn.checkpoint,
-                Filters.of(names, turn.areas, true),
+                step.checkpoint,
+                Filters.of(names, step.ranges, true),
                 0,
-                room(turn, session),
-                Divergence.digest(turn, session),
-                Groups.holds(turn, ask))));
+                room(step, session),
+                Divergence.digest(step, session),
+                Groups.holds(step, ask))));
   }
 
   /** Returns whether an entity would have to be fetched again after its pending writes are sent. */
-  private static boolean awaitsUpload(Turn turn, EntityName name, Known known) {
-    Queued last = turn.queue.last(name);
+  private static boolean awaitsUpload(SyncStep step, EntityName name, TrackedEntity tracked) {
+    Queued last = step.queue.last(name);
     return last != null
         && last.status() == Status.PENDING
-        && (known.seen().equals(SessionToken.EMPTY) || hasBacklog(turn, name));
+        && (tracked.seen().equals(SessionToken.EMPTY) || hasBacklog(step, name));
   }
 
   /** Returns whether applying each state during an upload would make its cost quadratic. */
-  static boolean hasBacklog(Turn turn, EntityName name) {
-    List<Queued> writes = turn.queue.of(name);
+  static boolean hasBacklog(SyncStep step, EntityName name) {
+    List<Queued> writes = step.queue.of(name);
     return writes.size() > BACKLOG
         && writes.get(writes.size() - BACKLOG).status() == Status.PENDING;
   }
 
   /** Returns whether a state is needed that the changes since the sync cursor would not include. */
-  static boolean lacksAny(Turn turn) {
-    return !turn.connection.suspects().isEmpty()
-        || turn.areas.findKey((area, isLacking) -> isLacking) != null
-        || turn.entities.findKey(
-                (name, known) -> known.isBehind() && turn.health.isWorthAsking(name, turn.link))
+  static boolean lacksAny(SyncStep step) {
+    return !step.connection.suspects().isEmpty()
+        || step.ranges.findKey((range, isLacking) -> isLacking) != null
+        || step.entities.findKey(
+                (name, tracked) -> tracked.isBehind() && step.health.isWorthRequesting(name, step.link))
             != null;
   }
 
-  static boolean isPolling(Turn turn, Session session) {
+  static boolean isPolling(SyncStep step, Session session) {
     return session.poll() != 0
-        && turn.now.steady() < session.pollAt() + turn.settings.poll() + turn.settings.answer();
+        && step.now.steady() < session.pollAt() + step.settings.poll() + step.settings.answer();
   }
 
   /** Starts a long poll, so that the gateway sends changes as they happen. */
-  static void poll(Turn turn, Session session) {
-    long most = turn.settings.poll();
-    if (most > 0 && !isPolling(turn, session)) {
-      long ask = ++turn.counter;
-      turn.session = session.polling(ask, turn.now.steady());
-      turn.send(
+  static void poll(SyncStep step, Session session) {
+    long most = step.settings.poll();
+    if (most > 0 && !isPolling(step, session)) {
+      long ask = ++step.counter;
+      step.session = session.polling(ask, step.now.steady());
+      step.send(
           new Effect.Send(
-              turn.link,
-              new Frame.Got(ask, turn.checkpoint, List.of(), most, room(turn, session))));
+              step.link,
+              new Frame.Got(ask, step.checkpoint, List.of(), most, room(step, session))));
     }
   }
 
   /** Gateways without any capability are older than {@link Frame.Got#room}. */
-  private static int room(Turn turn, Session session) {
-    return session.welcome().can().isEmpty() ? 0 : turn.pacing.down().size();
+  private static int room(SyncStep step, Session session) {
+    return session.welcome().can().isEmpty() ? 0 : step.pacing.down().size();
   }
 
   /**
    * Applies the states of a response.
    *
-   * @param isNews whether the message contains any change
+   * @param hasChanges whether the message contains any change
    */
-  static void changes(Turn turn, Frame.Changes changes, boolean isNews) {
-    if (changes.ask() < turn.connection.firstAsk()) {
+  static void changes(SyncStep step, Frame.Changes changes, boolean hasChanges) {
+    if (changes.ask() < step.connection.firstRequest()) {
       return;
     }
     Frame.Access access = changes.access();
-    turn.facts =
-        turn.facts.growing(
-            changes.more() && (turn.facts.isGrowing() || Groups.gains(turn, access)));
+    step.facts =
+        step.facts.growing(
+            changes.more() && (step.facts.isGrowing() || Groups.gains(step, access)));
     if (access != null) {
-      Groups.changed(turn, access);
+      Groups.changed(step, access);
     }
     boolean lacksBase = false;
     for (EntityState state : changes.items()) {
-      Applier.state(turn, state, changes.finalTo());
+      ResponseHandler.state(step, state, changes.finalTo());
       lacksBase |=
-          state.patch() != null && isBehind(turn, new EntityName(state.type(), state.id()));
+          state.patch() != null && isBehind(step, new EntityName(state.type(), state.id()));
     }
-    Session session = Objects.requireNonNull(turn.session);
-    Groups.answered(turn, changes);
+    Session session = Objects.requireNonNull(step.session);
+    Groups.responded(step, changes);
     List<Frame.Sum> sums = changes.sums();
     if (sums != null) {
-      Groups.compare(turn, session.welcome().want(), sums);
+      Groups.compare(step, session.welcome().want(), sums);
     }
-    boolean mustAskAgain = lacksBase || !turn.connection.suspects().isEmpty();
-    turn.checkpoint = changes.from();
-    turn.connection = turn.connection.caughtUp(!changes.more());
+    boolean mustRequestAgain = lacksBase || !step.connection.suspects().isEmpty();
+    step.checkpoint = changes.from();
+    step.connection = step.connection.caughtUp(!changes.more());
     if (!changes.more()) {
-      whole(turn, changes);
+      caughtUp(step, changes);
     } else if (!changes.items().isEmpty()) {
       // The states may be of a partition that the earlier final time did not cover. Stores take 0
       // for no change.
-      turn.finalTo = Math.min(turn.finalTo, Math.max(1, changes.finalTo()));
+      step.finalTo = Math.min(step.finalTo, Math.max(1, changes.finalTo()));
     }
-    if (turn.phase == Phase.SYNCING) {
-      Rounds.count(turn, 0, changes.items().size(), 0, 0);
+    if (step.phase == Phase.SYNCING) {
+      SyncRound.count(step, 0, changes.items().size(), 0, 0);
     }
-    if (changes.ask() == session.asked()) {
-      answered(turn, session, changes, mustAskAgain);
+    if (changes.ask() == session.pendingRequest()) {
+      responded(step, session, changes, mustRequestAgain);
     } else if (changes.ask() == session.poll()) {
-      turn.session = session.polling(0, session.pollAt());
-      boolean isEarly = !isNews && turn.now.steady() < session.pollAt() + turn.settings.poll() / 2;
-      if (turn.phase == Phase.IDLE
+      step.session = session.polling(0, session.pollAt());
+      boolean isEarly = !hasChanges && step.now.steady() < session.pollAt() + step.settings.poll() / 2;
+      if (step.phase == Phase.IDLE
           && !isEarly
           && !changes.more()) { // otherwise the next sync polls again
-        poll(turn, turn.session);
+        poll(step, step.session);
       }
-      if (turn.phase == Phase.IDLE
-          && (mustAskAgain || changes.more() || !session.lacking().isEmpty())) {
-        turn.due = turn.now.steady(); // to fetch what has not arrived, or could not be applied
+      if (step.phase == Phase.IDLE
+          && (mustRequestAgain || changes.more() || !session.lacking().isEmpty())) {
+        step.due = step.now.steady(); // to fetch what has not arrived, or could not be applied
       }
     }
   }
 
-  private static void answered(
-      Turn turn, Session session, Frame.Changes changes, boolean mustAskAgain) {
-    List<EntityName> requested = turn.transfers.requested();
+  private static void responded(
+      SyncStep step, Session session, Frame.Changes changes, boolean mustRequestAgain) {
+    List<EntityName> requested = step.transfers.requested();
     boolean isFull = changes.more() || !requested.isEmpty();
-    Window down = turn.pacing.down();
-    turn.pacing = turn.pacing.down(down.answered(turn.now, isFull ? down.size() : 0));
-    turn.session = session.asking(0, !isFull && !mustAskAgain && !turn.schedule.isInterim());
-    if (isFull && !turn.schedule.isInterim()) {
-      turn.schedule = turn.schedule.horizon(turn.nextSeq); // writes go between the pages
+    Window down = step.pacing.down();
+    step.pacing = step.pacing.down(down.responded(step.now, isFull ? down.size() : 0));
+    step.session = session.requesting(0, !isFull && !mustRequestAgain && !step.schedule.isInterim());
+    if (isFull && !step.schedule.isInterim()) {
+      step.schedule = step.schedule.horizon(step.nextSeq); // writes go between the pages
     }
-    turn.schedule = turn.schedule.fetching(false).fetched(turn.now);
+    step.schedule = step.schedule.fetching(false).fetched(step.now);
     // Every state counts, also that of another writer, so that a long download cannot stop uploads.
-    turn.transfers =
-        turn.transfers.unfetched(isFull ? turn.transfers.unfetched() - changes.items().size() : 0);
+    step.transfers =
+        step.transfers.unfetched(isFull ? step.transfers.unfetched() - changes.items().size() : 0);
     if (isFull) {
       // States that could not be applied must not keep the others from being requested.
       List<EntityName> served = new ArrayList<>(changes.more() ? List.of() : requested);
@@ -195,32 +195,32 @@ final class Downloads {
         }
       }
       served.stream()
-          .filter(name -> isBehind(turn, name))
-          .forEach(name -> turn.transfers = turn.transfers.skip(name));
-      turn.failures = 0;
+          .filter(name -> isBehind(step, name))
+          .forEach(name -> step.transfers = step.transfers.skip(name));
+      step.failures = 0;
     }
   }
 
-  private static boolean isBehind(Turn turn, EntityName name) {
-    Known known = turn.entities.get(name);
-    return known != null && known.isBehind();
+  private static boolean isBehind(SyncStep step, EntityName name) {
+    TrackedEntity tracked = step.entities.get(name);
+    return tracked != null && tracked.isBehind();
   }
 
   /** Records that all changes have arrived that the gateway had when it responded. */
-  private static void whole(Turn turn, Frame.Changes changes) {
-    long before = turn.finalTo;
-    turn.finalTo = changes.finalTo();
-    turn.entities.forEach(
-        (name, known) -> {
-          if (known.time() > before && known.time() <= turn.finalTo) {
-            turn.tell(new News.Changed(name)); // its state is now final
+  private static void caughtUp(SyncStep step, Frame.Changes changes) {
+    long before = step.finalTo;
+    step.finalTo = changes.finalTo();
+    step.entities.forEach(
+        (name, tracked) -> {
+          if (tracked.time() > before && tracked.time() <= step.finalTo) {
+            step.publish(new News.Changed(name)); // its state is now final
           }
         });
-    if (turn.session != null && changes.ask() == turn.session.asked() && !turn.isStale) {
-      turn.areas.forEach(
-          (area, isLacking) -> {
-            if (isLacking && !turn.health.isUnknown(area.type())) {
-              turn.areas = turn.areas.put(area, false);
+    if (step.session != null && changes.ask() == step.session.pendingRequest() && !step.isStale) {
+      step.ranges.forEach(
+          (range, isLacking) -> {
+            if (isLacking && !step.health.isUnknown(range.type())) {
+              step.ranges = step.ranges.put(range, false);
             }
           });
     }

@@ -27,17 +27,17 @@ public sealed interface Effect {
    * @param states states of entities
    * @param behind wanted entities whose latest state is not stored
    * @param left entities to delete, before any are stored
-   * @param areas all that are wanted now, if they have changed, else null; see {@link
-   *     DeviceState#areas}
+   * @param ranges all that are wanted now, if they have changed, else null; see {@link
+   *     DeviceState#ranges}
    * @param checkpoint the new sync cursor; empty for none, null if it is unchanged
    * @param finalTo see {@link DeviceState#finalTo}
    * @param lastSync when the last sync completed, by the device's wall clock; 0 if unchanged
-   * @param matches the {@code Known.isMatch} of entities, stored after their states
+   * @param matches the {@code TrackedEntity.isMatch} of entities, stored after their states
    * @param facts the new ones, or null
    * @param scrubbed the writes whose commands are to be replaced by an empty object
    * @param mustScrub whether the bytes of what is deleted must not remain in the files. That holds
    *     for erased states in any case
-   * @param groups the {@code Known.groups} of entities, stored after their states; empty to delete
+   * @param groups the {@code TrackedEntity.groups} of entities, stored after their states; empty to delete
    */
   record Save(
       @Nullable Queued made,
@@ -46,7 +46,7 @@ public sealed interface Effect {
       List<EntityState> states,
       SortedSet<EntityName> behind,
       SortedSet<EntityName> left,
-      @Nullable Map<Area, Boolean> areas,
+      @Nullable Map<EntityRange, Boolean> ranges,
       @Nullable String checkpoint,
       long finalTo,
       long lastSync,
@@ -125,5 +125,5 @@ public sealed interface Effect {
   }
 
   /** Notifies the application of an event. */
-  record Tell(News news) implements Effect {}
+  record Publish(News news) implements Effect {}
 }

@@ -18,7 +18,7 @@ final class Filters {
    * their common prefix, and the device ignores the extra entities that it receives.
    */
   static List<Filter> of(
-      SortedSet<EntityName> names, PersistentMap<Area, Boolean> areas, boolean isLackingOnly) {
+      SortedSet<EntityName> names, PersistentMap<EntityRange, Boolean> ranges, boolean isLackingOnly) {
     Map<String, List<String>> byType = new TreeMap<>();
     names.forEach(
         name -> {
@@ -34,14 +34,14 @@ final class Filters {
                 names.size() > Filter.MAX_IDS && ids.size() > Filter.MAX_IDS / byType.size()
                     ? Filter.all(type, common(ids.get(0), ids.get(ids.size() - 1)))
                     : new Filter(type, new TreeSet<>(ids))));
-    SortedSet<Area> all = new TreeSet<>();
-    areas.forEach(
-        (area, isLacking) -> {
-          if ((isLacking || !isLackingOnly) && EntityIds.isValidPrefix(area.prefix())) {
-            all.add(area);
+    SortedSet<EntityRange> all = new TreeSet<>();
+    ranges.forEach(
+        (range, isLacking) -> {
+          if ((isLacking || !isLackingOnly) && EntityIds.isValidPrefix(range.prefix())) {
+            all.add(range);
           }
         });
-    all.forEach(area -> filters.add(area.filter()));
+    all.forEach(range -> filters.add(range.filter()));
     return filters;
   }
 

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -25,37 +25,37 @@ final class Groups {
   private Groups() {}
 
   /** Returns whether access rules govern the user of this session. */
-  static boolean govern(Turn turn) {
-    return turn.session != null && turn.session.can(Capabilities.GROUPS);
+  static boolean govern(SyncStep step) {
+    return step.session != null && step.session.can(Capabilities.GROUPS);
   }
 
   /**
    * Returns the token of the user's groups, which a gateway must reach before it authorizes writes.
    */
-  static @Nullable String token(Turn turn) {
-    Frame.Access access = turn.facts.access();
-    return !govern(turn) || access == null || access.token().isEmpty() ? null : access.token();
+  static @Nullable String token(SyncStep step) {
+    Frame.Access access = step.facts.access();
+    return !govern(step) || access == null || access.token().isEmpty() ? null : access.token();
   }
 
   /** Returns whether a frame gives the user a further group. */
-  static boolean gains(Turn turn, Frame.@Nullable Access next) {
-    Frame.Access before = turn.facts.access();
+  static boolean gains(SyncStep step, Frame.@Nullable Access next) {
+    Frame.Access before = step.facts.access();
     return next != null
         && (before == null || !new HashSet<>(before.groups()).containsAll(next.groups()));
   }
 
   /** Records the user's groups, and deletes the states that are in none of them. */
-  static void changed(Turn turn, Frame.Access access) {
-    turn.facts = turn.facts.withAccess(access);
+  static void changed(SyncStep step, Frame.Access access) {
+    step.facts = step.facts.withAccess(access);
     Set<String> own = new HashSet<>(access.groups());
-    turn.entities.forEach(
-        (name, known) -> {
-          List<String> kept = new ArrayList<>(known.groups());
+    step.entities.forEach(
+        (name, tracked) -> {
+          List<String> kept = new ArrayList<>(tracked.groups());
           kept.retainAll(own);
           if (!kept.isEmpty()) {
-            turn.regroup(name, kept);
-          } else if (hasState(known)) {
-            remove(turn, name, known, known.isBehind());
+            step.regroup(name, kept);
+          } else if (hasState(tracked)) {
+            remove(step, name, tracked, tracked.isBehind());
           }
         });
   }
@@ -66,52 +66,52 @@ final class Groups {
    * @param seen the gateway's position
    * @param isUnsure whether a write of this device may be missing from that position
    */
-  static void gone(Turn turn, EntityName name, Known known, SessionToken seen, boolean isUnsure) {
-    for (Queued write : turn.queue.of(name)) {
+  static void gone(SyncStep step, EntityName name, TrackedEntity tracked, SessionToken seen, boolean isUnsure) {
+    for (Queued write : step.queue.of(name)) {
       SessionToken place = write.place();
       if (write.isOnTop() && place != null && seen.covers(place)) {
-        turn.put(write.in(true));
+        step.put(write.in(true));
       }
     }
-    if (hasState(known) || known.isBehind() || isUnsure) {
-      remove(turn, name, known, isUnsure);
+    if (hasState(tracked) || tracked.isBehind() || isUnsure) {
+      remove(step, name, tracked, isUnsure);
     }
   }
 
   /** Deletes a state. An entity that was opened or has unfinished writes remains, as absent. */
-  private static void remove(Turn turn, EntityName name, Known known, boolean staysBehind) {
-    if (!staysBehind && (known.isMatch() || turn.isInArea(name)) && isSettled(turn, name)) {
-      turn.leave(name);
+  private static void remove(SyncStep step, EntityName name, TrackedEntity tracked, boolean staysBehind) {
+    if (!staysBehind && (tracked.isMatch() || step.isInRange(name)) && isSettled(step, name)) {
+      step.leave(name);
       return;
     }
-    Known absent = Known.ABSENT.match(known.isMatch());
+    TrackedEntity absent = TrackedEntity.ABSENT.match(tracked.isMatch());
     String nothing = SessionToken.EMPTY.text();
-    turn.take(
+    step.take(
         name, new EntityState(name.type(), name.id(), nothing, 0, null, 0, null, null), absent);
     if (staysBehind) {
-      turn.behind(name, absent);
+      step.behind(name, absent);
     }
   }
 
-  private static boolean hasState(Known known) {
-    return !known.seen().equals(SessionToken.EMPTY);
+  private static boolean hasState(TrackedEntity tracked) {
+    return !tracked.seen().equals(SessionToken.EMPTY);
   }
 
-  private static boolean isSettled(Turn turn, EntityName name) {
-    return turn.queue.of(name).stream().allMatch(Queued::isDone);
+  private static boolean isSettled(SyncStep step, EntityName name) {
+    return step.queue.of(name).stream().allMatch(Queued::isDone);
   }
 
   /**
    * Requests the entities whose applied writes no state has confirmed since the last sync. No state
    * arrives by itself if the author may not read what it wrote.
    */
-  static void askForUnconfirmed(Turn turn) {
-    if (govern(turn)) {
-      turn.queue.forEachOpen(
+  static void requestUnconfirmed(SyncStep step) {
+    if (govern(step)) {
+      step.queue.forEachOpen(
           (seq, write) -> {
-            Known known = turn.entities.get(write.entity());
-            if (write.isOnTop() && write.place() != null && known != null && !known.isBehind()) {
-              turn.behind(write.entity(), known);
+            TrackedEntity tracked = step.entities.get(write.entity());
+            if (write.isOnTop() && write.place() != null && tracked != null && !tracked.isBehind()) {
+              step.behind(write.entity(), tracked);
             }
           });
     }
@@ -120,61 +120,61 @@ final class Groups {
   /**
    * Forgets the absent entities of ranges that were kept only for writes which are now finished.
    */
-  static void forgetAbsent(Turn turn) {
-    if (govern(turn)) {
-      for (Queued write : turn.queue.done()) {
+  static void forgetAbsent(SyncStep step) {
+    if (govern(step)) {
+      for (Queued write : step.queue.done()) {
         EntityName name = write.entity();
-        if (Known.ABSENT.equals(turn.entities.get(name))
-            && turn.isInArea(name)
-            && isSettled(turn, name)) {
-          turn.leave(name);
+        if (TrackedEntity.ABSENT.equals(step.entities.get(name))
+            && step.isInRange(name)
+            && isSettled(step, name)) {
+          step.leave(name);
         }
       }
     }
   }
 
   /** Finds the states that may have left a group without notice, by the gateway's sums. */
-  static void compare(Turn turn, List<Filter> want, List<Frame.Sum> sums) {
+  static void compare(SyncStep step, List<Filter> want, List<Frame.Sum> sums) {
     GroupSums own = new GroupSums(want);
-    turn.entities.forEach(
-        (name, known) -> {
-          if (known.time() != 0) {
-            own.add(name.type(), name.id(), known.groups());
+    step.entities.forEach(
+        (name, tracked) -> {
+          if (tracked.time() != 0) {
+            own.add(name.type(), name.id(), tracked.groups());
           }
         });
     GroupSums.Difference difference = own.differenceFrom(sums);
     List<EntityName> suspects = new ArrayList<>();
     if (!difference.isEmpty()) {
-      turn.entities.forEach(
-          (name, known) -> {
-            if (known.time() != 0 && difference.isSuspect(name.type(), name.id(), known.groups())) {
+      step.entities.forEach(
+          (name, tracked) -> {
+            if (tracked.time() != 0 && difference.isSuspect(name.type(), name.id(), tracked.groups())) {
               suspects.add(name);
             }
           });
     }
     Collections.sort(suspects);
-    turn.connection = turn.connection.suspecting(suspects, 0);
+    step.connection = step.connection.suspecting(suspects, 0);
   }
 
   /** Returns the next suspects for request number {@code ask}. */
-  static List<Filter> holds(Turn turn, long ask) {
-    List<EntityName> suspects = turn.connection.suspects();
+  static List<Filter> holds(SyncStep step, long ask) {
+    List<EntityName> suspects = step.connection.suspects();
     Map<String, TreeSet<String>> byType = new TreeMap<>();
     for (EntityName name : suspects.subList(0, page(suspects))) {
       byType.computeIfAbsent(name.type(), type -> new TreeSet<>()).add(name.id());
     }
-    turn.connection = turn.connection.suspecting(suspects, ask);
+    step.connection = step.connection.suspecting(suspects, ask);
     List<Filter> holds = new ArrayList<>();
     byType.forEach((type, ids) -> holds.add(new Filter(type, ids)));
     return holds;
   }
 
   /** Clears the suspects that a complete response has confirmed or removed. */
-  static void answered(Turn turn, Frame.Changes changes) {
-    List<EntityName> suspects = turn.connection.suspects();
-    if (!suspects.isEmpty() && !changes.more() && changes.ask() == turn.connection.holdsAsk()) {
-      turn.connection =
-          turn.connection.suspecting(suspects.subList(page(suspects), suspects.size()), 0);
+  static void responded(SyncStep step, Frame.Changes changes) {
+    List<EntityName> suspects = step.connection.suspects();
+    if (!suspects.isEmpty() && !changes.more() && changes.ask() == step.connection.holdsRequest()) {
+      step.connection =
+          step.connection.suspecting(suspects.subList(page(suspects), suspects.size()), 0);
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ record Health(
   }
 
   /** Returns whether a request for an entity's state on this connection could be of use. */
-  boolean isWorthAsking(EntityName name, long link) {
+  boolean isWorthRequesting(EntityName name, long link) {
     Trouble trouble = entities.get(name);
     return (trouble == null || trouble.link() != link)
         && !isDenied(name)
@@ -94,12 +94,12 @@ record Health(
     return welcome != null && !welcome.types().isEmpty() && !welcome.types().containsKey(type);
   }
 
-  @Nullable SyncError of(EntityName name, Self self) {
+  @Nullable SyncError of(EntityName name, DeviceIdentity self) {
     Trouble trouble = entities.get(name);
     return isDenied(name) ? DENIED : trouble != null ? trouble.error() : ofType(name.type(), self);
   }
 
-  private @Nullable SyncError ofType(String type, Self self) {
+  private @Nullable SyncError ofType(String type, DeviceIdentity self) {
     if (isUnknown(type)) {
       return new SyncError(
           SyncError.UNKNOWN_TYPE,
@@ -118,7 +118,7 @@ record Health(
   }
 
   /** Lists all that does not sync; a type only if the device uses it. */
-  List<SetAside> setAside(Self self, Predicate<String> isUsed) {
+  List<SetAside> setAside(DeviceIdentity self, Predicate<String> isUsed) {
     List<SetAside> all = new ArrayList<>();
     for (String type : self.types().keySet()) {
       SyncError problem = ofType(type, self);

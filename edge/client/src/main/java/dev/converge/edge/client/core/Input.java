@@ -90,10 +90,10 @@ public sealed interface Input {
   /**
    * The application subscribes to all entities of a range, including those that it does not know.
    */
-  record WantAll(Area area) implements Input {}
+  record WantAll(EntityRange range) implements Input {}
 
   /** The application unsubscribes from a range. The writes to its entities are still sent. */
-  record LeaveAll(Area area) implements Input {}
+  record LeaveAll(EntityRange range) implements Input {}
 
   /**
    * The application reads an entity from a gateway.
@@ -101,7 +101,7 @@ public sealed interface Input {
    * @param ask the number that identifies the response
    * @param after a session token that the response has to cover, or null
    */
-  record Ask(long ask, EntityName entity, boolean strong, @Nullable String after)
+  record Read(long ask, EntityName entity, boolean strong, @Nullable String after)
       implements Input {}
 
   /**

@@ -7,19 +7,19 @@ import java.util.List;
  * The state of the current connection that outlasts a repeated hello.
  *
  * @param keepsOrder whether its messages reach one gateway once and in order
- * @param firstAsk the lowest request number since the last hello; responses to earlier requests do
+ * @param firstRequest the lowest request number since the last hello; responses to earlier requests do
  *     not cover all that the device wants
  * @param isCaughtUp whether the last states came without {@link Frame.Changes#more}
  * @param suspects the states that the gateway is to confirm, as the sums of their groups differ
- * @param holdsAsk the request that has named the first suspects; 0 for none
+ * @param holdsRequest the request that has named the first suspects; 0 for none
  * @param token whether the application may have a newer token than the connection
  */
 record Link(
     boolean keepsOrder,
-    long firstAsk,
+    long firstRequest,
     boolean isCaughtUp,
     List<EntityName> suspects,
-    long holdsAsk,
+    long holdsRequest,
     Token token) {
   static final Link NONE = new Link(false, 0, false, List.of(), 0, Token.FIXED);
 
@@ -39,22 +39,22 @@ record Link(
   }
 
   /** Returns the connection after a repeated hello. */
-  Link greeted(long nextAsk) {
-    return new Link(keepsOrder, nextAsk, false, List.of(), 0, token);
+  Link afterHello(long nextRequest) {
+    return new Link(keepsOrder, nextRequest, false, List.of(), 0, token);
   }
 
   /** Returns the connection after a sync. */
   Link synced() {
     return token == Token.FRESH
-        ? new Link(keepsOrder, firstAsk, isCaughtUp, suspects, holdsAsk, Token.AGED)
+        ? new Link(keepsOrder, firstRequest, isCaughtUp, suspects, holdsRequest, Token.AGED)
         : this;
   }
 
   Link caughtUp(boolean is) {
-    return new Link(keepsOrder, firstAsk, is, suspects, holdsAsk, token);
+    return new Link(keepsOrder, firstRequest, is, suspects, holdsRequest, token);
   }
 
   Link suspecting(List<EntityName> names, long ask) {
-    return new Link(keepsOrder, firstAsk, isCaughtUp, List.copyOf(names), ask, token);
+    return new Link(keepsOrder, firstRequest, isCaughtUp, List.copyOf(names), ask, token);
   }
 }

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
 import java.util.List;
@@ -12,30 +12,30 @@ import java.util.TreeSet;
 final class Messages {
   private Messages() {}
 
-  static void hello(Turn turn) {
-    turn.go(Phase.HANDSHAKE);
-    turn.expect();
-    turn.isStale = false;
+  static void hello(SyncStep step) {
+    step.go(Phase.HANDSHAKE);
+    step.expect();
+    step.isStale = false;
     SortedSet<EntityName> names = new TreeSet<>();
-    turn.entities.forEach(
-        (name, known) -> {
-          if (!known.isMatch() && !turn.isInArea(name)) {
+    step.entities.forEach(
+        (name, tracked) -> {
+          if (!tracked.isMatch() && !step.isInRange(name)) {
             names.add(name);
           }
         });
     int[] pending = {0};
-    long[] oldest = {turn.now.wall()};
-    turn.queue.forEachOpen(
+    long[] oldest = {step.now.wall()};
+    step.queue.forEachOpen(
         (seq, write) -> {
           if (write.status() == Status.PENDING || write.isUnsure()) {
             pending[0]++;
             oldest[0] = Math.min(oldest[0], write.at());
           }
         });
-    Self self = turn.self;
-    turn.send(
+    DeviceIdentity self = step.self;
+    step.send(
         new Effect.Send(
-            turn.link,
+            step.link,
             new Frame.Hello(
                 Frame.PROTOCOL,
                 Frame.PROTOCOL,
@@ -43,132 +43,132 @@ final class Messages {
                 self.run(),
                 self.client(),
                 self.types(),
-                Filters.of(names, turn.areas, false),
+                Filters.of(names, step.ranges, false),
                 self.code(),
-                turn.now.wall(),
-                turn.lastSync,
+                step.now.wall(),
+                step.lastSync,
                 pending[0],
-                turn.now.wall() - oldest[0],
+                step.now.wall() - oldest[0],
                 self.can(),
-                turn.facts.history())));
+                step.facts.history())));
   }
 
   /**
    * Sends the device's current subscriptions to the gateway. That needs a new session where an
    * earlier hello could overtake this one, or where the gateway would keep earlier long polls open.
    */
-  static void helloAgain(Turn turn, Session session) {
-    if (turn.connection.keepsOrder() && session.can(Capabilities.HISTORY)) {
-      turn.connection = turn.connection.greeted(turn.counter + 1);
-      turn.session = session.polling(0, 0);
-      hello(turn);
+  static void helloAgain(SyncStep step, Session session) {
+    if (step.connection.keepsOrder() && session.can(Capabilities.HISTORY)) {
+      step.connection = step.connection.afterHello(step.counter + 1);
+      step.session = session.polling(0, 0);
+      hello(step);
     } else {
-      DeviceSync.begin(turn);
+      DeviceSync.begin(step);
     }
   }
 
-  static void take(Turn turn, List<Frame> frames) {
-    if (frames.isEmpty() && (turn.phase == Phase.SYNCING || turn.phase == Phase.HANDSHAKE)) {
-      turn.expect(); // a busy gateway is still working on the response
+  static void take(SyncStep step, List<Frame> frames) {
+    if (frames.isEmpty() && (step.phase == Phase.SYNCING || step.phase == Phase.HANDSHAKE)) {
+      step.expect(); // a busy gateway is still working on the response
     }
-    boolean isNews = frames.stream().anyMatch(Messages::isNews);
+    boolean hasChanges = frames.stream().anyMatch(Messages::hasChanges);
     for (Frame frame : frames) {
       if (frame instanceof Frame.Problem problem) {
-        if (problem(turn, problem)) {
+        if (problem(step, problem)) {
           return;
         }
       } else if (frame instanceof Frame.Reset reset) {
-        Divergence.reset(turn, reset);
+        Divergence.reset(step, reset);
         return;
-      } else if (Renewal.retries(turn, frame)) {
+      } else if (TokenRenewal.retries(step, frame)) {
         return;
       } else if (frame instanceof Frame.Welcome welcome) {
-        if (turn.phase == Phase.HANDSHAKE) {
-          welcome(turn, welcome);
+        if (step.phase == Phase.HANDSHAKE) {
+          welcome(step, welcome);
         }
-      } else if (turn.session != null) {
-        take(turn, turn.session, frame, isNews);
+      } else if (step.session != null) {
+        take(step, step.session, frame, hasChanges);
       }
     }
-    Rounds.go(turn);
+    SyncRound.go(step);
   }
 
-  private static void welcome(Turn turn, Frame.Welcome welcome) {
-    String owner = turn.facts.user();
+  private static void welcome(SyncStep step, Frame.Welcome welcome) {
+    String owner = step.facts.user();
     if (owner != null && welcome.user() != null && !owner.equals(welcome.user())) {
       DeviceSync.stop(
-          turn,
+          step,
           Frame.Problem.of(
               SyncError.WRONG_USER,
               ("the data on this device belongs to '" + owner + "', but the token belongs to '")
                   + (welcome.user() + "'; sign out first, or use one directory per user")));
       return;
     }
-    Session before = turn.session;
-    boolean goesOn = before != null && before.welcome().sync().equals(welcome.sync());
+    Session before = step.session;
+    boolean isSameSession = before != null && before.welcome().sync().equals(welcome.sync());
     Session session =
-        before != null && goesOn
-            ? before.welcomed(welcome, turn.now)
-            : Session.of(welcome, turn.now);
-    turn.session = session;
-    turn.facts = turn.facts.welcomed(welcome);
-    Health earlier = turn.health;
-    turn.health = earlier.welcomed(welcome);
-    Removals.denied(turn, welcome);
-    Removals.granted(turn, earlier);
-    if (turn.startUntil == 0) {
-      turn.startUntil = DeviceSync.until(session, turn.now);
+        before != null && isSameSession
+            ? before.welcomed(welcome, step.now)
+            : Session.of(welcome, step.now);
+    step.session = session;
+    step.facts = step.facts.welcomed(welcome);
+    Health earlier = step.health;
+    step.health = earlier.welcomed(welcome);
+    Removals.denied(step, welcome);
+    Removals.granted(step, earlier);
+    if (step.startUntil == 0) {
+      step.startUntil = DeviceSync.until(session, step.now);
     }
-    if (!goesOn) {
-      Rooms.rejoin(turn, session);
+    if (!isSameSession) {
+      Rooms.rejoin(step, session);
     }
-    Asks.resend(turn, false);
-    Rounds.start(turn, Objects.requireNonNull(turn.session));
+    GatewayReads.resend(step, false);
+    SyncRound.start(step, Objects.requireNonNull(step.session));
   }
 
-  private static boolean isNews(Frame frame) {
+  private static boolean hasChanges(Frame frame) {
     return frame instanceof Frame.Changes changes
         ? !changes.items().isEmpty()
         : frame instanceof Frame.Peers
             || (frame instanceof Frame.Verdicts verdicts && !verdicts.safe().isEmpty());
   }
 
-  private static void take(Turn turn, Session session, Frame frame, boolean isNews) {
+  private static void take(SyncStep step, Session session, Frame frame, boolean hasChanges) {
     if (frame instanceof Frame.Verdicts verdicts) {
       if (verdicts.batch() == session.batch()) { // otherwise it is a duplicate, or too late
-        Uploads.verdicts(turn, session, verdicts.items());
+        Uploads.verdicts(step, session, verdicts.items());
       }
-      Applier.safe(turn, verdicts.safe());
+      ResponseHandler.safe(step, verdicts.safe());
     } else if (frame instanceof Frame.Changes changes) {
-      Downloads.changes(turn, changes, isNews);
+      Downloads.changes(step, changes, hasChanges);
     } else if (frame instanceof Frame.Have have) {
-      Uploads.have(turn, have);
+      Uploads.have(step, have);
     } else if (frame instanceof Frame.Slow slow) {
-      turn.pacing = turn.pacing.slowed(turn.now.steady() + slow.millis(), slow.items());
+      step.pacing = step.pacing.slowed(step.now.steady() + slow.millis(), slow.items());
     } else if (frame instanceof Frame.Peers peers) {
-      turn.tell(new News.Peers(new EntityName(peers.type(), peers.id()), peers.peers()));
+      step.publish(new News.Peers(new EntityName(peers.type(), peers.id()), peers.peers()));
     } else if (frame instanceof Frame.Answer answer) {
-      Asks.answer(turn, answer);
+      GatewayReads.onResponse(step, answer);
     } else if (frame instanceof Frame.Mark mark) {
-      turn.facts = turn.facts.history(mark.history());
-      if (mark.now() != 0 && !session.flying().isEmpty()) {
-        turn.session = session.timed(mark.now(), turn.now);
+      step.facts = step.facts.history(mark.history());
+      if (mark.now() != 0 && !session.inFlight().isEmpty()) {
+        step.session = session.timed(mark.now(), step.now);
       }
     }
   }
 
   /** Handles a problem frame, and returns whether it ends the session. */
-  private static boolean problem(Turn turn, Frame.Problem problem) {
+  private static boolean problem(SyncStep step, Frame.Problem problem) {
     if (problem.code().equals(Frame.Problem.UNKNOWN_FRAME)) {
       return false;
     }
     if (problem.isFinal()) {
-      DeviceSync.stop(turn, problem);
-    } else if (problem.code().equals(Frame.Problem.HELLO_FIRST) && turn.failures == 0) {
-      turn.failures = 1; // only once: a gateway that loses the session again has failed
-      DeviceSync.begin(turn);
+      DeviceSync.stop(step, problem);
+    } else if (problem.code().equals(Frame.Problem.HELLO_FIRST) && step.failures == 0) {
+      step.failures = 1; // only once: a gateway that loses the session again has failed
+      DeviceSync.begin(step);
     } else {
-      DeviceSync.fail(turn, SyncError.of(problem), problem.after());
+      DeviceSync.fail(step, SyncError.of(problem), problem.after());
     }
     return true;
   }

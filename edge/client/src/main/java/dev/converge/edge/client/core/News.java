@@ -53,7 +53,7 @@ public sealed interface News {
   /** The client has stopped syncing because of an error that retrying cannot fix. */
   record Stopped(Frame.Problem problem) implements News {}
 
-  /** The response to {@link Input.Ask}: either a state or an error. */
+  /** The response to {@link Input.Read}: either a state or an error. */
   record Answered(long ask, @Nullable EntityState state, @Nullable String problem)
       implements News {}
 

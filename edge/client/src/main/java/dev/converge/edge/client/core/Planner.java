@@ -1,7 +1,7 @@
 package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentSet;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Limits;
 import java.util.ArrayDeque;
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Selects the next batch of writes to upload. Writes to one entity are sent in order and wait for
  * each other; writes to other entities may overtake them. A batch has the writes of one priority
  * and those that they depend on, grouped by entity, so that they share commits and need to name few
- * other writes. Under access rules, {@link Related} writes also keep their order across entities.
+ * other writes. Under access rules, {@link OrderedWrites} writes also keep their order across entities.
  */
 final class Planner {
-  private final Turn turn;
+  private final SyncStep step;
   private final Session session;
   private final Predicate<Queued> isToGo;
 
@@ -41,17 +41,17 @@ final class Planner {
   private int size;
   private boolean isFull;
 
-  private Planner(Turn turn, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
+  private Planner(SyncStep step, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
     this.isHeld = isHeld;
-    this.turn = turn;
+    this.step = step;
     this.session = session;
     this.isToGo =
         write -> !write.isDone() && which.test(write) && !session.verified().contains(write.seq());
     Limits limits = session.welcome().limits();
-    this.most = Math.min(Math.min(turn.settings.batch(), limits.items()), turn.pacing.mostItems());
+    this.most = Math.min(Math.min(step.settings.batch(), limits.items()), step.pacing.mostItems());
     this.room =
         Math.min(
-            Math.min(turn.settings.batchSize(), limits.message() / 2), turn.pacing.up().size());
+            Math.min(step.settings.batchSize(), limits.message() / 2), step.pacing.up().size());
   }
 
   /**
@@ -59,25 +59,25 @@ final class Planner {
    * can be sent now. Later writes are included, but do not keep the sync from ending. O(open
    * writes).
    */
-  static List<Queued> next(Turn turn, Session session) {
-    long horizon = turn.schedule.horizon();
-    List<Queued> batch = next(turn, session, Priority.LOW, write -> false);
+  static List<Queued> next(SyncStep step, Session session) {
+    long horizon = step.schedule.horizon();
+    List<Queued> batch = next(step, session, Priority.LOW, write -> false);
     if (batch.isEmpty()
         || (batch.stream().allMatch(write -> write.seq() >= horizon)
-            && next(turn, session, Priority.LOW, write -> write.seq() >= horizon).isEmpty())) {
+            && next(step, session, Priority.LOW, write -> write.seq() >= horizon).isEmpty())) {
       return List.of();
     }
     Queued first = batch.get(0);
-    Transfers.Large large = turn.transfers.large();
+    Transfers.Large large = step.transfers.large();
     if (large == null || large.seq() != first.seq() || !large.yields()) {
       return batch;
     }
     List<Queued> others =
         next(
-            turn,
+            step,
             session,
             first.handling().priority(),
-            write -> Uploads.isLarge(turn, session, write));
+            write -> Uploads.isLarge(step, session, write));
     return others.isEmpty() ? batch : others;
   }
 
@@ -88,15 +88,15 @@ final class Planner {
    * @param isUploading whether a long upload continues meanwhile; otherwise only critical writes
    *     are sent
    */
-  static List<Queued> duringFetch(Turn turn, Session session, boolean isUploading) {
+  static List<Queued> duringFetch(SyncStep step, Session session, boolean isUploading) {
     return next(
-        turn,
+        step,
         session,
         isUploading ? Priority.LOW : Priority.CRITICAL,
         write -> {
-          Known known = turn.entities.get(write.entity());
+          TrackedEntity tracked = step.entities.get(write.entity());
           // The last request of the sync loads what a long upload has not.
-          return known != null && known.isBehind() && !(isUploading && known.time() == 0);
+          return tracked != null && tracked.isBehind() && !(isUploading && tracked.time() == 0);
         });
   }
 
@@ -106,22 +106,22 @@ final class Planner {
    * of it.
    */
   private static List<Queued> next(
-      Turn turn, Session session, Priority lowest, Predicate<Queued> isHeld) {
-    if (turn.now.steady() < turn.pacing.notBefore() || turn.queue.isQuiet()) {
+      SyncStep step, Session session, Priority lowest, Predicate<Queued> isHeld) {
+    if (step.now.steady() < step.pacing.notBefore() || step.queue.isQuiet()) {
       return List.of();
     }
     PersistentSet<Long> lacking = session.lacking();
     Predicate<Queued> isMissing =
         write -> write.place() == null || (!lacking.isEmpty() && lacking.contains(write.seq()));
-    List<Queued> first = new Planner(turn, session, isMissing, isHeld).plan(lowest);
+    List<Queued> first = new Planner(step, session, isMissing, isHeld).plan(lowest);
     return first.isEmpty()
-        ? new Planner(turn, session, write -> write.status() != Status.SAFE, isHeld).plan(lowest)
+        ? new Planner(step, session, write -> write.status() != Status.SAFE, isHeld).plan(lowest)
         : first;
   }
 
   private List<Queued> plan(Priority lowest) {
     for (Priority priority : EnumSet.range(Priority.CRITICAL, lowest)) {
-      if (Groups.govern(turn)) {
+      if (Groups.govern(step)) {
         takeInOrder(priority);
       } else {
         takeByEntity(priority);
@@ -134,7 +134,7 @@ final class Planner {
   }
 
   private void takeByEntity(Priority priority) {
-    turn.queue.forEachOpen(
+    step.queue.forEachOpen(
         (seq, write) -> {
           if (!isFull
               && write.handling().priority() == priority
@@ -149,7 +149,7 @@ final class Planner {
   }
 
   private void takeInOrder(Priority priority) {
-    Related waiting = new Related(turn);
+    OrderedWrites waiting = new OrderedWrites(step);
     for (Queued write : withPredecessors(priority)) {
       if (waiting.includes(write) || mustWait(write)) {
         waiting.addWaiting(write);
@@ -165,9 +165,9 @@ final class Planner {
   /** Returns the writes of a priority, and the earlier ones that they must not overtake. */
   private Deque<Queued> withPredecessors(Priority priority) {
     Deque<Queued> writes = new ArrayDeque<>();
-    Related later = new Related(turn);
+    OrderedWrites later = new OrderedWrites(step);
     Set<Long> needed = new HashSet<>();
-    List<Queued> open = turn.queue.open();
+    List<Queued> open = step.queue.open();
     for (int i = open.size() - 1; i >= 0; i--) {
       Queued write = open.get(i);
       if (isToGo.test(write)
@@ -188,7 +188,7 @@ final class Planner {
 
   private Queued lastLike(Queued write) {
     Queued last = write;
-    for (Queued other : turn.queue.of(write.entity())) {
+    for (Queued other : step.queue.of(write.entity())) {
       if (other.handling().priority() == write.handling().priority()) {
         last = other;
       }
@@ -201,12 +201,12 @@ final class Planner {
    */
   private @Nullable Queued takeUpTo(Queued last) {
     reached.put(last.entity(), last.seq());
-    for (Queued write : turn.queue.of(last.entity())) {
+    for (Queued write : step.queue.of(last.entity())) {
       if (write.seq() > last.seq() || !isToGo.test(write) || batch.containsKey(write.seq())) {
         continue;
       }
       if (mustWait(write)) {
-        return Dependencies.awaited(turn, write);
+        return Dependencies.awaited(step, write);
       }
       take(write);
       if (isFull) {
@@ -217,15 +217,15 @@ final class Planner {
   }
 
   private boolean mustWait(Queued write) {
-    return Dependencies.awaited(turn, write) != null
-        || write.notBefore() > turn.now.steady()
+    return Dependencies.awaited(step, write) != null
+        || write.notBefore() > step.now.steady()
         || !isRead(write, session)
         || isHeld.test(write);
   }
 
   /** Adds a write to the batch if there is room for it. */
   private void take(Queued write) {
-    boolean goesAlone = Uploads.isLarge(turn, session, write);
+    boolean goesAlone = Uploads.isLarge(step, session, write);
     isFull |= !batch.isEmpty() && (goesAlone || size + write.size() > room);
     if (!isFull) {
       size += write.size();

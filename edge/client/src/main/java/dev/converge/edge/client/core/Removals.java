@@ -1,6 +1,6 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.pekko.SessionToken;
 import java.util.HashMap;
@@ -13,51 +13,51 @@ final class Removals {
   private Removals() {}
 
   /** Removes all that a welcome denies. */
-  static void denied(Turn turn, Frame.Welcome welcome) {
+  static void denied(SyncStep step, Frame.Welcome welcome) {
     if (welcome.denied().isEmpty()) {
       return;
     }
     Set<EntityName> names = new HashSet<>();
-    turn.entities.forEach((name, known) -> names.add(name));
-    turn.queue.done().forEach(write -> names.add(write.entity()));
+    step.entities.forEach((name, tracked) -> names.add(name));
+    step.queue.done().forEach(write -> names.add(write.entity()));
     for (EntityName name : names) {
       if (welcome.denies(name.type(), name.id())) {
-        denied(turn, name);
+        denied(step, name);
       }
     }
   }
 
   /** Removes the state of a denied entity. Its safe writes no longer wait for one. */
-  static void denied(Turn turn, EntityName name) {
-    Known known = turn.entities.get(name);
-    if (known != null && !known.seen().equals(SessionToken.EMPTY)) {
+  static void denied(SyncStep step, EntityName name) {
+    TrackedEntity tracked = step.entities.get(name);
+    if (tracked != null && !tracked.seen().equals(SessionToken.EMPTY)) {
       // Access may return before a sync cursor that records the denial is stored.
-      turn.reloadAreas(area -> area.has(name));
-      turn.discard(name);
-      turn.mustScrub = true;
-    } else if (known != null && !known.isBehind() && !known.isMatch() && !turn.isInArea(name)) {
-      turn.behind(name, known);
+      step.reloadRanges(range -> range.has(name));
+      step.discard(name);
+      step.mustScrub = true;
+    } else if (tracked != null && !tracked.isBehind() && !tracked.isMatch() && !step.isInRange(name)) {
+      step.behind(name, tracked);
     }
-    for (Queued write : turn.queue.of(name)) {
+    for (Queued write : step.queue.of(name)) {
       if (write.status() == Status.SAFE) {
-        turn.put(write.in(true));
+        step.put(write.in(true));
       }
     }
-    turn.tell(new News.Changed(name));
+    step.publish(new News.Changed(name));
   }
 
   /**
    * Removes the commands of safe writes to denied entities, once no later write has to name them.
    * Refused ones are the user's own work, and stay until the application drops them.
    */
-  static void scrubDenied(Turn turn) {
+  static void scrubDenied(SyncStep step) {
     Map<EntityName, Boolean> isOver = new HashMap<>();
-    for (Queued write : turn.queue.done()) {
+    for (Queued write : step.queue.done()) {
       if (write.status() == Status.SAFE
-          && turn.health.isDenied(write.entity())
+          && step.health.isDenied(write.entity())
           && isOver.computeIfAbsent(
-              write.entity(), name -> turn.queue.of(name).stream().allMatch(Queued::isDone))) {
-        turn.scrub(write.ledToNothing(write.rule(), null));
+              write.entity(), name -> step.queue.of(name).stream().allMatch(Queued::isDone))) {
+        step.scrub(write.ledToNothing(write.rule(), null));
       }
     }
   }
@@ -66,30 +66,30 @@ final class Removals {
    * Reloads the ranges that were denied until the last welcome, and notifies the watchers of their
    * entities.
    */
-  static void granted(Turn turn, Health earlier) {
+  static void granted(SyncStep step, Health earlier) {
     Frame.Welcome before = earlier.welcome();
-    Frame.Welcome now = turn.health.welcome();
+    Frame.Welcome now = step.health.welcome();
     if (before == null || now == null || before.denied().isEmpty()) {
       return;
     }
-    turn.reloadAreas(
-        area -> before.denied().contains(area.filter()) && !now.denied().contains(area.filter()));
-    turn.entities.forEach(
-        (name, known) -> {
-          if (earlier.isDenied(name) && !turn.health.isDenied(name)) {
-            turn.showOwnWrites(name);
-            turn.tell(new News.Changed(name));
+    step.reloadRanges(
+        range -> before.denied().contains(range.filter()) && !now.denied().contains(range.filter()));
+    step.entities.forEach(
+        (name, tracked) -> {
+          if (earlier.isDenied(name) && !step.health.isDenied(name)) {
+            step.showOwnWrites(name);
+            step.publish(new News.Changed(name));
           }
         });
   }
 
   /** Removes the commands of all writes to an erased entity, which accepts no more. */
-  static void erased(Turn turn, EntityName name) {
+  static void erased(SyncStep step, EntityName name) {
     String why = "the entity was erased";
     Set<Long> refused = new HashSet<>();
-    for (Queued write : turn.queue.of(name)) {
+    for (Queued write : step.queue.of(name)) {
       boolean hadEffect = write.status() == Status.APPLIED || write.status() == Status.SAFE;
-      turn.scrub(
+      step.scrub(
           hadEffect
               ? write.ledToNothing(SyncError.ERASED, why)
               : write.left(Status.REFUSED, SyncError.ERASED, why));
@@ -97,6 +97,6 @@ final class Removals {
         refused.add(write.seq());
       }
     }
-    Dependencies.refuseWith(turn, refused);
+    Dependencies.refuseWith(step, refused);
   }
 }

@@ -1,6 +1,6 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
@@ -11,47 +11,47 @@ import java.util.Set;
 final class Requests {
   private Requests() {}
 
-  static void write(Turn turn, Input.Command command) {
-    want(turn, command.entity());
+  static void write(SyncStep step, Input.Command command) {
+    want(step, command.entity());
     // One instance for all writes to the entity.
-    EntityName name = Objects.requireNonNull(turn.entities.presentKey(command.entity()));
-    Known known = turn.entities.get(name);
-    turn.add(
+    EntityName name = Objects.requireNonNull(step.entities.presentKey(command.entity()));
+    TrackedEntity tracked = step.entities.get(name);
+    step.add(
         Queued.made(
-            turn.nextSeq++,
-            new WriteName(turn.self.run(), turn.nextNumber++),
+            step.nextSeq++,
+            new WriteName(step.self.run(), step.nextNumber++),
             name,
-            known == null ? SessionToken.EMPTY : known.seen(),
+            tracked == null ? SessionToken.EMPTY : tracked.seen(),
             command.schema(),
             command.size(),
             command.handling(),
-            turn.now));
-    if (turn.phase == Phase.OFFLINE) {
-      turn.go(Phase.QUEUING);
+            step.now));
+    if (step.phase == Phase.OFFLINE) {
+      step.go(Phase.QUEUING);
     }
-    soon(turn);
+    soon(step);
     if (command.handling().priority() == Priority.CRITICAL) {
-      turn.due = turn.phase == Phase.IDLE ? turn.now.steady() : turn.due;
-      Rounds.go(turn);
+      step.due = step.phase == Phase.IDLE ? step.now.steady() : step.due;
+      SyncRound.go(step);
     }
   }
 
-  static void take(Turn turn, Input input) {
+  static void take(SyncStep step, Input input) {
     if (input instanceof Input.Want want) {
-      want.entities().forEach(name -> want(turn, name));
+      want.entities().forEach(name -> want(step, name));
     } else if (input instanceof Input.Leave leave) {
-      leave.entities().forEach(name -> leave(turn, name));
+      leave.entities().forEach(name -> leave(step, name));
     } else if (input instanceof Input.WantAll want) {
-      if (turn.areas.get(want.area()) == null) {
-        turn.areas = turn.areas.put(want.area(), true);
-        turn.isStale = true;
-        soon(turn);
+      if (step.ranges.get(want.range()) == null) {
+        step.ranges = step.ranges.put(want.range(), true);
+        step.isStale = true;
+        soon(step);
       }
     } else if (input instanceof Input.LeaveAll leave) {
-      leaveAll(turn, leave.area());
+      leaveAll(step, leave.range());
     } else if (input instanceof Input.Coalesced merged) {
       Queued into = merged.into();
-      turn.add(
+      step.add(
           Queued.made(
               into.seq(),
               into.name(),
@@ -60,116 +60,116 @@ final class Requests {
               into.schema(),
               merged.size(),
               into.handling(),
-              turn.now));
+              step.now));
     } else if (input instanceof Input.Announce announce) {
-      Rooms.announce(turn, announce.presence());
+      Rooms.announce(step, announce.presence());
     } else if (input instanceof Input.Network network) {
-      turn.pacing =
-          Pacing.on(network.quality()).slowed(turn.pacing.notBefore(), turn.pacing.items());
-    } else if (input instanceof Input.Ask ask) {
-      Asks.begin(turn, ask);
+      step.pacing =
+          Pacing.on(network.quality()).slowed(step.pacing.notBefore(), step.pacing.items());
+    } else if (input instanceof Input.Read ask) {
+      GatewayReads.begin(step, ask);
     } else if (input instanceof Input.Outdated outdated) {
-      outdated(turn, outdated);
+      outdated(step, outdated);
     } else if (input instanceof Input.Resolved resolved) {
-      Rounds.resolved(turn, resolved);
+      SyncRound.resolved(step, resolved);
     } else if (input instanceof Input.Drop drop) {
-      Queued write = turn.queue.get(drop.seq());
+      Queued write = step.queue.get(drop.seq());
       if (write != null && write.status().isLeft()) {
-        turn.forget(write);
-        turn.mustScrub |= SyncError.NOT_ALLOWED.equals(write.rule());
+        step.forget(write);
+        step.mustScrub |= SyncError.NOT_ALLOWED.equals(write.rule());
         if (write.status() == Status.ASKED) {
-          Dependencies.refuseWith(turn, Set.of(write.seq()));
+          Dependencies.refuseWith(step, Set.of(write.seq()));
         }
       }
     } else if (input instanceof Input.Again again) {
-      Queued write = turn.queue.get(again.seq());
+      Queued write = step.queue.get(again.seq());
       if (write != null && write.status().isLeft() && !write.isScrubbed()) {
-        want(turn, write.entity());
-        turn.put(write.status() == Status.REFUSED ? retried(turn, write) : write.again());
+        want(step, write.entity());
+        step.put(write.status() == Status.REFUSED ? retried(step, write) : write.again());
         // The present session has given it a verdict, and would not send it a second time.
-        turn.session = turn.session == null ? null : turn.session.unverified(write.seq());
-        Dependencies.refuseWithCreation(turn, write);
-        soon(turn);
+        step.session = step.session == null ? null : step.session.unverified(write.seq());
+        Dependencies.refuseWithCreation(step, write);
+        soon(step);
       }
     }
   }
 
-  private static Queued retried(Turn turn, Queued refused) {
-    Known known = turn.entities.get(refused.entity());
+  private static Queued retried(SyncStep step, Queued refused) {
+    TrackedEntity tracked = step.entities.get(refused.entity());
     // With its old context it would be refused again.
     boolean needsContext =
         Verdict.STALE_CONTEXT.equals(refused.rule())
             || Verdict.NOT_LOADED.equals(refused.rule())
             || (Dependencies.RULE.equals(refused.rule())
                 && refused.seen().equals(SessionToken.EMPTY));
-    Queued write = known != null && needsContext ? refused.madeFrom(known.seen()) : refused;
-    return write.renamed(new WriteName(turn.self.run(), turn.nextNumber++));
+    Queued write = tracked != null && needsContext ? refused.madeFrom(tracked.seen()) : refused;
+    return write.renamed(new WriteName(step.self.run(), step.nextNumber++));
   }
 
-  private static void want(Turn turn, EntityName name) {
-    Known known = turn.entities.get(name);
-    if (known == null && turn.isInArea(name)) {
-      turn.entities = turn.entities.put(name, Known.ABSENT); // it arrives with its range
-    } else if (known == null || known.isMatch()) {
-      turn.behind(name, known == null ? Known.NOTHING : known.match(false));
-      turn.isStale |= !turn.isInArea(name);
-      soon(turn);
+  private static void want(SyncStep step, EntityName name) {
+    TrackedEntity tracked = step.entities.get(name);
+    if (tracked == null && step.isInRange(name)) {
+      step.entities = step.entities.put(name, TrackedEntity.ABSENT); // it arrives with its range
+    } else if (tracked == null || tracked.isMatch()) {
+      step.behind(name, tracked == null ? TrackedEntity.NOTHING : tracked.match(false));
+      step.isStale |= !step.isInRange(name);
+      soon(step);
     }
-    if (known == null) {
-      turn.showOwnWrites(name);
-      if (turn.queue.last(name) != null) {
-        turn.tell(new News.Changed(name)); // queries include it again
+    if (tracked == null) {
+      step.showOwnWrites(name);
+      if (step.queue.last(name) != null) {
+        step.publish(new News.Changed(name)); // queries include it again
       }
     }
   }
 
-  private static void leave(Turn turn, EntityName name) {
-    Known known = turn.entities.get(name);
-    if (known == null || turn.isInArea(name)) {
+  private static void leave(SyncStep step, EntityName name) {
+    TrackedEntity tracked = step.entities.get(name);
+    if (tracked == null || step.isInRange(name)) {
       return;
     }
-    turn.isStale = true;
-    if (turn.mayMatch(name) && !turn.health.isDenied(name)) {
-      turn.behind(name, known.match(true)); // the gateway says whether it stays
-      soon(turn);
+    step.isStale = true;
+    if (step.mayMatch(name) && !step.health.isDenied(name)) {
+      step.behind(name, tracked.match(true)); // the gateway says whether it stays
+      soon(step);
     } else {
-      turn.leave(name);
+      step.leave(name);
     }
   }
 
-  private static void leaveAll(Turn turn, Area area) {
-    if (turn.areas.get(area) != null) {
-      turn.areas = turn.areas.remove(area);
-      turn.isStale = true;
+  private static void leaveAll(SyncStep step, EntityRange range) {
+    if (step.ranges.get(range) != null) {
+      step.ranges = step.ranges.remove(range);
+      step.isStale = true;
     }
-    turn.entities.forEach(
-        (name, known) -> {
-          if (area.has(name)) {
-            leave(turn, name);
+    step.entities.forEach(
+        (name, tracked) -> {
+          if (range.has(name)) {
+            leave(step, name);
           }
         });
   }
 
   /** Fetches a state again, which a node may have folded differently since. */
-  private static void outdated(Turn turn, Input.Outdated outdated) {
+  private static void outdated(SyncStep step, Input.Outdated outdated) {
     EntityName name = outdated.entity();
-    Known known = turn.entities.get(name);
-    if (known == null) {
+    TrackedEntity tracked = step.entities.get(name);
+    if (tracked == null) {
       return;
     }
     if (outdated.isUnreadable()) {
-      turn.discard(name);
-      turn.behind(name, Known.NOTHING.match(known.isMatch()));
+      step.discard(name);
+      step.behind(name, TrackedEntity.NOTHING.match(tracked.isMatch()));
     } else {
-      turn.behind(name, known);
+      step.behind(name, tracked);
     }
-    soon(turn);
+    soon(step);
   }
 
   /** Schedules a sync after a short delay, so that a burst of writes travels together. */
-  private static void soon(Turn turn) {
-    if (turn.phase == Phase.IDLE) {
-      turn.due = Math.min(turn.due, turn.now.steady() + turn.settings.debounce());
+  private static void soon(SyncStep step) {
+    if (step.phase == Phase.IDLE) {
+      step.due = Math.min(step.due, step.now.steady() + step.settings.debounce());
     }
   }
 }

@@ -15,40 +15,40 @@ final class Retention {
    * Returns whether the cluster may have forgotten a write's name, so that a retry could be applied
    * twice.
    */
-  static boolean isTooOld(Turn turn, Session session, Queued write) {
+  static boolean isTooOld(SyncStep step, Session session, Queued write) {
     return write.tried() > 0
-        && write.tried() < session.time(turn.now) - session.welcome().remember();
+        && write.tried() < session.time(step.now) - session.welcome().remember();
   }
 
   /** Stops resending the writes that are {@linkplain #isTooOld too old}. */
-  static void leaveOld(Turn turn, Session session) {
-    turn.queue.forEachOpen(
+  static void leaveOld(SyncStep step, Session session) {
+    step.queue.forEachOpen(
         (seq, write) -> {
-          if (!isTooOld(turn, session, write)) {
+          if (!isTooOld(step, session, write)) {
             return;
           }
           if (write.place() == null || session.lacking().contains(seq)) {
-            turn.put(
+            step.put(
                 write.left(Status.ASKED, "forgotten", "sent too long ago to be retried safely"));
           } else {
-            Applier.safe(turn, write); // or it was lost long ago, with all nodes that had it
+            ResponseHandler.safe(step, write); // or it was lost long ago, with all nodes that had it
           }
         });
   }
 
   /** Forgets the safe writes that are old or too many. */
-  static void forgetOld(Turn turn) {
-    List<Queued> done = turn.queue.done();
+  static void forgetOld(SyncStep step) {
+    List<Queued> done = step.queue.done();
     Map<EntityName, Boolean> isQuiet = new HashMap<>();
     for (int i = 0; i < done.size(); i++) {
       Queued write = done.get(i);
       boolean isSurplus = i < done.size() - KEPT && write.conflict() == null;
       if (write.status() == Status.SAFE
-          && (isSurplus || Math.abs(turn.now.wall() - write.lastTry()) > turn.settings.keepSynced())
-          && !turn.hasChanged(write) // the application has not been notified of the change yet
+          && (isSurplus || Math.abs(step.now.wall() - write.lastTry()) > step.settings.keepSynced())
+          && !step.hasChanged(write) // the application has not been notified of the change yet
           && isQuiet.computeIfAbsent(
-              write.entity(), name -> turn.queue.of(name).stream().allMatch(Queued::isDone))) {
-        turn.forget(write);
+              write.entity(), name -> step.queue.of(name).stream().allMatch(Queued::isDone))) {
+        step.forget(write);
       }
     }
   }

@@ -8,28 +8,28 @@ import java.util.List;
 final class Rooms {
   private Rooms() {}
 
-  static void announce(Turn turn, Frame.Presence presence) {
+  static void announce(SyncStep step, Frame.Presence presence) {
     EntityName room = new EntityName(presence.type(), presence.id());
-    turn.rooms =
-        presence.state() == null ? turn.rooms.remove(room) : turn.rooms.put(room, presence);
-    if (turn.session != null) {
-      send(turn, turn.session, presence);
+    step.rooms =
+        presence.state() == null ? step.rooms.remove(room) : step.rooms.put(room, presence);
+    if (step.session != null) {
+      send(step, step.session, presence);
     }
   }
 
-  static void rejoin(Turn turn, Session session) {
-    turn.rooms.forEach((room, presence) -> send(turn, session, presence));
+  static void rejoin(SyncStep step, Session session) {
+    step.rooms.forEach((room, presence) -> send(step, session, presence));
   }
 
-  private static void send(Turn turn, Session session, Frame.Presence presence) {
+  private static void send(SyncStep step, Session session, Frame.Presence presence) {
     if (session.can(Capabilities.PRESENCE)) {
-      turn.send(new Effect.Send(turn.link, presence));
+      step.send(new Effect.Send(step.link, presence));
     }
   }
 
-  static void disconnected(Turn turn) {
-    if (turn.session != null) {
-      turn.rooms.forEach((room, presence) -> turn.tell(new News.Peers(room, List.of())));
+  static void disconnected(SyncStep step) {
+    if (step.session != null) {
+      step.rooms.forEach((room, presence) -> step.publish(new News.Peers(room, List.of())));
     }
   }
 }

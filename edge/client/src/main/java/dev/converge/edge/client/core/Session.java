@@ -16,12 +16,12 @@ import dev.converge.edge.protocol.Frame;
  *     the known one; they are sent regardless of earlier verdicts
  * @param open writes whose conflicts are to be reported to the application
  * @param batch the number of the last batch that was sent
- * @param flying its writes without a verdict, with the previous value of {@link Queued#tried}
+ * @param inFlight its writes without a verdict, with the previous value of {@link Queued#tried}
  * @param early those of them that were reported as safe before their verdict arrived
- * @param asked the number of the pending request for states; 0 for none
+ * @param pendingRequest the number of the pending request for states; 0 for none
  * @param poll the number of the pending long poll; 0 for none
  * @param pollAt when the long poll was sent, by the monotonic clock
- * @param isThrough whether all states have arrived that existed when the sync began
+ * @param isComplete whether all states have arrived that existed when the sync began
  */
 record Session(
     Frame.Welcome welcome,
@@ -30,12 +30,12 @@ record Session(
     PersistentSet<Long> lacking,
     PersistentSet<Long> open,
     long batch,
-    PersistentMap<Long, Long> flying,
+    PersistentMap<Long, Long> inFlight,
     PersistentSet<Long> early,
-    long asked,
+    long pendingRequest,
     long poll,
     long pollAt,
-    boolean isThrough) {
+    boolean isComplete) {
   /** A change between the wall and the monotonic clock beyond this is a suspend or a clock step. */
   private static final long DRIFT = 2_000;
 
@@ -80,14 +80,14 @@ record Session(
   Session timed(long clusterTime, Moment now) {
     Lead next = new Lead(clusterTime, now);
     return new Session(
-        welcome, next, verified, lacking, open, batch, flying, early, asked, poll, pollAt,
-        isThrough);
+        welcome, next, verified, lacking, open, batch, inFlight, early, pendingRequest, poll, pollAt,
+        isComplete);
   }
 
   /** Continues the session after a repeated hello. */
   Session welcomed(Frame.Welcome again, Moment now) {
     Lead next = new Lead(again.now(), now);
-    return new Session(again, next, verified, lacking, open, batch, flying, early, 0, 0, 0, false);
+    return new Session(again, next, verified, lacking, open, batch, inFlight, early, 0, 0, 0, false);
   }
 
   Session sent(long number, PersistentMap<Long, Long> writes) {
@@ -100,17 +100,17 @@ record Session(
         number,
         writes,
         PersistentSet.empty(),
-        asked,
+        pendingRequest,
         poll,
         pollAt,
-        isThrough);
+        isComplete);
   }
 
   /**
    * Records a write's verdict. A write that the gateway was thought to lack is in its states only
    * from now on, so the states are requested again.
    */
-  Session answered(long seq, boolean isVerified) {
+  Session responded(long seq, boolean isVerified) {
     return new Session(
         welcome,
         lead,
@@ -118,12 +118,12 @@ record Session(
         isVerified ? lacking.remove(seq) : lacking,
         open,
         batch,
-        flying.remove(seq),
+        inFlight.remove(seq),
         early,
-        asked,
+        pendingRequest,
         poll,
         pollAt,
-        isThrough && !(isVerified && lacking.contains(seq)));
+        isComplete && !(isVerified && lacking.contains(seq)));
   }
 
   /** Keeps the notice that a write is safe until its verdict arrives. */
@@ -135,12 +135,12 @@ record Session(
         lacking,
         open,
         batch,
-        flying,
+        inFlight,
         early.add(seq),
-        asked,
+        pendingRequest,
         poll,
         pollAt,
-        isThrough);
+        isComplete);
   }
 
   /** Marks a write to be sent again although a node has it. */
@@ -161,22 +161,22 @@ record Session(
         nowLacking,
         open,
         batch,
-        flying,
+        inFlight,
         early,
-        asked,
+        pendingRequest,
         poll,
         pollAt,
-        isThrough);
+        isComplete);
   }
 
   /** Returns a copy with these conflicts to report. */
   Session open(PersistentSet<Long> nowOpen) {
     return new Session(
-        welcome, lead, verified, lacking, nowOpen, batch, flying, early, asked, poll, pollAt,
-        isThrough);
+        welcome, lead, verified, lacking, nowOpen, batch, inFlight, early, pendingRequest, poll, pollAt,
+        isComplete);
   }
 
-  Session asking(long question, boolean isNowThrough) {
+  Session requesting(long request, boolean isNowComplete) {
     return new Session(
         welcome,
         lead,
@@ -184,17 +184,17 @@ record Session(
         lacking,
         open,
         batch,
-        flying,
+        inFlight,
         early,
-        question,
+        request,
         poll,
         pollAt,
-        isNowThrough);
+        isNowComplete);
   }
 
-  Session polling(long question, long at) {
+  Session polling(long request, long at) {
     return new Session(
-        welcome, lead, verified, lacking, open, batch, flying, early, asked, question, at,
-        isThrough);
+        welcome, lead, verified, lacking, open, batch, inFlight, early, pendingRequest, request, at,
+        isComplete);
   }
 }

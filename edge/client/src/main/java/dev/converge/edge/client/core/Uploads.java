@@ -24,93 +24,93 @@ final class Uploads {
   private Uploads() {}
 
   /** Returns whether a command is sent in pieces, which have no deadline. */
-  static boolean isLarge(Turn turn, Session session, Queued write) {
+  static boolean isLarge(SyncStep step, Session session, Queued write) {
     return (write.size() >= Parts.THRESHOLD
-            || turn.pacing.up().isTooSlowFor(write.size())
-            || isInPieces(turn, write))
+            || step.pacing.up().isTooSlowFor(write.size())
+            || isInPieces(step, write))
         && session.can(Capabilities.PARTS);
   }
 
-  private static boolean isInPieces(Turn turn, Queued write) {
-    Transfers.Large large = turn.transfers.large();
+  private static boolean isInPieces(SyncStep step, Queued write) {
+    Transfers.Large large = step.transfers.large();
     return large != null && large.seq() == write.seq();
   }
 
-  static void send(Turn turn, Session session, List<Queued> batch) {
-    turn.expect();
-    turn.pacing = turn.pacing.up(turn.pacing.up().sent(turn.now));
+  static void send(SyncStep step, Session session, List<Queued> batch) {
+    step.expect();
+    step.pacing = step.pacing.up(step.pacing.up().sent(step.now));
     Queued first = batch.get(0);
-    Transfers.Large large = turn.transfers.large();
-    if (!isLarge(turn, session, first)) {
+    Transfers.Large large = step.transfers.large();
+    if (!isLarge(step, session, first)) {
       if (large != null) {
-        turn.transfers =
-            turn.transfers.large(
+        step.transfers =
+            step.transfers.large(
                 new Transfers.Large(large.seq(), 0, large.upTo(), large.isWhole(), false));
       }
-      writes(turn, session, batch);
+      writes(step, session, batch);
     } else if (large == null || large.seq() != first.seq()) {
-      piece(turn, first, -1, 0);
+      piece(step, first, -1, 0);
     } else if (!large.isWhole()) {
       piece(
-          turn,
+          step,
           first,
           large.upTo(),
           Math.min(
-              Math.min(PIECE, turn.pacing.up().size()), session.welcome().limits().message() / 2));
+              Math.min(PIECE, step.pacing.up().size()), session.welcome().limits().message() / 2));
     } else {
-      writes(turn, session, batch);
+      writes(step, session, batch);
     }
   }
 
-  private static void piece(Turn turn, Queued write, int at, int length) {
-    long ask = ++turn.counter;
-    turn.transfers = turn.transfers.large(new Transfers.Large(write.seq(), ask, at, false, false));
-    turn.send(new Effect.SendPart(turn.link, ask, write.seq(), Math.max(0, at), length));
+  private static void piece(SyncStep step, Queued write, int at, int length) {
+    long ask = ++step.counter;
+    step.transfers = step.transfers.large(new Transfers.Large(write.seq(), ask, at, false, false));
+    step.send(new Effect.SendPart(step.link, ask, write.seq(), Math.max(0, at), length));
   }
 
-  static void have(Turn turn, Frame.Have have) {
-    Transfers.Large large = turn.transfers.large();
+  static void have(SyncStep step, Frame.Have have) {
+    Transfers.Large large = step.transfers.large();
     if (large == null || large.ask() != have.ask()) {
       return;
     }
     boolean isWhole = have.upTo() >= have.size();
     int gained = large.upTo() < 0 ? 0 : have.upTo() - large.upTo();
-    turn.pacing = turn.pacing.up(turn.pacing.up().answered(turn.now, gained));
-    turn.transfers =
-        turn.transfers.large(new Transfers.Large(large.seq(), 0, have.upTo(), isWhole, !isWhole));
-    Queued write = turn.queue.get(large.seq());
+    step.pacing = step.pacing.up(step.pacing.up().responded(step.now, gained));
+    step.transfers =
+        step.transfers.large(new Transfers.Large(large.seq(), 0, have.upTo(), isWhole, !isWhole));
+    Queued write = step.queue.get(large.seq());
     if (large.upTo() > 0 && gained > 0) {
-      turn.failures = 0;
+      step.failures = 0;
     } else if (large.upTo() >= 0 && gained <= 0 && !isWhole && write != null) {
-      turn.put(Applier.postponed(turn, write, 0, "the gateway has lost the uploaded chunks"));
+      step.put(ResponseHandler.postponed(step, write, 0, "the gateway has lost the uploaded chunks"));
     }
   }
 
-  private static void writes(Turn turn, Session session, List<Queued> batch) {
-    long until = DeviceSync.until(session, turn.now);
+  private static void writes(SyncStep step, Session session, List<Queued> batch) {
+    long until = DeviceSync.until(session, step.now);
     Map<EntityName, List<Queued>> byEntity = new HashMap<>();
     List<Effect.Draft> drafts = new ArrayList<>();
-    PersistentMap<Long, Long> flying = PersistentMap.empty();
+    PersistentMap<Long, Long> inFlight = PersistentMap.empty();
     for (Queued queued : batch) {
       Queued write =
-          queued.isUnsure() && queued.tried() < turn.startUntil
-              ? queued.tried(turn.startUntil)
+          queued.isUnsure() && queued.tried() < step.startUntil
+              ? queued.tried(step.startUntil)
               : queued;
-      DeviceClock made = DeviceClock.of(write, turn.self.run(), session, turn.now);
+      DeviceClock made = DeviceClock.of(write, step.self.run(), session, step.now);
       List<WriteName> own =
           own(
               write,
-              byEntity.computeIfAbsent(write.entity(), turn.queue::of),
-              flying,
+              byEntity.computeIfAbsent(write.entity(), step.queue::of),
+              inFlight,
               session.can(Capabilities.RUNS));
-      drafts.add(new Effect.Draft(write, own, made.at(), made.how(), isInPieces(turn, write)));
-      flying = flying.put(write.seq(), write.tried());
+      drafts.add(new Effect.Draft(write, own, made.at(), made.how(), isInPieces(step, write)));
+      inFlight = inFlight.put(write.seq(), write.tried());
     }
-    drafts.forEach(draft -> turn.put(draft.write().sent(until, turn.now.wall())));
-    turn.session = session.sent(++turn.counter, flying);
-    turn.pacing = turn.pacing.slowed(Long.MIN_VALUE, 0);
-    turn.transfers = turn.transfers.uploaded(turn.transfers.uploaded() + batch.size());
-    turn.send(new Effect.SendWrites(turn.link, turn.counter, until, drafts, Groups.token(turn)));
+    drafts.forEach(draft -> step.put(draft.write().sent(until, step.now.wall())));
+    step.session = session.sent(++step.counter, inFlight);
+    step.pacing = step.pacing.slowed(Long.MIN_VALUE, 0);
+    step.transfers = step.transfers.uploaded(step.transfers.uploaded() + batch.size());
+    step.send(new Effect.SendWrites(step.link, step.counter, until, drafts, Groups.token(step)));
   }
 
   /**
@@ -144,46 +144,46 @@ final class Uploads {
   }
 
   /** Applies the verdicts of the batch in flight. */
-  static void verdicts(Turn turn, Session session, List<Verdict> verdicts) {
+  static void verdicts(SyncStep step, Session session, List<Verdict> verdicts) {
     int size = 0;
     Set<Long> refused = new HashSet<>();
     Set<List<Object>> unmet = new HashSet<>();
     for (Verdict verdict : verdicts) {
-      Queued write = turn.queue.find(verdict.name());
-      if (write == null || !session.flying().containsKey(write.seq())) {
+      Queued write = step.queue.find(verdict.name());
+      if (write == null || !session.inFlight().containsKey(write.seq())) {
         continue;
       }
-      Applier.verdict(turn, verdict);
+      ResponseHandler.verdict(step, verdict);
       if (verdict.place() != null && session.early().contains(write.seq())) {
-        Applier.safe(turn, List.of(write.name()));
+        ResponseHandler.safe(step, List.of(write.name()));
       }
-      turn.schedule = turn.schedule.cuts(0);
-      if (write.place() == null && turn.isVerified(write)) {
-        turn.pacing = turn.pacing.suspects(0);
+      step.schedule = step.schedule.disconnects(0);
+      if (write.place() == null && step.isVerified(write)) {
+        step.pacing = step.pacing.suspects(0);
       }
-      turn.transfers = turn.transfers.unskip(write.entity());
-      if (isInPieces(turn, write)) {
-        turn.transfers = turn.transfers.large(null);
+      step.transfers = step.transfers.unskip(write.entity());
+      if (isInPieces(step, write)) {
+        step.transfers = step.transfers.large(null);
       } else {
         size += write.size();
       }
       if (verdict.is() == Verdict.Is.REFUSED) {
         refused.add(write.seq());
-      } else if (Applier.lacksOwn(verdict) && unmet.add(List.of(write.entity(), write.seen()))) {
-        resendEarlier(turn, write);
+      } else if (ResponseHandler.lacksOwn(verdict) && unmet.add(List.of(write.entity(), write.seen()))) {
+        resendEarlier(step, write);
       }
     }
     if (size > 0) {
-      turn.pacing = turn.pacing.up(turn.pacing.up().answered(turn.now, size));
+      step.pacing = step.pacing.up(step.pacing.up().responded(step.now, size));
     }
-    Dependencies.refuseWith(turn, refused);
+    Dependencies.refuseWith(step, refused);
   }
 
-  private static void resendEarlier(Turn turn, Queued write) {
-    for (Queued other : turn.queue.of(write.entity())) {
+  private static void resendEarlier(SyncStep step, Queued write) {
+    for (Queued other : step.queue.of(write.entity())) {
       if (other.seq() < write.seq() && other.isBeyond(write.seen())) {
-        turn.put(other.notSafe());
-        turn.session = turn.session == null ? null : turn.session.lacking(other.seq());
+        step.put(other.notSafe());
+        step.session = step.session == null ? null : step.session.lacking(other.seq());
       }
     }
   }
@@ -191,24 +191,24 @@ final class Uploads {
   /**
    * Requeues a batch that the shell could not send, and refuses the writes that caused the failure.
    */
-  static void unsendable(Turn turn, Map<Long, String> reasons) {
-    Session session = turn.session;
+  static void unsendable(SyncStep step, Map<Long, String> reasons) {
+    Session session = step.session;
     if (session == null) {
       return;
     }
     session
-        .flying()
+        .inFlight()
         .forEach(
             (seq, tried) -> {
-              Queued write = Objects.requireNonNull(turn.queue.get(seq)).notTaken(tried);
+              Queued write = Objects.requireNonNull(step.queue.get(seq)).notTaken(tried);
               String why = reasons.get(seq);
-              turn.put(why == null ? write : write.left(Status.REFUSED, SyncError.UNREADABLE, why));
+              step.put(why == null ? write : write.left(Status.REFUSED, SyncError.UNREADABLE, why));
             });
-    turn.session = session.sent(0, PersistentMap.empty());
-    turn.transfers = turn.transfers.large(null);
-    Rounds.count(turn, 0, 0, 0, reasons.size());
-    Dependencies.refuseWith(turn, reasons.keySet());
-    Rounds.go(turn);
+    step.session = session.sent(0, PersistentMap.empty());
+    step.transfers = step.transfers.large(null);
+    SyncRound.count(step, 0, 0, 0, reasons.size());
+    Dependencies.refuseWith(step, reasons.keySet());
+    SyncRound.go(step);
   }
 
   /**
@@ -217,16 +217,16 @@ final class Uploads {
    *
    * @param resumeAt when the next session begins
    */
-  static void rejected(Turn turn, PersistentMap<Long, Long> batch, SyncError error, long resumeAt) {
+  static void rejected(SyncStep step, PersistentMap<Long, Long> batch, SyncError error, long resumeAt) {
     Long only = batch.size() == 1 ? batch.onlyKey() : null;
-    Queued write = only == null ? null : turn.queue.get(only);
+    Queued write = only == null ? null : step.queue.get(only);
     if (write == null || write.isDone() || write.place() != null) {
-      turn.pacing = turn.pacing.suspects(Math.max(1, batch.size() / 2));
-    } else if (write.tries() + 1 >= turn.settings.maxTries()) {
-      turn.put(write.left(Status.ASKED, error.code(), error.message()));
+      step.pacing = step.pacing.suspects(Math.max(1, batch.size() / 2));
+    } else if (write.tries() + 1 >= step.settings.maxTries()) {
+      step.put(write.left(Status.ASKED, error.code(), error.message()));
     } else {
-      long pause = turn.settings.backoff(write.tries() + 1, turn.now.chance());
-      turn.put(write.later(resumeAt + pause, write.tries() + 1, error.message()));
+      long pause = step.settings.backoff(write.tries() + 1, step.now.chance());
+      step.put(write.later(resumeAt + pause, write.tries() + 1, error.message()));
     }
   }
 }

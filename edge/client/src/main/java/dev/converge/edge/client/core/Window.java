@@ -24,7 +24,7 @@ record Window(int size, long sentAt) {
    * Adapts the size to a response time. A message that was mostly empty says nothing about larger
    * ones.
    */
-  Window answered(Moment now, int used) {
+  Window responded(Moment now, int used) {
     long took = now.steady() - sentAt;
     if (took > SLOW) {
       return halved();

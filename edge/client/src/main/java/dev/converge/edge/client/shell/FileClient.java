@@ -31,7 +31,7 @@ public final class FileClient {
   private final List<String> gateways;
   private final BearerToken token;
   private final @Nullable SSLSocketFactory tls;
-  private final int answerMillis;
+  private final int timeoutMillis;
 
   /**
    * The outcome of a request.
@@ -53,12 +53,12 @@ public final class FileClient {
 
   /** Creates a client for HTTP addresses, of which there is at least one. */
   public FileClient(
-      List<String> gateways, BearerToken token, @Nullable File authorities, long answerMillis) {
+      List<String> gateways, BearerToken token, @Nullable File authorities, long timeoutMillis) {
     this.gateways = List.copyOf(gateways);
     this.token = token;
     this.tls = authorities == null ? null : Authorities.trusting(authorities);
     // A gateway gives a request body 10 s, and its 408 must arrive before this timeout.
-    this.answerMillis = (int) Math.min(answerMillis + 10_000, Integer.MAX_VALUE / 2);
+    this.timeoutMillis = (int) Math.min(timeoutMillis + 10_000, Integer.MAX_VALUE / 2);
   }
 
   /** Returns the number of gateways. */
@@ -147,7 +147,7 @@ public final class FileClient {
       encrypted.setSSLSocketFactory(tls);
     }
     request.setConnectTimeout(HttpTransport.CONNECT_MILLIS);
-    request.setReadTimeout(answerMillis);
+    request.setReadTimeout(timeoutMillis);
     request.setInstanceFollowRedirects(false);
     request.setRequestProperty("Accept", "*/*");
     String credential = token.get();
@@ -172,7 +172,7 @@ public final class FileClient {
     return new Reply(
         status,
         code.isEmpty() ? "http-" + status : code,
-        ShownAddress.of(address(gateway))
+        RedactedAddress.of(address(gateway))
             + " returned "
             + status
             + (detail.isEmpty() ? "" : ": " + detail),
@@ -183,7 +183,7 @@ public final class FileClient {
     return new Reply(
         0,
         cause instanceof IOException ? "offline" : Transport.Listener.UNAUTHENTICATED,
-        ShownAddress.of(address(gateway)) + ": " + cause.getMessage(),
+        RedactedAddress.of(address(gateway)) + ": " + cause.getMessage(),
         MissingNode.getInstance());
   }
 

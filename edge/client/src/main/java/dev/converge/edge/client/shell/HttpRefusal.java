@@ -16,7 +16,7 @@ final class HttpRefusal extends Exception {
 
   HttpRefusal(String address, int status, HttpURLConnection response, byte[] body) {
     super(
-        ShownAddress.of(address) + " returned " + status + hint(status) + detail(body),
+        RedactedAddress.of(address) + " returned " + status + hint(status) + detail(body),
         null,
         false,
         false);

@@ -36,7 +36,7 @@ public final class HttpTransport implements Transport {
   private final List<String> gateways;
   final BearerToken token;
   final @Nullable SSLSocketFactory tls;
-  private final int answerMillis;
+  private final int timeoutMillis;
   private final Map<Long, Link> links = new ConcurrentHashMap<>();
   private final ExecutorService threads;
 
@@ -52,8 +52,8 @@ public final class HttpTransport implements Transport {
   }
 
   /** Creates a transport to these gateways, using the JVM's trust store. */
-  public HttpTransport(List<String> gateways, @Nullable String credential, long answerMillis) {
-    this(gateways, credential, null, answerMillis);
+  public HttpTransport(List<String> gateways, @Nullable String credential, long timeoutMillis) {
+    this(gateways, credential, null, timeoutMillis);
   }
 
   /**
@@ -62,32 +62,32 @@ public final class HttpTransport implements Transport {
    * @param gateways their addresses, such as {@code http://127.0.0.1:8551}
    * @param credential for the header {@code Authorization}, as a bearer token; or null
    * @param authorities a PEM file with the trusted CA certificates; null for the JVM's trust store
-   * @param answerMillis the response timeout, in addition to the duration of a long poll
+   * @param timeoutMillis the response timeout, in addition to the duration of a long poll
    * @throws IllegalArgumentException if an address is invalid, or the file cannot be read
    */
   public HttpTransport(
       List<String> gateways,
       @Nullable String credential,
       @Nullable File authorities,
-      long answerMillis) {
-    this(BearerToken.of(credential), gateways, authorities, answerMillis);
+      long timeoutMillis) {
+    this(BearerToken.of(credential), gateways, authorities, timeoutMillis);
   }
 
   /** Creates a transport whose token may change. */
   public HttpTransport(
-      BearerToken token, List<String> gateways, @Nullable File authorities, long answerMillis) {
+      BearerToken token, List<String> gateways, @Nullable File authorities, long timeoutMillis) {
     this.gateways = new ArrayList<>();
     for (String gateway : gateways) {
       if (gateway.matches("https?://([^/@]*@)?[^/@]*_[^/@]*(/.*)?")) {
         throw new IllegalArgumentException(
             "the host name of the gateway '"
-                + ShownAddress.of(gateway)
+                + RedactedAddress.of(gateway)
                 + "' has an underscore, which Java's URIs do not allow; use an alias or an IP address");
       }
       if (!isAddress(gateway)) {
         throw new IllegalArgumentException(
             "a gateway address must be an http:// or https:// URL, but was '"
-                + ShownAddress.of(gateway)
+                + RedactedAddress.of(gateway)
                 + "'");
       }
       this.gateways.add(gateway.replaceAll("/+$", ""));
@@ -98,7 +98,7 @@ public final class HttpTransport implements Transport {
     }
     this.token = token;
     this.tls = authorities == null ? null : Authorities.trusting(authorities);
-    this.answerMillis = (int) Math.min(answerMillis, Integer.MAX_VALUE / 2);
+    this.timeoutMillis = (int) Math.min(timeoutMillis, Integer.MAX_VALUE / 2);
     this.threads =
         Executors.newCachedThreadPool(
             task -> {
@@ -144,17 +144,17 @@ public final class HttpTransport implements Transport {
   }
 
   private void exchange(long link, Link to, List<Frame> message) {
-    List<Frame> answer;
+    List<Frame> response;
     try {
-      answer = post(link, to, message);
-      for (int repeats = 0; repeats < MISROUTED_REPEATS && isMisrouted(answer); repeats++) {
-        answer = post(link, to, message);
+      response = post(link, to, message);
+      for (int repeats = 0; repeats < MISROUTED_REPEATS && isMisrouted(response); repeats++) {
+        response = post(link, to, message);
       }
     } catch (IOException | FrameProblem e) {
       end(
           link,
           to,
-          () -> to.listener.lost(link, ShownAddress.of(to.address) + ": " + e.getMessage(), 0));
+          () -> to.listener.lost(link, RedactedAddress.of(to.address) + ": " + e.getMessage(), 0));
       return;
     } catch (HttpRefusal e) {
       end(link, to, () -> e.report(link, to.listener));
@@ -165,7 +165,7 @@ public final class HttpTransport implements Transport {
       return;
     }
     if (links.get(link) == to) {
-      to.listener.received(link, answer);
+      to.listener.received(link, response);
     }
   }
 
@@ -173,9 +173,9 @@ public final class HttpTransport implements Transport {
    * Returns whether a load balancer chose a node that cannot reach the session's gateway. That node
    * has run nothing, and the balancer may choose another one next time.
    */
-  private static boolean isMisrouted(List<Frame> answer) {
-    return answer.size() == 1
-        && answer.get(0) instanceof Frame.Problem problem
+  private static boolean isMisrouted(List<Frame> response) {
+    return response.size() == 1
+        && response.get(0) instanceof Frame.Problem problem
         && problem.code().equals(Frame.Problem.HELLO_FIRST)
         && "session".equals(problem.field());
   }
@@ -200,7 +200,7 @@ public final class HttpTransport implements Transport {
     request.setRequestMethod("POST");
     request.setDoOutput(true);
     request.setConnectTimeout(CONNECT_MILLIS);
-    request.setReadTimeout((int) Math.min(delay + answerMillis, Integer.MAX_VALUE));
+    request.setReadTimeout((int) Math.min(delay + timeoutMillis, Integer.MAX_VALUE));
     request.setRequestProperty("Content-Type", "application/json");
     String credential = token.get();
     if (!credential.isEmpty()) {

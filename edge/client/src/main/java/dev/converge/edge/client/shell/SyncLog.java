@@ -42,7 +42,7 @@ public final class SyncLog {
     isStorageFailing = true;
   }
 
-  public void told(News news) {
+  public void published(News news) {
     if (news instanceof News.Synced synced && synced.error() != null) {
       log.debug("{} interrupted: {}", this, Json.text(synced.error()));
     } else if (news instanceof News.Synced synced) {

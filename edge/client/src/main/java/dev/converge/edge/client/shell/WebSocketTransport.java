@@ -215,7 +215,7 @@ public final class WebSocketTransport implements Transport {
       if (!wasOpen) {
         fallBack(this);
       } else if (links.remove(link, this)) {
-        listener.lost(link, ShownAddress.of(http.address(gateway)) + ": " + why, 0);
+        listener.lost(link, RedactedAddress.of(http.address(gateway)) + ": " + why, 0);
       }
     }
 

@@ -1,13 +1,13 @@
 package dev.converge.edge.client.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.SessionToken;
@@ -22,9 +22,9 @@ public final class MemoryStore implements DeviceStore {
   private final String device;
   private final Map<Long, Queued> writes = new TreeMap<>();
   private final Map<Long, JsonNode> commands = new HashMap<>();
-  private final Map<EntityName, Known> entities = new HashMap<>();
+  private final Map<EntityName, TrackedEntity> entities = new HashMap<>();
   private final Map<EntityName, EntityState> states = new HashMap<>();
-  private Map<Area, Boolean> areas = Map.of();
+  private Map<EntityRange, Boolean> ranges = Map.of();
   private @Nullable String checkpoint;
   private long finalTo;
   private long lastSync;
@@ -41,7 +41,7 @@ public final class MemoryStore implements DeviceStore {
     copy.commands.putAll(commands);
     copy.entities.putAll(entities);
     copy.states.putAll(states);
-    copy.areas = areas;
+    copy.ranges = ranges;
     copy.checkpoint = checkpoint;
     copy.finalTo = finalTo;
     copy.lastSync = lastSync;
@@ -55,7 +55,7 @@ public final class MemoryStore implements DeviceStore {
         device,
         new ArrayList<>(writes.values()),
         new HashMap<>(entities),
-        areas,
+        ranges,
         checkpoint,
         finalTo,
         lastSync,
@@ -81,10 +81,10 @@ public final class MemoryStore implements DeviceStore {
     for (EntityState state : what.states()) {
       EntityName name = new EntityName(state.type(), state.id());
       states.put(name, state);
-      entities.put(name, new Known(SessionToken.parse(state.seen()), state.time(), false));
+      entities.put(name, new TrackedEntity(SessionToken.parse(state.seen()), state.time(), false));
     }
     for (EntityName name : what.behind()) {
-      Known known = entities.getOrDefault(name, new Known(SessionToken.EMPTY, 0, true));
+      TrackedEntity known = entities.getOrDefault(name, new TrackedEntity(SessionToken.EMPTY, 0, true));
       entities.put(name, known.behind());
     }
     what.matches()
@@ -93,7 +93,7 @@ public final class MemoryStore implements DeviceStore {
         .forEach(
             (name, groups) ->
                 entities.computeIfPresent(name, (same, known) -> known.withGroups(groups)));
-    areas = what.areas() == null ? areas : what.areas();
+    ranges = what.ranges() == null ? ranges : what.ranges();
     if (what.checkpoint() != null) {
       checkpoint = what.checkpoint().isEmpty() ? null : what.checkpoint();
     }

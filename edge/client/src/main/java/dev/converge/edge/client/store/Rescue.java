@@ -1,6 +1,6 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Status;
 import java.io.File;
 import java.util.HashMap;
@@ -154,12 +154,12 @@ final class Rescue implements AutoCloseable {
           store.database.execute(Tables.INSERT_WANTED, row.text(1), row.text(2));
           store.database.execute(Tables.WRITE_MATCH, row.number(3), row.text(1), row.text(2));
         });
-    Map<Area, Boolean> areas = new HashMap<>();
+    Map<EntityRange, Boolean> ranges = new HashMap<>();
     scan(
         "area",
         List.of("type", "prefix", "lacking", "conditions"),
-        row -> areas.put(Tables.area(row, oldCipher(store)), true));
-    Tables.writeAreas(store.database, store.cipher, areas);
+        row -> ranges.put(Tables.area(row, oldCipher(store)), true));
+    Tables.writeAreas(store.database, store.cipher, ranges);
   }
 
   private void scan(String table, List<String> columns, Consumer<SqlDatabase.Row> action) {

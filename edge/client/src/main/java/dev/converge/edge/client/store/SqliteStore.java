@@ -5,7 +5,7 @@ import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
 import java.io.File;
 import java.util.ArrayList;
@@ -131,7 +131,7 @@ public final class SqliteStore implements DeviceStore {
     Tables.Interner shared = new Tables.Interner();
     List<Queued> writes = new ArrayList<>();
     database.query(Tables.READ_PENDING, row -> writes.add(Tables.write(row, shared, cipher)));
-    Map<EntityName, Known> entities = new HashMap<>();
+    Map<EntityName, TrackedEntity> entities = new HashMap<>();
     database.query(
         Tables.READ_ENTITIES,
         row -> entities.put(shared.name(row.text(1), row.text(2)), Tables.known(row, shared)));
@@ -223,8 +223,8 @@ public final class SqliteStore implements DeviceStore {
       Tables.writeFacts(database, what.facts());
       readers.writeUser(what.facts().access());
     }
-    if (what.areas() != null) {
-      Tables.writeAreas(database, cipher, what.areas());
+    if (what.ranges() != null) {
+      Tables.writeAreas(database, cipher, what.ranges());
     }
     if (what.finalTo() != 0) {
       database.execute(Tables.WRITE_META, FINAL_TO, String.valueOf(what.finalTo()));

@@ -1,13 +1,13 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.core.value.Tokens;
 import dev.converge.edge.client.store.SqlDatabase.Row;
 import dev.converge.edge.protocol.WriteName;
@@ -125,24 +125,24 @@ final class Tables {
     database.execute(WRITE_META, "growing", facts.isGrowing() ? "1" : null);
   }
 
-  static Map<Area, Boolean> readAreas(SqlDatabase database, StorageCipher cipher) {
-    Map<Area, Boolean> areas = new HashMap<>();
-    database.query(READ_AREAS, row -> areas.put(area(row, cipher), row.number(3) != 0));
-    return areas;
+  static Map<EntityRange, Boolean> readAreas(SqlDatabase database, StorageCipher cipher) {
+    Map<EntityRange, Boolean> ranges = new HashMap<>();
+    database.query(READ_AREAS, row -> ranges.put(area(row, cipher), row.number(3) != 0));
+    return ranges;
   }
 
   /** Decodes a row of {@link #READ_AREAS}. */
-  static Area area(Row row, StorageCipher cipher) {
+  static EntityRange area(Row row, StorageCipher cipher) {
     String conditions = ContentColumn.CONDITIONS.decrypt(cipher, row.text(4));
-    return new Area(
+    return new EntityRange(
         String.valueOf(row.text(1)),
         String.valueOf(row.text(2)),
         conditions == null ? "" : conditions);
   }
 
-  static void writeAreas(SqlDatabase database, StorageCipher cipher, Map<Area, Boolean> areas) {
+  static void writeAreas(SqlDatabase database, StorageCipher cipher, Map<EntityRange, Boolean> ranges) {
     database.execute(DELETE_AREAS);
-    areas.forEach(
+    ranges.forEach(
         (area, isLacking) ->
             database.execute(
                 WRITE_AREA,
@@ -233,8 +233,8 @@ final class Tables {
   }
 
   /** Decodes a row of {@link #READ_ENTITIES}. */
-  static Known known(Row row, Interner shared) {
-    return new Known(
+  static TrackedEntity known(Row row, Interner shared) {
+    return new TrackedEntity(
         shared.tokens.parse(row.text(4)), row.number(5), row.number(3) != 0, row.number(6) != 0);
   }
 }

@@ -48,7 +48,7 @@ public final class Listeners {
     };
   }
 
-  public void tell(News news) {
+  public void publish(News news) {
     callbacks.run(
         () -> listeners.forEach(listener -> callbacks.guard(() -> listener.accept(news))));
   }

@@ -45,7 +45,7 @@ class DeviceTimersTest extends DrivenDevice {
 
   @Test
   void a_sync_is_due_after_thirty_seconds_or_a_second_after_a_write() {
-    take(new Input.WantAll(new Area("note", "")));
+    take(new Input.WantAll(new EntityRange("note", "")));
     connect();
     states();
     assertThat(state.wakeAt()).isEqualTo(time + 30_000);

@@ -2,7 +2,7 @@ package dev.converge.edge.client.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -35,7 +35,7 @@ abstract class DrivenDevice {
   DeviceState start(String run) {
     return DeviceState.of(
         Settings.DEFAULT,
-        new Self("phone", run, "test", Map.of(), new TreeSet<>(), Set.of(Capabilities.HISTORY)),
+        new DeviceIdentity("phone", run, "test", Map.of(), new TreeSet<>(), Set.of(Capabilities.HISTORY)),
         store.load(),
         0,
         new Moment(time + clockError, time, 0.5));
@@ -53,7 +53,7 @@ abstract class DrivenDevice {
         sent.add(writes.frame(store::command));
       } else if (effect instanceof Effect.SendPart part) {
         sent.add(part.frame(store::command));
-      } else if (effect instanceof Effect.Tell tell && tell.news() instanceof News.Now now) {
+      } else if (effect instanceof Effect.Publish tell && tell.news() instanceof News.Now now) {
         phases.add(now.phase());
       }
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -53,7 +53,7 @@ class GroupsTest extends DrivenDevice {
   }
 
   private void load(EntityState... notes) {
-    take(new Input.WantAll(new Area("note", "team/")));
+    take(new Input.WantAll(new EntityRange("note", "team/")));
     take(new Input.Want(Set.of(note("opened"))));
     hello();
     welcome(CAN, List.of(), "ann");
@@ -171,15 +171,15 @@ class GroupsTest extends DrivenDevice {
   }
 
   private void check(JsonNode vector) {
-    Map<EntityName, Known> entities = new HashMap<>();
+    Map<EntityName, TrackedEntity> entities = new HashMap<>();
     for (JsonNode one : vector.get("held")) {
-      Known known = new Known(SessionToken.parse(token(5)), one.get("time").asLong(), false);
+      TrackedEntity known = new TrackedEntity(SessionToken.parse(token(5)), one.get("time").asLong(), false);
       entities.put(name(one), known.withGroups(texts(one.get("groups"))));
     }
     Contents contents =
         new Contents("phone", List.of(), entities, Map.of(), null, 0, 0, ClusterFacts.NONE);
     Moment now = new Moment(1, 1, 0);
-    Turn turn = new Turn(DeviceState.of(Settings.DEFAULT, state.self(), contents, 0, now), now);
+    SyncStep turn = new SyncStep(DeviceState.of(Settings.DEFAULT, state.self(), contents, 0, now), now);
     if (vector.has("access")) {
       Groups.changed(turn, new Frame.Access(texts(vector.get("access")), ""));
     }
@@ -192,7 +192,7 @@ class GroupsTest extends DrivenDevice {
     Map<EntityName, List<String>> kept = new HashMap<>();
     turn.entities.forEach(
         (name, known) -> {
-          if (!known.equals(Known.ABSENT)) {
+          if (!known.equals(TrackedEntity.ABSENT)) {
             kept.put(name, known.groups());
           }
         });

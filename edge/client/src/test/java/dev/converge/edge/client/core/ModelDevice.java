@@ -3,9 +3,9 @@ package dev.converge.edge.client.core;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.crdt.persistent.PersistentMap;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -99,7 +99,7 @@ final class ModelDevice {
     DeviceState started =
         DeviceState.of(
             Settings.DEFAULT,
-            new Self(
+            new DeviceIdentity(
                 name,
                 run,
                 "model",
@@ -110,7 +110,7 @@ final class ModelDevice {
                 name,
                 writes,
                 contents.entities(),
-                contents.areas(),
+                contents.ranges(),
                 contents.checkpoint(),
                 contents.finalTo(),
                 contents.lastSync(),
@@ -125,7 +125,7 @@ final class ModelDevice {
     for (Queued write : writes) {
       queue = queue.put(write);
     }
-    Turn turn = new Turn(state, new Moment(0, 0, 0));
+    SyncStep turn = new SyncStep(state, new Moment(0, 0, 0));
     turn.queue = queue;
     return turn.end().state();
   }
@@ -262,25 +262,25 @@ final class ModelDevice {
 
   /** The machine's state with a mistake in it, where one is planted. */
   private DeviceState spoilt(DeviceState right) {
-    PersistentMap<EntityName, Known> entities = right.entities();
+    PersistentMap<EntityName, TrackedEntity> entities = right.entities();
     Session session = right.session();
     long due = right.due();
     if (faults.contains(Fault.DEVICE_TAKES_OLDER_STATES)) {
-      for (Map.Entry<EntityName, Known> each : right.entities()) {
-        entities = entities.put(each.getKey(), Known.NOTHING);
+      for (Map.Entry<EntityName, TrackedEntity> each : right.entities()) {
+        entities = entities.put(each.getKey(), TrackedEntity.NOTHING);
       }
     }
     if (faults.contains(Fault.DEVICE_TAKES_STATES_WHILE_UNSURE) && session != null) {
       for (Queued write : right.queue().open()) {
         if (write.notBefore() > 0) {
-          session = session.answered(write.seq(), true);
+          session = session.responded(write.seq(), true);
         }
       }
     }
     if (faults.contains(Fault.DEVICE_SLEEPS) && right.phase() == Phase.OFFLINE) {
       due = DeviceState.NEVER;
     }
-    Turn turn = new Turn(right, new Moment(0, 0, 0));
+    SyncStep turn = new SyncStep(right, new Moment(0, 0, 0));
     turn.entities = entities;
     turn.session = session;
     turn.due = due;

@@ -69,7 +69,7 @@ class ProgressTest extends DrivenDevice {
   /** A write stays in memory until its state arrives, so a faster upload would fill the heap. */
   @Test
   void a_long_upload_waits_for_its_states_if_they_arrive_more_slowly() {
-    take(new Input.WantAll(new Area("note", "")));
+    take(new Input.WantAll(new EntityRange("note", "")));
     writeMany(14_000);
     connect();
     Deque<Frame> requests = new ArrayDeque<>(List.of(last(Frame.class)));
@@ -99,7 +99,7 @@ class ProgressTest extends DrivenDevice {
 
   @Test
   void writes_go_between_the_pages_of_a_long_download() {
-    take(new Input.WantAll(new Area("note", "")));
+    take(new Input.WantAll(new EntityRange("note", "")));
     connect();
     writeMany(1);
     hear(new Frame.Changes(last(Frame.Got.class).ask(), List.of(), "page", 0, true));
@@ -110,7 +110,7 @@ class ProgressTest extends DrivenDevice {
 
   @Test
   void a_state_on_a_page_with_a_lower_final_time_is_not_final() {
-    take(new Input.WantAll(new Area("note", "")));
+    take(new Input.WantAll(new EntityRange("note", "")));
     connect();
     long ask = last(Frame.Got.class).ask();
     hear(new Frame.Changes(ask, List.of(), PLACE, 500, false));
@@ -205,7 +205,7 @@ class ProgressTest extends DrivenDevice {
 
   @Test
   void after_a_suspend_the_time_is_learned_before_a_write_is_dated() {
-    take(new Input.WantAll(new Area("note", "")));
+    take(new Input.WantAll(new EntityRange("note", "")));
     connectToCurrent();
     states();
     clockError += 20_000;
@@ -232,7 +232,7 @@ class ProgressTest extends DrivenDevice {
 
   @Test
   void the_open_poll_brings_the_state_of_a_write_unless_a_sync_is_requested() {
-    take(new Input.WantAll(new Area("note", "")));
+    take(new Input.WantAll(new EntityRange("note", "")));
     connectToCurrent();
     states();
     writeMany(1);
@@ -317,7 +317,7 @@ class ProgressTest extends DrivenDevice {
     connect();
     states();
     time += 1_000;
-    take(new Input.Ask(1, note("n"), true, null));
+    take(new Input.Read(1, note("n"), true, null));
     wakeWhenDue();
     states();
     assertThat(state.asks().size()).isEqualTo(1);
@@ -330,7 +330,7 @@ class ProgressTest extends DrivenDevice {
     write("n", Priority.NORMAL, 0);
     connect();
     Frame write = last(Frame.class);
-    take(new Input.Ask(1, note("n"), true, null));
+    take(new Input.Read(1, note("n"), true, null));
     Frame answer = new Frame.Answer(1, EntityState.shown("note", "n", PLACE, 1, COMMAND), null);
     hear(answer);
     assertThat(state.asks().size()).isEqualTo(1);

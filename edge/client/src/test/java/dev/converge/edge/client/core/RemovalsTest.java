@@ -40,13 +40,13 @@ class RemovalsTest extends DrivenDevice {
   @Test
   void leaving_a_prefix_releases_what_was_opened_by_id() {
     writeSafely("team/1");
-    take(new Input.LeaveAll(new Area("note", "team/")));
+    take(new Input.LeaveAll(new EntityRange("note", "team/")));
     assertThat(store.load().entities()).isEmpty();
   }
 
   @Test
   void a_prefix_is_listed_again_if_access_returns_before_a_checkpoint_has_the_denial() {
-    take(new Input.WantAll(new Area("note", "team/")));
+    take(new Input.WantAll(new EntityRange("note", "team/")));
     writeSafely("team/1");
     state = start("r2");
     hello();

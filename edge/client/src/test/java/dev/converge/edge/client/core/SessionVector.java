@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
@@ -39,7 +39,7 @@ final class SessionVector {
   }
 
   private DeviceState start() {
-    Self self = new Self("phone", "r" + ++runs, "vectors", Map.of("note", 1), new TreeSet<>());
+    DeviceIdentity self = new DeviceIdentity("phone", "r" + ++runs, "vectors", Map.of("note", 1), new TreeSet<>());
     Settings usual = Settings.DEFAULT;
     Settings settings =
         new Settings(
@@ -76,7 +76,7 @@ final class SessionVector {
     } else if (step.has("want")) {
       take(new Input.Want(Set.of(new EntityName("note", step.get("want").asText()))), null);
     } else if (step.has("wantAll")) {
-      take(new Input.WantAll(new Area("note", step.get("wantAll").asText())), null);
+      take(new Input.WantAll(new EntityRange("note", step.get("wantAll").asText())), null);
     } else if (step.has("pass")) {
       time += step.get("pass").asLong();
       take(new Input.Wake(false), null);

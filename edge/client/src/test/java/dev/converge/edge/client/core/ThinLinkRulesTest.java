@@ -95,7 +95,7 @@ class ThinLinkRulesTest extends DrivenDevice {
 
   @Test
   void a_patch_without_its_base_is_replaced_by_the_whole_state_at_once() {
-    take(new Input.WantAll(new Area("note", "")));
+    take(new Input.WantAll(new EntityRange("note", "")));
     connect();
     states(
         new EntityState(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.converge.edge.client.core.Area;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
@@ -18,7 +18,7 @@ import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -65,7 +65,7 @@ class DeviceStoreTest {
 
   /** A write that is applied, one that is refused, one that waits, and states. */
   private static void live(JsonNode command, DeviceStore... stores) {
-    Self self = new Self("phone", "r1", "test", Map.of(), new TreeSet<>());
+    DeviceIdentity self = new DeviceIdentity("phone", "r1", "test", Map.of(), new TreeSet<>());
     DeviceState state =
         DeviceState.of(Settings.DEFAULT, self, Contents.none("phone"), 0, new Moment(5, 0, 0));
     long link = 1;
@@ -93,7 +93,7 @@ class DeviceStoreTest {
     EntityState note =
         EntityState.shown("note", "n1", PLACE, 7, JsonNodeFactory.instance.textNode("tea"));
     EntityState gone = EntityState.erased("note", "n2", PLACE, 7, "asked for");
-    state = step(state, new Input.WantAll(new Area("note", "north/")), command, stores);
+    state = step(state, new Input.WantAll(new EntityRange("note", "north/")), command, stores);
     state =
         step(
             state, new Input.Want(java.util.Set.of(new EntityName("note", "n2"))), command, stores);
@@ -182,9 +182,9 @@ class DeviceStoreTest {
       statement.executeUpdate(Files.readString(Path.of("src/test/resources/format-2.sql")));
     }
     Handling handling = new Handling(Priority.HIGH, true, 2);
-    Area open = new Area("note", "north/", "{\"fields.open\":true}");
+    EntityRange open = new EntityRange("note", "north/", "{\"fields.open\":true}");
     try (SqliteStore store = SqliteStore.open(file(), "other", false)) {
-      Self self = new Self("phone", "r1", "test", Map.of(), new TreeSet<>());
+      DeviceIdentity self = new DeviceIdentity("phone", "r1", "test", Map.of(), new TreeSet<>());
       DeviceState state =
           DeviceState.of(Settings.DEFAULT, self, store.load(), 0, new Moment(5, 0, 0));
       state = step(state, new Input.WantAll(open), store.command(1), store);
@@ -192,7 +192,7 @@ class DeviceStoreTest {
     }
     try (SqliteStore store = SqliteStore.open(file(), "other", false)) {
       assertThat(store.load().device()).isEqualTo("phone");
-      assertThat(store.load().areas()).containsOnlyKeys(new Area("note", "north/"), open);
+      assertThat(store.load().ranges()).containsOnlyKeys(new EntityRange("note", "north/"), open);
       assertThat(store.load().writes())
           .extracting(Queued::handling)
           .containsExactly(Handling.DEFAULT, Handling.DEFAULT, handling);

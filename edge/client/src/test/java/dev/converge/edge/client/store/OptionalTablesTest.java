@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.protocol.Frame;
 import java.io.File;
@@ -79,7 +79,7 @@ class OptionalTablesTest {
     assertThat(store.load().writes()).hasSize(2);
     assertThat(store.load().facts().access()).isEqualTo(ACCESS);
     assertThat(store.load().entities().values())
-        .extracting(Known::groups)
+        .extracting(TrackedEntity::groups)
         .containsExactlyInAnyOrder(List.<String>of(), ACCESS.groups());
   }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * like} may connect, and a write that grants groups stays in order with all others. Not
  * thread-safe.
  */
-final class Related {
-  private final Turn turn;
+final class OrderedWrites {
+  private final SyncStep step;
 
   /** Null unless access rules apply. */
   private final @Nullable Session governed;
@@ -23,9 +23,9 @@ final class Related {
   private final Set<String> ids = new HashSet<>();
   private boolean hasGrant;
 
-  Related(Turn turn) {
-    this.turn = turn;
-    this.governed = Groups.govern(turn) ? turn.session : null;
+  OrderedWrites(SyncStep step) {
+    this.step = step;
+    this.governed = Groups.govern(step) ? step.session : null;
   }
 
   boolean includes(Queued write) {
@@ -49,7 +49,7 @@ final class Related {
    * do so for days, and therefore holds up only its own entity.
    */
   void addWaiting(Queued write) {
-    Queued needed = Dependencies.awaited(turn, write);
+    Queued needed = Dependencies.awaited(step, write);
     if (governed == null
         || isolated.contains(write.entity())
         || !governed.welcome().types().containsKey(write.entity().type())

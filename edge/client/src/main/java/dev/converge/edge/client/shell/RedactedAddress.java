@@ -1,8 +1,8 @@
 package dev.converge.edge.client.shell;
 
 /** Removes secrets from addresses, for messages and logs. */
-public final class ShownAddress {
-  private ShownAddress() {}
+public final class RedactedAddress {
+  private RedactedAddress() {}
 
   /** Removes the user, password and query from an address, which may be malformed. */
   public static String of(String address) {

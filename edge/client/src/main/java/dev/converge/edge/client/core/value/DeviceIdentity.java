@@ -17,14 +17,14 @@ import java.util.TreeSet;
  * @param code the types whose code it has
  * @param can the {@link dev.converge.edge.protocol.Capabilities} of its shell
  */
-public record Self(
+public record DeviceIdentity(
     String device,
     String run,
     String client,
     Map<String, Integer> types,
     SortedSet<String> code,
     Set<String> can) {
-  public Self {
+  public DeviceIdentity {
     types = Map.copyOf(types);
     can = Set.copyOf(can);
     code = Collections.unmodifiableSortedSet(new TreeSet<>(code));
@@ -36,7 +36,7 @@ public record Self(
   }
 
   /** Creates a device without capabilities. */
-  public Self(
+  public DeviceIdentity(
       String device,
       String run,
       String client,

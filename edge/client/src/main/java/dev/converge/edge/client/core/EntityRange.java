@@ -17,12 +17,12 @@ import java.util.Map;
  * @param where the {@linkplain Filter#where() conditions} on their states as canonical JSON; empty
  *     for none
  */
-public record Area(String type, String prefix, String where) implements Comparable<Area> {
-  private static final Comparator<Area> ORDER =
-      Comparator.comparing(Area::type).thenComparing(Area::prefix).thenComparing(Area::where);
+public record EntityRange(String type, String prefix, String where) implements Comparable<EntityRange> {
+  private static final Comparator<EntityRange> ORDER =
+      Comparator.comparing(EntityRange::type).thenComparing(EntityRange::prefix).thenComparing(EntityRange::where);
 
   /** Creates a range without conditions. */
-  public Area(String type, String prefix) {
+  public EntityRange(String type, String prefix) {
     this(type, prefix, "");
   }
 
@@ -50,7 +50,7 @@ public record Area(String type, String prefix, String where) implements Comparab
   }
 
   @Override
-  public int compareTo(Area other) {
+  public int compareTo(EntityRange other) {
     return ORDER.compare(this, other);
   }
 }

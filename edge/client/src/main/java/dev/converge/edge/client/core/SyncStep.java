@@ -2,9 +2,9 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.core.value.Moment;
-import dev.converge.edge.client.core.value.Self;
+import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Tokens;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  * One step of the state machine in progress: a mutable copy of the state, and the effects so far.
  * All changes of a step are stored together, before anything is sent.
  */
-final class Turn {
+final class SyncStep {
   final Settings settings;
-  final Self self;
+  final DeviceIdentity self;
   final Moment now;
   final Tokens tokens = new Tokens();
 
   PendingQueue queue;
   long nextSeq;
   long nextNumber;
-  PersistentMap<EntityName, Known> entities;
-  PersistentMap<Area, Boolean> areas;
+  PersistentMap<EntityName, TrackedEntity> entities;
+  PersistentMap<EntityRange, Boolean> ranges;
   @Nullable String checkpoint;
   long finalTo;
   long lastSync;
@@ -49,7 +49,7 @@ final class Turn {
   boolean isStale;
   long startUntil;
   News.@Nullable Synced round;
-  PersistentMap<Long, Asks.Open> asks;
+  PersistentMap<Long, GatewayReads.Open> asks;
   Pacing pacing;
   Transfers transfers;
   PersistentMap<EntityName, Frame.Presence> rooms;
@@ -75,7 +75,7 @@ final class Turn {
   private final List<Effect> news = new ArrayList<>();
   private @Nullable Queued made;
 
-  Turn(DeviceState before, Moment now) {
+  SyncStep(DeviceState before, Moment now) {
     this.before = before;
     this.now = now;
     settings = before.settings();
@@ -84,7 +84,7 @@ final class Turn {
     nextSeq = before.nextSeq();
     nextNumber = before.nextNumber();
     entities = before.entities();
-    areas = before.areas();
+    ranges = before.ranges();
     checkpoint = before.checkpoint();
     finalTo = before.finalTo();
     lastSync = before.lastSync();
@@ -129,7 +129,7 @@ final class Turn {
   void go(Phase next) {
     if (phase != next) {
       phase = next;
-      tell(new News.Now(next));
+      publish(new News.Now(next));
     }
   }
 
@@ -141,8 +141,8 @@ final class Turn {
   void add(Queued write) {
     made = write;
     queue = queue.put(write);
-    tell(new News.Moved(write));
-    tell(new News.Changed(write.entity()));
+    publish(new News.Moved(write));
+    publish(new News.Changed(write.entity()));
   }
 
   /** Records a changed write, which may change the displayed state. */
@@ -154,10 +154,10 @@ final class Turn {
     queue = queue.put(write);
     changed.put(write.seq(), write);
     if (old == null || old.status() != write.status()) {
-      tell(new News.Moved(write));
+      publish(new News.Moved(write));
     }
     if (old != null && old.isOnTop() != write.isOnTop()) {
-      tell(new News.Changed(write.entity()));
+      publish(new News.Changed(write.entity()));
     }
   }
 
@@ -177,62 +177,62 @@ final class Turn {
     session = session == null ? null : session.unverified(write.seq());
   }
 
-  void take(EntityName name, EntityState state, Known known) {
-    Known old = entities.get(name);
-    if (!known.groups().isEmpty() || (old != null && !old.groups().isEmpty())) {
-      groups.put(name, known.groups());
+  void take(EntityName name, EntityState state, TrackedEntity tracked) {
+    TrackedEntity old = entities.get(name);
+    if (!tracked.groups().isEmpty() || (old != null && !old.groups().isEmpty())) {
+      groups.put(name, tracked.groups());
     }
-    entities = entities.put(name, known);
+    entities = entities.put(name, tracked);
     behind.remove(name);
     states.put(name, state);
     health = health.without(name);
-    if (known.isMatch()) {
+    if (tracked.isMatch()) {
       matches.put(name, true);
     }
-    tell(new News.Changed(name));
+    publish(new News.Changed(name));
   }
 
   /** Replaces the groups of a state that stays. */
   void regroup(EntityName name, List<String> next) {
-    Known known = entities.get(name);
-    if (known != null && !known.groups().equals(next)) {
-      entities = entities.put(name, known.withGroups(next));
+    TrackedEntity tracked = entities.get(name);
+    if (tracked != null && !tracked.groups().equals(next)) {
+      entities = entities.put(name, tracked.withGroups(next));
       groups.put(name, next);
     }
   }
 
   /** Marks an entity as outdated or newly wanted. */
-  void behind(EntityName name, Known known) {
-    Known old = entities.get(name);
-    if (known.isMatch() || (old != null && old.isMatch())) {
-      matches.put(name, known.isMatch());
+  void behind(EntityName name, TrackedEntity tracked) {
+    TrackedEntity old = entities.get(name);
+    if (tracked.isMatch() || (old != null && old.isMatch())) {
+      matches.put(name, tracked.isMatch());
     }
-    entities = entities.put(name, known.behind());
+    entities = entities.put(name, tracked.behind());
     behind.add(name);
   }
 
   /** Returns whether an entity lies in a subscribed range without conditions. */
-  boolean isInArea(EntityName name) {
-    return DeviceState.isIn(areas, name);
+  boolean isInRange(EntityName name) {
+    return DeviceState.isIn(ranges, name);
   }
 
   boolean isWanted(EntityName name) {
-    return entities.containsKey(name) || isInArea(name);
+    return entities.containsKey(name) || isInRange(name);
   }
 
   /** Marks these ranges to be loaded again, regardless of the sync cursor. */
-  void reloadAreas(Predicate<Area> which) {
-    areas.forEach(
-        (area, isLacking) -> {
-          if (!isLacking && which.test(area)) {
-            areas = areas.put(area, true);
+  void reloadRanges(Predicate<EntityRange> which) {
+    ranges.forEach(
+        (range, isLacking) -> {
+          if (!isLacking && which.test(range)) {
+            ranges = ranges.put(range, true);
           }
         });
   }
 
   /** Returns whether an entity is wanted if its state meets some conditions. */
   boolean mayMatch(EntityName name) {
-    return areas.findKey((area, isLacking) -> !area.where().isEmpty() && area.has(name)) != null;
+    return ranges.findKey((range, isLacking) -> !range.where().isEmpty() && range.has(name)) != null;
   }
 
   boolean hasChanged(Queued write) {
@@ -258,16 +258,16 @@ final class Turn {
    * Deletes the state of an entity. One that was opened stays wanted; others return with ranges.
    */
   void discard(EntityName name) {
-    Known known = entities.get(name);
-    if (known == null || (known.isMatch() && !isInArea(name))) {
+    TrackedEntity tracked = entities.get(name);
+    if (tracked == null || (tracked.isMatch() && !isInRange(name))) {
       leave(name);
       return;
     }
     delete(name);
-    if (!isInArea(name)) {
-      behind(name, Known.NOTHING);
+    if (!isInRange(name)) {
+      behind(name, TrackedEntity.NOTHING);
     } else if (queue.last(name) != null) {
-      entities = entities.put(name, Known.ABSENT);
+      entities = entities.put(name, TrackedEntity.ABSENT);
     }
     showOwnWrites(name);
   }
@@ -289,22 +289,22 @@ final class Turn {
     behind.remove(name);
     matches.remove(name);
     left.add(name);
-    tell(new News.Changed(name));
+    publish(new News.Changed(name));
   }
 
   void send(Effect effect) {
     sends.add(effect);
   }
 
-  void tell(News what) {
+  void publish(News what) {
     if (!(what instanceof News.Changed change) || announced.add(change.entity())) {
-      news.add(new Effect.Tell(what));
+      news.add(new Effect.Publish(what));
     }
   }
 
   DeviceSync.Next end() {
     List<Effect> effects = new ArrayList<>();
-    boolean isPlaceNew = !Objects.equals(checkpoint, before.checkpoint());
+    boolean isCursorNew = !Objects.equals(checkpoint, before.checkpoint());
     boolean areFactsNew = !facts.equals(before.facts());
     if (made != null
         || !changed.isEmpty()
@@ -313,8 +313,8 @@ final class Turn {
         || !behind.isEmpty()
         || !left.isEmpty()
         || !groups.isEmpty()
-        || areas != before.areas()
-        || isPlaceNew
+        || ranges != before.ranges()
+        || isCursorNew
         || areFactsNew
         || lastSync != before.lastSync()
         || phase == Phase.FINALIZING) {
@@ -326,8 +326,8 @@ final class Turn {
               new ArrayList<>(states.values()),
               behind,
               left,
-              areas == before.areas() ? null : map(areas),
-              isPlaceNew ? Objects.toString(checkpoint, "") : null,
+              ranges == before.ranges() ? null : map(ranges),
+              isCursorNew ? Objects.toString(checkpoint, "") : null,
               finalTo,
               lastSync,
               matches,
@@ -346,7 +346,7 @@ final class Turn {
             nextSeq,
             nextNumber,
             entities,
-            areas,
+            ranges,
             checkpoint,
             finalTo,
             lastSync,
@@ -371,9 +371,9 @@ final class Turn {
         effects);
   }
 
-  private static Map<Area, Boolean> map(PersistentMap<Area, Boolean> areas) {
-    Map<Area, Boolean> all = new TreeMap<>();
-    areas.forEach(all::put);
+  private static Map<EntityRange, Boolean> map(PersistentMap<EntityRange, Boolean> ranges) {
+    Map<EntityRange, Boolean> all = new TreeMap<>();
+    ranges.forEach(all::put);
     return all;
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Reorders, patches and validates received states for the state machine, which has neither the
  * store nor the entity types.
  */
-public final class Arrivals {
+public final class ReceivedStates {
   private final DeviceStore store;
   private final Function<String, @Nullable EngineView<?, ?, ?>> types;
 
@@ -26,7 +26,7 @@ public final class Arrivals {
 
   private long heldLink;
 
-  public Arrivals(DeviceStore store, Function<String, @Nullable EngineView<?, ?, ?>> types) {
+  public ReceivedStates(DeviceStore store, Function<String, @Nullable EngineView<?, ?, ?>> types) {
     this.store = store;
     this.types = types;
   }

@@ -5,7 +5,7 @@ import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.Queued;
-import dev.converge.edge.client.core.value.Known;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.pekko.SessionToken;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A cache of the displayed state of viewed entities: a new write is folded on top incrementally,
  * however many are pending. To be used under the lock of the loop.
  */
-final class Shown {
+final class ViewCache {
   private static final int KEPT = 100;
 
   private final Loop loop;
@@ -31,23 +31,23 @@ final class Shown {
   /** Entities that are fetched again once in a run: the nodes may have the older version too. */
   private final Set<EntityName> refetched = new HashSet<>();
 
-  private final Map<EntityName, One> kept =
+  private final Map<EntityName, CachedView> kept =
       new LinkedHashMap<>(KEPT, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<EntityName, One> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<EntityName, CachedView> eldest) {
           return size() > KEPT;
         }
       };
 
-  Shown(Loop loop) {
+  ViewCache(Loop loop) {
     this.loop = loop;
   }
 
   /** An entity with its own writes on top. */
-  static final class One {
-    final @Nullable Known known;
+  static final class CachedView {
+    final @Nullable TrackedEntity known;
     final @Nullable EntityState confirmed;
     final EngineView<?, ?, ?>.Stack stack;
     final List<Long> writes = new ArrayList<>();
@@ -60,8 +60,8 @@ final class Shown {
     /** The write on top that gave a new document its first fields, or 0. */
     private long creation;
 
-    private One(
-        @Nullable Known known, @Nullable EntityState confirmed, EngineView<?, ?, ?>.Stack stack) {
+    private CachedView(
+        @Nullable TrackedEntity known, @Nullable EntityState confirmed, EngineView<?, ?, ?>.Stack stack) {
       this.known = known;
       this.confirmed = confirmed;
       this.stack = stack;
@@ -98,26 +98,26 @@ final class Shown {
     }
   }
 
-  One of(EntityName name, EngineView<?, ?, ?> type) {
+  CachedView of(EntityName name, EngineView<?, ?, ?> type) {
     DeviceState state = loop.state();
-    Known known = state.entities().get(name);
-    One one = kept.get(name);
+    TrackedEntity known = state.entities().get(name);
+    CachedView view = kept.get(name);
     Object stamp = state.queue().stamp(name);
-    if (one != null && one.known == known && one.stamp == stamp) {
-      return one;
+    if (view != null && view.known == known && view.stamp == stamp) {
+      return view;
     }
-    if (one != null && one.known != known && type.isSequence()) {
-      one = echoed(name, one);
+    if (view != null && view.known != known && type.isSequence()) {
+      view = echoed(name, view);
     }
-    if (one == null || one.known != known || !one.writes.equals(onTop(name))) {
-      one = confirmed(name, type);
+    if (view == null || view.known != known || !view.writes.equals(onTop(name))) {
+      view = confirmed(name, type);
       for (long seq : onTop(name)) {
-        one.add(seq, loop.command(seq));
+        view.add(seq, loop.command(seq));
       }
     }
-    kept.put(name, one);
-    one.stamp = loop.state().queue().stamp(name);
-    return one;
+    kept.put(name, view);
+    view.stamp = loop.state().queue().stamp(name);
+    return view;
   }
 
   /**
@@ -125,9 +125,9 @@ final class Shown {
    * oldest writes, which saves decoding all runs after each sync. Returns null if it adds anything
    * else.
    */
-  private @Nullable One echoed(EntityName name, One old) {
+  private @Nullable CachedView echoed(EntityName name, CachedView old) {
     DeviceState state = loop.state();
-    Known known = state.entities().get(name);
+    TrackedEntity known = state.entities().get(name);
     if (known == null || old.known == null || !old.problems.isEmpty() || old.stack.isOutdated()) {
       return null;
     }
@@ -154,7 +154,7 @@ final class Shown {
     } catch (IllegalArgumentException corrupt) {
       return null; // decoding reports it
     }
-    One next = new One(known, confirmed, old.stack);
+    CachedView next = new CachedView(known, confirmed, old.stack);
     next.writes.addAll(old.writes.subList(taken, old.writes.size()));
     return next;
   }
@@ -183,21 +183,21 @@ final class Shown {
   /**
    * Decodes the stored state, and has it fetched again if an older version of the type wrote it.
    */
-  private One confirmed(EntityName name, EngineView<?, ?, ?> type) {
+  private CachedView confirmed(EntityName name, EngineView<?, ?, ?> type) {
     EntityState confirmed = loop.confirmed(name);
     EngineView<?, ?, ?>.Stack stack;
     try {
       stack = type.stack(name.id(), confirmed);
     } catch (WireException e) {
       loop.take(new Input.Outdated(name, true));
-      One empty = new One(loop.state().entities().get(name), null, type.stack(name.id(), null));
+      CachedView empty = new CachedView(loop.state().entities().get(name), null, type.stack(name.id(), null));
       empty.problems.add("the stored state cannot be read and will be reloaded: " + e.getMessage());
       return empty;
     }
     if (stack.isOutdated() && refetched.add(name)) {
       loop.take(new Input.Outdated(name, false));
     }
-    return new One(loop.state().entities().get(name), confirmed, stack);
+    return new CachedView(loop.state().entities().get(name), confirmed, stack);
   }
 
   /**
@@ -206,9 +206,9 @@ final class Shown {
    * @throws RefusedException if it breaks a rule; the view is unchanged
    */
   long add(EntityName name, EngineView<?, ?, ?> type, JsonNode command, LongSupplier store) {
-    One one = of(name, type);
-    boolean creates = one.creates(command);
-    String refusal = one.stack.add(command);
+    CachedView view = of(name, type);
+    boolean creates = view.creates(command);
+    String refusal = view.stack.add(command);
     if (refusal != null) {
       throw new RefusedException(RefusedException.COMMAND, refusal);
     }
@@ -216,10 +216,10 @@ final class Shown {
     long next = loop.state().nextSeq();
     long seq = store.getAsLong();
     if (seq == next) {
-      one.writes.add(seq);
-      one.creation = creates ? seq : one.creation;
-      one.stamp = loop.state().queue().stamp(name);
-      kept.put(name, one);
+      view.writes.add(seq);
+      view.creation = creates ? seq : view.creation;
+      view.stamp = loop.state().queue().stamp(name);
+      kept.put(name, view);
     }
     return seq;
   }

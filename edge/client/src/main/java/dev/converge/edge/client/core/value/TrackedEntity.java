@@ -9,39 +9,39 @@ import java.util.List;
  * @param seen the session token of the confirmed state; empty if there is no state
  * @param time the time of the newest event in that state
  * @param isBehind whether a gateway may have newer events that the sync cursor already covers
- * @param isMatch whether it is wanted only as long as it meets the conditions of an {@code Area}
+ * @param isMatch whether it is wanted only as long as it meets the conditions of an {@code EntityRange}
  * @param groups those of the user's groups that may read the state; empty without access rules
  */
-public record Known(
+public record TrackedEntity(
     SessionToken seen, long time, boolean isBehind, boolean isMatch, List<String> groups) {
   /** An entity in a subscribed range that has no events up to the sync cursor. */
-  public static final Known ABSENT = new Known(SessionToken.EMPTY, 0, false);
+  public static final TrackedEntity ABSENT = new TrackedEntity(SessionToken.EMPTY, 0, false);
 
   /** An entity that is wanted but not loaded yet. */
-  public static final Known NOTHING = new Known(SessionToken.EMPTY, 0, true);
+  public static final TrackedEntity NOTHING = new TrackedEntity(SessionToken.EMPTY, 0, true);
 
   /** Creates one that is wanted without conditions. */
-  public Known(SessionToken seen, long time, boolean isBehind) {
+  public TrackedEntity(SessionToken seen, long time, boolean isBehind) {
     this(seen, time, isBehind, false);
   }
 
   /** Creates one without groups. */
-  public Known(SessionToken seen, long time, boolean isBehind, boolean isMatch) {
+  public TrackedEntity(SessionToken seen, long time, boolean isBehind, boolean isMatch) {
     this(seen, time, isBehind, isMatch, List.of());
   }
 
   /** Returns a copy with other {@link #groups}. */
-  public Known withGroups(List<String> others) {
-    return new Known(seen, time, isBehind, isMatch, List.copyOf(others));
+  public TrackedEntity withGroups(List<String> others) {
+    return new TrackedEntity(seen, time, isBehind, isMatch, List.copyOf(others));
   }
 
   /** Returns a copy with another {@link #isMatch}. */
-  public Known match(boolean is) {
-    return new Known(seen, time, isBehind, is, groups);
+  public TrackedEntity match(boolean is) {
+    return new TrackedEntity(seen, time, isBehind, is, groups);
   }
 
   /** Returns a copy that is behind. */
-  public Known behind() {
-    return isBehind ? this : new Known(seen, time, true, isMatch, groups);
+  public TrackedEntity behind() {
+    return isBehind ? this : new TrackedEntity(seen, time, true, isMatch, groups);
   }
 }

@@ -11,21 +11,21 @@ import java.util.List;
  * while the user may gain scopes or a role. A denial therefore counts only if the token is fresh.
  * Otherwise the device reconnects, which calls the application's supplier, and repeats the request.
  */
-final class Renewal {
-  private Renewal() {}
+final class TokenRenewal {
+  private TokenRenewal() {}
 
   /** Reconnects if the frame denies something to an old token, and returns whether it did. */
-  static boolean retries(Turn turn, Frame frame) {
-    Session session = turn.session;
-    if (session == null || turn.connection.token() != Link.Token.AGED) {
+  static boolean retries(SyncStep step, Frame frame) {
+    Session session = step.session;
+    if (session == null || step.connection.token() != Link.Token.AGED) {
       return false;
     }
     boolean isDenial =
         frame instanceof Frame.Verdicts verdicts
-            ? takesBack(turn, session, verdicts)
+            ? takesBack(step, session, verdicts)
             : isNewDenial(session, frame);
     if (isDenial) {
-      DeviceSync.begin(turn);
+      DeviceSync.begin(step);
     }
     return isDenial;
   }
@@ -39,17 +39,17 @@ final class Renewal {
   }
 
   /** Returns the denied writes of a batch to the queue, and applies the other verdicts. */
-  private static boolean takesBack(Turn turn, Session session, Frame.Verdicts verdicts) {
+  private static boolean takesBack(SyncStep step, Session session, Frame.Verdicts verdicts) {
     // An access rule may deny one write to an entity and accept the next, which must not pass it.
     if (verdicts.batch() != session.batch() || session.can(Capabilities.GROUPS)) {
       return false;
     }
     List<Verdict> others = new ArrayList<>();
     for (Verdict verdict : verdicts.items()) {
-      Queued write = turn.queue.find(verdict.name());
-      Long tried = write == null ? null : session.flying().get(write.seq());
+      Queued write = step.queue.find(verdict.name());
+      Long tried = write == null ? null : session.inFlight().get(write.seq());
       if (write != null && tried != null && Frame.Problem.NOT_ALLOWED.equals(verdict.rule())) {
-        turn.put(write.notTaken(tried));
+        step.put(write.notTaken(tried));
       } else {
         others.add(verdict);
       }
@@ -57,8 +57,8 @@ final class Renewal {
     if (others.size() == verdicts.items().size()) {
       return false;
     }
-    Uploads.verdicts(turn, session, others);
-    Applier.safe(turn, verdicts.safe());
+    Uploads.verdicts(step, session, others);
+    ResponseHandler.safe(step, verdicts.safe());
     return true;
   }
 }
