@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.converge.client.NoAnswerException;
 import dev.converge.client.OutcomeUnknownException;
-import dev.converge.edge.client.shell.ShownAddress;
+import dev.converge.edge.client.shell.RedactedAddress;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
 import dev.converge.node.cli.common.TerminalText;
@@ -57,7 +57,7 @@ final class DataClient {
     String detail() {
       return status == 200
           ? "the response is not JSON; check that the URL is that of a Converge node"
-          : TerminalText.escape(new NodeClient.Answer(status, body).detail());
+          : TerminalText.escape(new NodeClient.Response(status, body).detail());
     }
 
     /** Returns this response if it is a success, and fails the command otherwise. */
@@ -133,7 +133,7 @@ final class DataClient {
     List<String> causes = new ArrayList<>();
     for (int attempt = 0; attempt < nodes.size(); attempt++) {
       URI node = nodes.get(current);
-      String shown = ShownAddress.of(node.toString());
+      String shown = RedactedAddress.of(node.toString());
       try {
         Response response =
             parse(client.exchange(node, isWrite ? "POST" : "GET", path.text(), headers, body));

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -39,9 +39,9 @@ final class DrainCommand implements Callable<Integer> {
     URI node = addresses.one();
     NodeClient client = addresses.client(Duration.ofSeconds(10));
     try {
-      Answer answer = client.post(node, "/v1/drain", JsonNodeFactory.instance.objectNode());
-      if (!answer.isSuccess()) {
-        throw new CommandFailedException("Drain failed: " + answer.detail());
+      Response response = client.post(node, "/v1/drain", JsonNodeFactory.instance.objectNode());
+      if (!response.isSuccess()) {
+        throw new CommandFailedException("Drain failed: " + response.detail());
       }
     } catch (IOException e) {
       throw new CommandFailedException(node + " " + e.getMessage());
@@ -62,7 +62,7 @@ final class DrainCommand implements Callable<Integer> {
    */
   private static boolean isThere(NodeClient client, URI node) {
     try {
-      Answer health = client.get(node, "/health/ready");
+      Response health = client.get(node, "/health/ready");
       return !health.isSuccess()
           && health.body().path("cause").asText("draining").equals("draining");
     } catch (IOException e) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -46,20 +46,20 @@ final class EraseCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     NodeClient client = addresses.client(Duration.ofSeconds(30));
     String path = entity.path("erase");
-    List<String> silent = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     for (URI node : addresses.all()) {
-      Answer answer;
+      Response response;
       try {
-        answer =
+        response =
             client.post(node, path, JsonNodeFactory.instance.objectNode().put("reason", reason));
       } catch (IOException e) {
-        silent.add(node + " " + e.getMessage());
+        failures.add(node + " " + e.getMessage());
         continue;
       }
-      if (!answer.isSuccess()) {
-        throw new CommandFailedException("Erase failed: " + answer.detail());
+      if (!response.isSuccess()) {
+        throw new CommandFailedException("Erase failed: " + response.detail());
       }
-      JsonNode erased = answer.body().path("erased");
+      JsonNode erased = response.body().path("erased");
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           "Erased at "
@@ -71,6 +71,6 @@ final class EraseCommand implements Callable<Integer> {
       out.flush();
       return 0;
     }
-    throw new CommandFailedException("No node is reachable: " + String.join("; ", silent) + ".");
+    throw new CommandFailedException("No node is reachable: " + String.join("; ", failures) + ".");
   }
 }

@@ -9,7 +9,7 @@ import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.Columns;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -98,14 +98,14 @@ final class HooksCommand implements Callable<Integer> {
     long count = 0;
     for (URI node : addresses.all()) {
       try {
-        Answer answer =
+        Response response =
             action == Action.LIST
                 ? client.get(node, path)
                 : client.post(node, path, all ? body.put("all", true) : body);
-        if (!answer.isSuccess()) {
-          throw new IOException(answer.detail());
+        if (!response.isSuccess()) {
+          throw new IOException(response.detail());
         }
-        count += print(out, node, answer.body());
+        count += print(out, node, response.body());
       } catch (IOException e) {
         allResponded = false;
         out.println(node + " " + e.getMessage());

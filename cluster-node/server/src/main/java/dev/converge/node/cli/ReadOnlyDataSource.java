@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param user the user name; empty if the database needs none
  * @param password may be empty
  */
-record PlainSource(String url, String user, String password) implements DataSource {
+record ReadOnlyDataSource(String url, String user, String password) implements DataSource {
   /** Omits the password, and the options of the URL, which may hold one. */
   @Override
   public String toString() {

@@ -3,7 +3,7 @@ package dev.converge.node.cli;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -35,12 +35,12 @@ final class RejoinCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     URI node = addresses.one();
     try {
-      Answer answer =
+      Response response =
           addresses
               .client(Duration.ofSeconds(30))
               .post(node, "/v1/replicas/restore", JsonNodeFactory.instance.objectNode());
-      if (!answer.isSuccess()) {
-        throw new CommandFailedException("Rejoin failed: " + answer.detail());
+      if (!response.isSuccess()) {
+        throw new CommandFailedException("Rejoin failed: " + response.detail());
       }
     } catch (IOException e) {
       throw new CommandFailedException(node + " " + e.getMessage());

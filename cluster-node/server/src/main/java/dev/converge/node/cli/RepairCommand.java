@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -59,20 +59,20 @@ final class RepairCommand implements Callable<Integer> {
   public Integer call() throws CommandFailedException {
     NodeClient client = addresses.client(Duration.ofMinutes(1));
     PrintWriter out = spec.commandLine().getOut();
-    boolean whole = true;
+    boolean isIntact = true;
     for (URI node : addresses.all()) {
       try {
-        whole &= id == null ? repairAll(client, node, out) : repairOne(client, node, id, out);
+        isIntact &= id == null ? repairAll(client, node, out) : repairOne(client, node, id, out);
       } catch (IOException e) {
-        whole = false;
+        isIntact = false;
         out.println(node + " " + e.getMessage());
       }
       out.flush();
     }
-    return whole ? 0 : 1;
+    return isIntact ? 0 : 1;
   }
 
-  private Answer repair(NodeClient client, URI node, String entity) throws IOException {
+  private Response repair(NodeClient client, URI node, String entity) throws IOException {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     if (from != null) {
       body.put("from", from);
@@ -86,9 +86,9 @@ final class RepairCommand implements Callable<Integer> {
 
   private boolean repairOne(NodeClient client, URI node, String entity, PrintWriter out)
       throws IOException {
-    Answer answer = repair(client, node, entity);
-    print(out, node.toString(), answer);
-    return answer.isSuccess();
+    Response response = repair(client, node, entity);
+    print(out, node.toString(), response);
+    return response.isSuccess();
   }
 
   /** Prints only the entities that changed or failed; a failure does not stop the others. */
@@ -97,18 +97,18 @@ final class RepairCommand implements Callable<Integer> {
     long repaired = 0;
     long failed = 0;
     for (String query = ""; query != null; ) {
-      Answer page = client.get(node, entities() + query);
+      Response page = client.get(node, entities() + query);
       if (!page.isSuccess()) {
         out.println(node + " " + page.detail());
         return false;
       }
       for (JsonNode entity : page.body().path("ids")) {
-        Answer answer = repair(client, node, entity.asText());
+        Response response = repair(client, node, entity.asText());
         checked++;
-        if (!answer.isSuccess() || !answer.body().path("repaired").isEmpty()) {
-          failed += answer.isSuccess() ? 0 : 1;
-          repaired += answer.isSuccess() ? 1 : 0;
-          print(out, node + " " + entity.asText() + ":", answer);
+        if (!response.isSuccess() || !response.body().path("repaired").isEmpty()) {
+          failed += response.isSuccess() ? 0 : 1;
+          repaired += response.isSuccess() ? 1 : 0;
+          print(out, node + " " + entity.asText() + ":", response);
           out.flush();
         }
       }
@@ -127,10 +127,10 @@ final class RepairCommand implements Callable<Integer> {
     return failed == 0;
   }
 
-  private static void print(PrintWriter out, String where, Answer answer) {
-    JsonNode body = answer.body();
-    if (!answer.isSuccess()) {
-      out.println(where + " " + answer.detail());
+  private static void print(PrintWriter out, String where, Response response) {
+    JsonNode body = response.body();
+    if (!response.isSuccess()) {
+      out.println(where + " " + response.detail());
       body.path("lost").forEach(row -> out.println("  would be lost: " + row.asText()));
       return;
     }

@@ -206,17 +206,17 @@ final class RestoreFromCommand implements Callable<Integer> {
    * Checks that no peer is running, since the restored node would form a second cluster beside it.
    */
   private void checkPeers(NodeConfig node) throws CommandFailedException {
-    List<String> answering = new ArrayList<>();
+    List<String> running = new ArrayList<>();
     for (NodeConfig.Peer peer : yes ? List.<NodeConfig.Peer>of() : node.peers()) {
-      if (answers(peer.http())) {
-        answering.add(peer.name() + " (" + peer.http() + ")");
+      if (isListening(peer.http())) {
+        running.add(peer.name() + " (" + peer.http() + ")");
       }
     }
-    if (!answering.isEmpty()) {
+    if (!running.isEmpty()) {
       throw new CommandFailedException(
           "Restore failed: "
-              + String.join(", ", answering)
-              + (answering.size() == 1 ? " is running" : " are running")
+              + String.join(", ", running)
+              + (running.size() == 1 ? " is running" : " are running")
               + ". The backup would not be merged with the running cluster's data, and newer"
               + " store keys would reappear. Stop all nodes and clear their data first, or"
               + " pass --yes to proceed anyway. If only this node lost its data, start it with"
@@ -224,7 +224,7 @@ final class RestoreFromCommand implements Callable<Integer> {
     }
   }
 
-  private static boolean answers(Endpoint endpoint) {
+  private static boolean isListening(Endpoint endpoint) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MILLIS);
       return true;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -58,10 +58,10 @@ final class RetireCommand implements Callable<Integer> {
     NodeClient client = addresses.client(LIMIT);
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("force", force);
     names.forEach(body.putArray("replicas")::add);
-    URI node = oneThatStays(client);
-    Answer answer;
+    URI node = remainingNode(client);
+    Response response;
     try {
-      answer = client.post(node, "/v1/replicas/retire", body);
+      response = client.post(node, "/v1/replicas/retire", body);
     } catch (IOException e) {
       throw new CommandFailedException(
           node
@@ -69,36 +69,36 @@ final class RetireCommand implements Callable<Integer> {
               + e.getMessage()
               + "; the retirement may still take effect, check with: converge status");
     }
-    if (!answer.isSuccess()) {
-      throw new CommandFailedException("Retirement failed: " + answer.detail());
+    if (!response.isSuccess()) {
+      throw new CommandFailedException("Retirement failed: " + response.detail());
     }
     List<String> members = new ArrayList<>();
-    answer.body().path("members").forEach(member -> members.add(member.path("replica").asText()));
+    response.body().path("members").forEach(member -> members.add(member.path("replica").asText()));
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         "Retired. The replicas are now "
             + String.join(", ", members)
-            + (" (epoch " + answer.body().path("epoch").asLong() + ")."));
+            + (" (epoch " + response.body().path("epoch").asLong() + ")."));
     out.flush();
     return 0;
   }
 
-  private URI oneThatStays(NodeClient client) throws CommandFailedException {
-    List<String> silent = new ArrayList<>();
+  private URI remainingNode(NodeClient client) throws CommandFailedException {
+    List<String> failures = new ArrayList<>();
     for (URI node : addresses.all()) {
       try {
-        Answer answer = client.get(node, "/v1/replicas");
-        if (!answer.isSuccess()) {
-          silent.add(node + ": " + answer.detail());
-        } else if (!names.contains(answer.body().path("self").asText())) {
+        Response response = client.get(node, "/v1/replicas");
+        if (!response.isSuccess()) {
+          failures.add(node + ": " + response.detail());
+        } else if (!names.contains(response.body().path("self").asText())) {
           return node;
         }
       } catch (IOException e) {
-        silent.add(node + " " + e.getMessage());
+        failures.add(node + " " + e.getMessage());
       }
     }
     throw new CommandFailedException(
         "No remaining node is available"
-            + (silent.isEmpty() ? "." : ": " + String.join("; ", silent) + "."));
+            + (failures.isEmpty() ? "." : ": " + String.join("; ", failures) + "."));
   }
 }

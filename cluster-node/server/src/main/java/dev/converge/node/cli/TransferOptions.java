@@ -1,10 +1,10 @@
 package dev.converge.node.cli;
 
-import dev.converge.edge.client.shell.ShownAddress;
+import dev.converge.edge.client.shell.RedactedAddress;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import dev.converge.node.cli.common.TerminalText;
 import dev.converge.node.cli.transfer.Endpoint;
 import dev.converge.node.cli.transfer.Terminal;
@@ -71,24 +71,24 @@ final class TransferOptions {
     NodeClient client = addresses.client(Endpoint.TIMEOUT);
     List<String> causes = new ArrayList<>();
     for (URI node : addresses.all()) {
-      String shown = ShownAddress.of(node.toString());
-      Answer answer;
+      String shown = RedactedAddress.of(node.toString());
+      Response response;
       try {
-        answer = client.get(node, "/v1/types/" + EntityArgument.encoded(type));
+        response = client.get(node, "/v1/types/" + EntityArgument.encoded(type));
       } catch (IOException e) {
         causes.add(shown + " " + e.getMessage());
         continue;
       }
-      if (answer.status() >= 500 || answer.status() == 429) {
-        causes.add(shown + " responded: " + answer.detail());
-      } else if (!answer.isSuccess()) {
-        throw failure(shown + " responded: " + answer.detail());
-      } else if (!answer.body().has("commands")) {
+      if (response.status() >= 500 || response.status() == 429) {
+        causes.add(shown + " responded: " + response.detail());
+      } else if (!response.isSuccess()) {
+        throw failure(shown + " responded: " + response.detail());
+      } else if (!response.body().has("commands")) {
         throw failure("'" + type + "' is not an entity type; GET /v1/types lists them.");
       } else {
         Duration retryFor = Duration.ofSeconds(retrySeconds);
         return new Endpoint(
-            client.builder(node).build(), shown, type, answer.body(), retryFor, terminal);
+            client.builder(node).build(), shown, type, response.body(), retryFor, terminal);
       }
     }
     throw failure("No node is available: " + String.join("; ", causes) + ".");

@@ -1,6 +1,6 @@
 package dev.converge.node.cli.common;
 
-import dev.converge.edge.client.shell.ShownAddress;
+import dev.converge.edge.client.shell.RedactedAddress;
 import dev.converge.edge.mqtt.Broker;
 import dev.converge.node.cli.local.LocalLayout;
 import java.io.IOException;
@@ -87,20 +87,20 @@ public final class Addresses {
             spec.commandLine(),
             (urls.isEmpty() ? "CONVERGE_URL" : "--url")
                 + " must be a URL such as http://127.0.0.1:8551, not "
-                + ShownAddress.of(url.toString()));
+                + RedactedAddress.of(url.toString()));
       }
       if (url.getHost() == null && String.valueOf(url.getRawAuthority()).contains("_")) {
         throw new ParameterException(
             spec.commandLine(),
             "The host name in "
-                + ShownAddress.of(url.toString())
+                + RedactedAddress.of(url.toString())
                 + " contains an underscore, which Java's HTTP client rejects; use an alias or an"
                 + " IP address.");
       }
       if (url.getHost() == null) {
         throw new ParameterException(
             spec.commandLine(),
-            ShownAddress.of(url.toString())
+            RedactedAddress.of(url.toString())
                 + " has no valid host and port; to name several nodes, repeat --url.");
       }
     }

@@ -43,7 +43,7 @@ public final class NodeClient {
    *
    * @param body JSON null if the body is not JSON
    */
-  public record Answer(int status, JsonNode body) {
+  public record Response(int status, JsonNode body) {
     public boolean isSuccess() {
       return status >= 200 && status < 300;
     }
@@ -95,17 +95,17 @@ public final class NodeClient {
    * Sends a GET request. The future fails with an {@link IOException} that has a message for the
    * user if the node does not respond.
    */
-  public CompletableFuture<Answer> getAsync(URI node, String path) {
+  public CompletableFuture<Response> getAsync(URI node, String path) {
     return call(node, "GET", path, null);
   }
 
   /** Calls {@link #getAsync} and waits for the response. */
-  public Answer get(URI node, String path) throws IOException {
+  public Response get(URI node, String path) throws IOException {
     return await(getAsync(node, path));
   }
 
   /** Sends {@code body}; otherwise as {@link #get}. */
-  public Answer post(URI node, String path, JsonNode body) throws IOException {
+  public Response post(URI node, String path, JsonNode body) throws IOException {
     return await(call(node, "POST", path, body));
   }
 
@@ -121,7 +121,7 @@ public final class NodeClient {
     if (response.statusCode() != 200) {
       try (InputStream body = response.body()) {
         throw new IOException(
-            "returned an error: " + answer(response.statusCode(), body.readAllBytes()).detail());
+            "returned an error: " + response(response.statusCode(), body.readAllBytes()).detail());
       }
     }
     return response.body();
@@ -148,10 +148,10 @@ public final class NodeClient {
     }
   }
 
-  private CompletableFuture<Answer> call(
+  private CompletableFuture<Response> call(
       URI node, String method, String path, @Nullable JsonNode body) {
     return send(node, method, path, body, BodyHandlers.ofByteArray())
-        .thenApply(response -> answer(response.statusCode(), response.body()));
+        .thenApply(response -> response(response.statusCode(), response.body()));
   }
 
   private <T> CompletableFuture<HttpResponse<T>> send(
@@ -171,17 +171,17 @@ public final class NodeClient {
             });
   }
 
-  private static Answer answer(int status, byte[] body) {
+  private static Response response(int status, byte[] body) {
     try {
-      return new Answer(status, JSON.readTree(body));
+      return new Response(status, JSON.readTree(body));
     } catch (IOException e) {
-      return new Answer(status, JSON.nullNode());
+      return new Response(status, JSON.nullNode());
     }
   }
 
-  private static <T> T await(CompletableFuture<T> answer) throws IOException {
+  private static <T> T await(CompletableFuture<T> response) throws IOException {
     try {
-      return answer.join();
+      return response.join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof IOException io) {
         throw io;

@@ -141,8 +141,8 @@ final class DeviceProbe implements ProbeRound.Source, AutoCloseable {
       if (write == null) {
         return;
       }
-      metrics.answered(
-          node, WHAT, show(node, Duration.ofNanos(write.answeredAt() - write.madeAt())));
+      metrics.responded(
+          node, WHAT, show(node, Duration.ofNanos(write.respondedAt() - write.madeAt())));
       for (Map.Entry<URI, SyntheticDevice> watcher : watchers.entrySet()) {
         URI other = watcher.getKey();
         attempt(node, other, "visible", () -> watcher.getValue().see(write, limit))

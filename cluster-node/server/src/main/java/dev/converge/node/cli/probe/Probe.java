@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
+import dev.converge.node.cli.common.NodeClient.Response;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -43,14 +43,14 @@ final class Probe implements AutoCloseable {
   /**
    * The result of one write.
    *
-   * @param answer the response time; null if the write failed
+   * @param response the response time; null if the write failed
    * @param seen the time until each node showed the write; absent if it did not within the limit
    * @param trouble why the write failed
    */
   record Result(
       URI from,
       String what,
-      @org.jspecify.annotations.Nullable Duration answer,
+      @org.jspecify.annotations.Nullable Duration response,
       Map<URI, Duration> seen,
       String trouble) {}
 
@@ -131,20 +131,20 @@ final class Probe implements AutoCloseable {
   private Result write(URI node, Subject subject) throws InterruptedException {
     long begin = System.nanoTime();
     Map<URI, Duration> seen = new LinkedHashMap<>();
-    Answer answer;
+    Response response;
     try {
-      answer = client.post(node, subject.path(), subject.write());
+      response = client.post(node, subject.path(), subject.write());
     } catch (IOException e) {
       metrics.failed(node, node, subject.what());
       return new Result(node, subject.what(), null, seen, String.valueOf(e.getMessage()));
     }
-    if (!answer.isSuccess()) {
+    if (!response.isSuccess()) {
       metrics.failed(node, node, subject.what());
-      return new Result(node, subject.what(), null, seen, answer.detail());
+      return new Result(node, subject.what(), null, seen, response.detail());
     }
-    Duration answered = Duration.ofNanos(System.nanoTime() - begin);
-    metrics.answered(node, subject.what(), answered);
-    JsonNode written = answer.body().at(subject.pointer());
+    Duration responded = Duration.ofNanos(System.nanoTime() - begin);
+    metrics.responded(node, subject.what(), responded);
+    JsonNode written = response.body().at(subject.pointer());
     for (Map.Entry<URI, Map<Subject, ProbedStream>> follower : streams.entrySet()) {
       URI other = follower.getKey();
       if (!other.equals(node)) {
@@ -159,7 +159,7 @@ final class Probe implements AutoCloseable {
         }
       }
     }
-    return new Result(node, subject.what(), answered, seen, "");
+    return new Result(node, subject.what(), responded, seen, "");
   }
 
   @Override

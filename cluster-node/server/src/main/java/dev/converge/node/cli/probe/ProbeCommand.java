@@ -133,11 +133,11 @@ public final class ProbeCommand implements Callable<Integer> {
     }
     ProbeMetrics metrics = new ProbeMetrics();
     serve(metrics);
-    Duration patience = limit.compareTo(Duration.ofSeconds(5)) > 0 ? limit : Duration.ofSeconds(5);
-    return isDevice ? asDevices(nodes, patience, metrics) : asClient(nodes, patience, metrics);
+    Duration timeout = limit.compareTo(Duration.ofSeconds(5)) > 0 ? limit : Duration.ofSeconds(5);
+    return isDevice ? asDevices(nodes, timeout, metrics) : asClient(nodes, timeout, metrics);
   }
 
-  private int asDevices(List<URI> nodes, Duration patience, ProbeMetrics metrics)
+  private int asDevices(List<URI> nodes, Duration timeout, ProbeMetrics metrics)
       throws CommandFailedException, InterruptedException {
     String token = addresses.token().orElse(null);
     File authorities = addresses.authorities().map(Path::toFile).orElse(null);
@@ -149,20 +149,20 @@ public final class ProbeCommand implements Callable<Integer> {
                     ? new MqttTransport(List.of(node.toString()), token, authorities)
                     : new WebSocketTransport(
                         new HttpTransport(
-                            List.of(node.toString()), token, authorities, patience.toMillis())),
+                            List.of(node.toString()), token, authorities, timeout.toMillis())),
                 () -> random.nextInt(100) < loss);
     try (DeviceProbe probe = new DeviceProbe(nodes, transports, name, limit, metrics)) {
-      probe.warmUp(patience);
+      probe.warmUp(timeout);
       return rounds(probe);
     } catch (IllegalArgumentException e) {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
     }
   }
 
-  private int asClient(List<URI> nodes, Duration patience, ProbeMetrics metrics)
+  private int asClient(List<URI> nodes, Duration timeout, ProbeMetrics metrics)
       throws CommandFailedException, InterruptedException {
-    try (Probe probe = new Probe(addresses.client(patience), nodes, name, limit, metrics)) {
-      Map<URI, Duration> coldStarts = probe.connect(patience);
+    try (Probe probe = new Probe(addresses.client(timeout), nodes, name, limit, metrics)) {
+      Map<URI, Duration> coldStarts = probe.connect(timeout);
       for (URI node : nodes) {
         Duration time = coldStarts.get(node);
         say(
@@ -175,7 +175,7 @@ public final class ProbeCommand implements Callable<Integer> {
           () -> {
             List<Result> results = probe.round();
             return new ProbeRound(
-                results.stream().allMatch(result -> isWell(result, nodes)),
+                results.stream().allMatch(result -> isHealthy(result, nodes)),
                 Columns.lines(table(results, nodes)));
           });
     }
@@ -186,13 +186,13 @@ public final class ProbeCommand implements Callable<Integer> {
     while (true) {
       long next = System.nanoTime() + (every == null ? 0 : every.toNanos());
       ProbeRound round = probe.next();
-      boolean isWell = round.isWell();
-      if (isFirst || !isWell) {
+      boolean isHealthy = round.isHealthy();
+      if (isFirst || !isHealthy) {
         round.lines().forEach(this::say);
       }
       isFirst = false;
-      if (every == null || (!isWell && listen == null)) {
-        return isWell ? 0 : 1;
+      if (every == null || (!isHealthy && listen == null)) {
+        return isHealthy ? 0 : 1;
       }
       TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
     }
@@ -218,10 +218,10 @@ public final class ProbeCommand implements Callable<Integer> {
     }
   }
 
-  private boolean isWell(Result result, List<URI> nodes) {
-    Duration answer = result.answer();
-    return answer != null
-        && answer.compareTo(limit) <= 0
+  private boolean isHealthy(Result result, List<URI> nodes) {
+    Duration response = result.response();
+    return response != null
+        && response.compareTo(limit) <= 0
         && result.seen().size() == nodes.size() - 1;
   }
 
@@ -231,12 +231,12 @@ public final class ProbeCommand implements Callable<Integer> {
     nodes.forEach(node -> head.add("AT " + node.getAuthority()));
     rows.add(head);
     for (Result result : results) {
-      Duration answer = result.answer();
+      Duration response = result.response();
       List<String> row = new ArrayList<>(List.of(result.from().getAuthority(), result.what()));
-      if (answer == null) {
+      if (response == null) {
         row.add(result.trouble());
       } else {
-        row.add(shown(answer));
+        row.add(shown(response));
         for (URI node : nodes) {
           Duration seen = result.seen().get(node);
           row.add(

@@ -55,7 +55,7 @@ final class ProbeMetrics {
         .register(registry);
   }
 
-  void answered(URI node, String what, Duration time) {
+  void responded(URI node, String what, Duration time) {
     answers.labelValues(node.toString(), what).observe(seconds(time));
   }
 

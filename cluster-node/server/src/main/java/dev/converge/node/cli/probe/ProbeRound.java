@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * The outcome of one round of a probe.
  *
- * @param isWell whether everything happened within the limit
+ * @param isHealthy whether everything happened within the limit
  * @param lines the report for people
  */
-record ProbeRound(boolean isWell, List<String> lines) {
+record ProbeRound(boolean isHealthy, List<String> lines) {
   /** A probe that can make rounds. */
   interface Source {
     ProbeRound next() throws InterruptedException;

@@ -25,7 +25,7 @@ final class SyntheticDevice implements AutoCloseable {
   private record Heard(long at, News news, SessionToken confirmed) {}
 
   /** A write that a gateway has accepted, with the times of its creation and of its verdict. */
-  record Taken(long madeAt, long answeredAt, SessionToken place) {}
+  record Taken(long madeAt, long respondedAt, SessionToken place) {}
 
   private final EdgeClient client;
   private final EdgeEntity counter;

@@ -11,8 +11,8 @@ sealed interface NodeView {
   URI url();
 
   /** Returns whether the node responds and is ready. */
-  default boolean isWell() {
-    return this instanceof Answering a && a.ready();
+  default boolean isHealthy() {
+    return this instanceof Responding a && a.ready();
   }
 
   /**
@@ -20,7 +20,7 @@ sealed interface NodeView {
    *
    * @param cause why it is not ready; empty if it is, or if its version does not say
    */
-  record Answering(
+  record Responding(
       URI url,
       String self,
       boolean ready,
@@ -31,7 +31,7 @@ sealed interface NodeView {
       implements NodeView {}
 
   /** A node that does not respond, with the reason. */
-  record Silent(URI url, String reason) implements NodeView {}
+  record Unreachable(URI url, String reason) implements NodeView {}
 
   /** A node's report on a member of its cluster. */
   record Member(String replica, String status, boolean reachable) {}
@@ -54,7 +54,7 @@ sealed interface NodeView {
       List<String> heldBackBy,
       List<String> proposals,
       List<String> notes,
-      Forms forms) {}
+      FormatVersions forms) {}
 
   /**
    * The format versions that nodes write and read.
@@ -63,7 +63,7 @@ sealed interface NodeView {
    * @param isHeld whether this node holds back a higher one
    * @param read the highest that each replica reads, by its name
    */
-  record Forms(int written, boolean isHeld, Map<String, Integer> read) {}
+  record FormatVersions(int written, boolean isHeld, Map<String, Integer> read) {}
 
   /**
    * A node's report on a replica.

@@ -2,13 +2,13 @@ package dev.converge.node.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.cli.common.NodeClient;
-import dev.converge.node.cli.common.NodeClient.Answer;
-import dev.converge.node.cli.status.NodeView.Answering;
-import dev.converge.node.cli.status.NodeView.Forms;
+import dev.converge.node.cli.common.NodeClient.Response;
+import dev.converge.node.cli.status.NodeView.Responding;
+import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Member;
 import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
-import dev.converge.node.cli.status.NodeView.Silent;
+import dev.converge.node.cli.status.NodeView.Unreachable;
 import dev.converge.pekko.threads.Failures;
 import java.net.URI;
 import java.util.ArrayList;
@@ -28,19 +28,19 @@ final class NodeViews {
   }
 
   /** Returns one view for each address, in order. */
-  List<NodeView> ask(List<URI> urls) {
-    List<CompletableFuture<NodeView>> asked = urls.stream().map(this::ask).toList();
-    return asked.stream().map(CompletableFuture::join).toList();
+  List<NodeView> fetch(List<URI> urls) {
+    List<CompletableFuture<NodeView>> pending = urls.stream().map(this::fetch).toList();
+    return pending.stream().map(CompletableFuture::join).toList();
   }
 
-  private CompletableFuture<NodeView> ask(URI url) {
-    CompletableFuture<Answer> ready = client.getAsync(url, "/health/ready");
-    CompletableFuture<Answer> replicas = client.getAsync(url, "/v1/replicas");
+  private CompletableFuture<NodeView> fetch(URI url) {
+    CompletableFuture<Response> ready = client.getAsync(url, "/health/ready");
+    CompletableFuture<Response> replicas = client.getAsync(url, "/v1/replicas");
     return client
         .getAsync(url, "/v1/cluster")
         .thenCombine(ready, (cluster, health) -> view(url, cluster, health))
         .thenCombine(replicas, NodeViews::with)
-        .exceptionally(e -> new Silent(url, reason(e)));
+        .exceptionally(e -> new Unreachable(url, reason(e)));
   }
 
   private static String reason(Throwable e) {
@@ -48,13 +48,13 @@ final class NodeViews {
     return String.valueOf(cause.getMessage());
   }
 
-  private static NodeView view(URI url, Answer cluster, Answer health) {
+  private static NodeView view(URI url, Response cluster, Response health) {
     if (cluster.status() != 200) {
-      return new Silent(url, cluster.detail());
+      return new Unreachable(url, cluster.detail());
     }
     JsonNode body = cluster.body();
     if (!body.isObject()) {
-      return new Silent(
+      return new Unreachable(
           url, "returned an unexpected response; check that the URL points to a Converge node");
     }
     List<Member> members = new ArrayList<>();
@@ -66,7 +66,7 @@ final class NodeViews {
               member.path("reachable").asBoolean()));
     }
     String leader = body.path("leader").isTextual() ? body.path("leader").asText() : "-";
-    return new Answering(
+    return new Responding(
         url,
         body.path("self").asText("?"),
         health.isSuccess(),
@@ -76,8 +76,8 @@ final class NodeViews {
         Optional.empty());
   }
 
-  private static NodeView with(NodeView view, Answer replicas) {
-    if (!(view instanceof Answering a) || !replicas.isSuccess()) {
+  private static NodeView with(NodeView view, Response replicas) {
+    if (!(view instanceof Responding a) || !replicas.isSuccess()) {
       return view;
     }
     JsonNode body = replicas.body();
@@ -91,7 +91,7 @@ final class NodeViews {
           new Replica(
               member.path("replica").asText("?"), member.path("reachable").asBoolean(), lag));
     }
-    return new Answering(
+    return new Responding(
         a.url(),
         a.self(),
         a.ready(),
@@ -113,10 +113,10 @@ final class NodeViews {
                 forms(body.path("forms")))));
   }
 
-  private static Forms forms(JsonNode forms) {
+  private static FormatVersions forms(JsonNode forms) {
     Map<String, Integer> read = new TreeMap<>();
     forms.path("read").properties().forEach(e -> read.put(e.getKey(), e.getValue().asInt(1)));
-    return new Forms(forms.path("written").asInt(1), forms.path("held").asBoolean(), read);
+    return new FormatVersions(forms.path("written").asInt(1), forms.path("held").asBoolean(), read);
   }
 
   private static List<String> texts(JsonNode array) {

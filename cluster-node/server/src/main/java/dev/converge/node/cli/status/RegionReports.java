@@ -1,7 +1,7 @@
 package dev.converge.node.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.cli.status.NodeView.Answering;
+import dev.converge.node.cli.status.NodeView.Responding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,10 +32,10 @@ final class RegionReports {
   List<NodeView> viewsByWorker() {
     List<NodeView> named = new ArrayList<>();
     for (int i = 0; i < views.size(); i++) {
-      if (isWorker(i) && views.get(i) instanceof Answering a) {
+      if (isWorker(i) && views.get(i) instanceof Responding a) {
         String worker = regions.get(i).path("self").asText();
         named.add(
-            new Answering(
+            new Responding(
                 a.url(), worker, a.ready(), a.cause(), a.leader(), a.members(), a.replicas()));
       } else {
         named.add(views.get(i));
@@ -79,9 +79,9 @@ final class RegionReports {
   /** Ranks a ready worker highest, because one that is isolated sees no host for any partition. */
   private int rank(int index) {
     boolean hasFault =
-        !WorkersTable.isWell(regions.get(index))
+        !WorkersTable.isHealthy(regions.get(index))
             || !PartitionsTable.areAllOpen(List.of(statuses.get(index)));
-    return (views.get(index).isWell() ? 2 : 0) + (hasFault ? 1 : 0);
+    return (views.get(index).isHealthy() ? 2 : 0) + (hasFault ? 1 : 0);
   }
 
   private boolean isWorker(int index) {

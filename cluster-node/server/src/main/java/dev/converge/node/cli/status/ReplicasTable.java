@@ -1,8 +1,8 @@
 package dev.converge.node.cli.status;
 
 import dev.converge.node.cli.common.Columns;
-import dev.converge.node.cli.status.NodeView.Answering;
-import dev.converge.node.cli.status.NodeView.Forms;
+import dev.converge.node.cli.status.NodeView.Responding;
+import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class ReplicasTable {
     List<String> remarks = new ArrayList<>();
     rows.add(List.of("NODE", "EPOCH", "PHASE", "NOT FINAL", "WAITS FOR", "REPLICAS"));
     for (NodeView view : views) {
-      if (view instanceof Answering a && a.replicas().isPresent()) {
+      if (view instanceof Responding a && a.replicas().isPresent()) {
         Replicas replicas = a.replicas().get();
         rows.add(row(a.self(), replicas));
         remarks.addAll(remarks(a.self(), replicas));
@@ -71,8 +71,8 @@ final class ReplicasTable {
     Map<String, Integer> read = new TreeMap<>();
     List<String> holding = new ArrayList<>();
     for (NodeView view : views) {
-      if (view instanceof Answering a && a.replicas().isPresent()) {
-        Forms forms = a.replicas().get().forms();
+      if (view instanceof Responding a && a.replicas().isPresent()) {
+        FormatVersions forms = a.replicas().get().forms();
         written = Math.max(written, forms.written());
         // A node that holds back an upgrade advertises a lower format version than it reads.
         forms.read().forEach((node, form) -> read.merge(node, form, Math::max));

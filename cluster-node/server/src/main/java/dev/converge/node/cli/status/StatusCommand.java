@@ -47,7 +47,7 @@ public final class StatusCommand implements Callable<Integer> {
     NodeClient client = addresses.client(LIMIT);
     List<CompletableFuture<JsonNode>> statuses = getAll(client, "/v1/status");
     List<CompletableFuture<JsonNode>> regionViews = getAll(client, "/v1/region");
-    List<NodeView> views = new NodeViews(client).ask(addresses.all());
+    List<NodeView> views = new NodeViews(client).fetch(addresses.all());
     List<JsonNode> regions = regionViews.stream().map(CompletableFuture::join).toList();
     List<JsonNode> reports = statuses.stream().map(CompletableFuture::join).toList();
     RegionReports shown = new RegionReports(views, reports, regions);
@@ -66,12 +66,12 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     out.flush();
-    boolean isWell =
-        views.stream().allMatch(NodeView::isWell)
+    boolean isHealthy =
+        views.stream().allMatch(NodeView::isHealthy)
             && PartitionsTable.areAllOpen(reports)
-            && regions.stream().allMatch(WorkersTable::isWell);
+            && regions.stream().allMatch(WorkersTable::isHealthy);
     boolean hasAlarm = reports.stream().anyMatch(report -> !report.path("alarms").isEmpty());
-    return isWell && !(failsOnAlarm && hasAlarm) ? 0 : 1;
+    return isHealthy && !(failsOnAlarm && hasAlarm) ? 0 : 1;
   }
 
   /** A node that does not respond is already shown in the first table. */
@@ -82,6 +82,6 @@ public final class StatusCommand implements Callable<Integer> {
   private static CompletableFuture<JsonNode> get(NodeClient client, URI node, String path) {
     return client
         .getAsync(node, path)
-        .handle((answer, error) -> error == null ? answer.body() : MissingNode.getInstance());
+        .handle((response, error) -> error == null ? response.body() : MissingNode.getInstance());
   }
 }

@@ -2,9 +2,9 @@ package dev.converge.node.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.cli.common.Columns;
-import dev.converge.node.cli.status.NodeView.Answering;
+import dev.converge.node.cli.status.NodeView.Responding;
 import dev.converge.node.cli.status.NodeView.Member;
-import dev.converge.node.cli.status.NodeView.Silent;
+import dev.converge.node.cli.status.NodeView.Unreachable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -61,10 +61,10 @@ final class StatusTable {
   }
 
   private static List<String> row(NodeView view) {
-    if (view instanceof Silent s) {
+    if (view instanceof Unreachable s) {
       return List.of(s.url().toString(), s.reason());
     }
-    Answering a = (Answering) view;
+    Responding a = (Responding) view;
     String sees = a.members().stream().map(StatusTable::member).collect(Collectors.joining(", "));
     String state =
         a.ready() ? "ready" : "not ready" + (a.cause().isEmpty() ? "" : ": " + a.cause());

@@ -36,7 +36,7 @@ final class WorkersTable {
   }
 
   /** Returns whether all workers of a region are reachable, and every partition has a host. */
-  static boolean isWell(JsonNode region) {
+  static boolean isHealthy(JsonNode region) {
     for (JsonNode worker : region.path("workers")) {
       if (!worker.path("reachable").asBoolean()) {
         return false;

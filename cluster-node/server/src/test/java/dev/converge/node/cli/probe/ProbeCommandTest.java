@@ -157,7 +157,7 @@ class ProbeCommandTest {
             () -> random.nextInt(10) == 0 && lost.incrementAndGet() > 0)) {
       for (int i = 0; i < 2; i++) {
         ProbeRound round = probe.next();
-        assertThat(round.isWell()).as("%s", round).isTrue();
+        assertThat(round.isHealthy()).as("%s", round).isTrue();
       }
     }
     assertThat(lost).hasPositiveValue();
@@ -171,7 +171,7 @@ class ProbeCommandTest {
     NODES.get(0).faults().cut(Set.of("node-2"));
     try (DeviceProbe probe = devices("cut", Duration.ofMillis(700), () -> false)) {
       ProbeRound round = probe.next();
-      assertThat(round.isWell()).isFalse();
+      assertThat(round.isHealthy()).isFalse();
       assertThat(round.lines().subList(1, 3)).allMatch(row -> row.contains("failed"));
     } finally {
       NODES.get(0).faults().heal();

@@ -6,12 +6,12 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.FakeNode;
 import dev.converge.node.cli.common.Addresses;
 import dev.converge.node.cli.local.FreePorts;
-import dev.converge.node.cli.status.NodeView.Answering;
-import dev.converge.node.cli.status.NodeView.Forms;
+import dev.converge.node.cli.status.NodeView.Responding;
+import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Member;
 import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
-import dev.converge.node.cli.status.NodeView.Silent;
+import dev.converge.node.cli.status.NodeView.Unreachable;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.NodeConfig.Peer;
@@ -39,8 +39,8 @@ class StatusTest {
     List<String> lines =
         StatusTable.lines(
             List.of(
-                new Answering(A, "node-1", true, "", "node-1", members, Optional.empty()),
-                new Silent(
+                new Responding(A, "node-1", true, "", "node-1", members, Optional.empty()),
+                new Unreachable(
                     B,
                     "is unreachable: connection failed; check the URL and that the node is running")));
 
@@ -66,7 +66,7 @@ class StatusTest {
             List.of("node-2~2"),
             List.of("retire node-2~2"),
             List.of("a clock is off"),
-            new Forms(1, false, Map.of("node-1", 1)));
+            new FormatVersions(1, false, Map.of("node-1", 1)));
     Replicas forming =
         new Replicas(
             -1,
@@ -77,13 +77,13 @@ class StatusTest {
             List.of(),
             List.of(),
             List.of(),
-            new Forms(1, false, Map.of()));
+            new FormatVersions(1, false, Map.of()));
     assertThat(
             ReplicasTable.lines(
                 List.of(
-                    new Answering(A, "node-1", true, "", "-", List.of(), Optional.of(replicas)),
-                    new Answering(B, "node-2", true, "", "-", List.of(), Optional.of(forming)),
-                    new Silent(B, "does not answer"))))
+                    new Responding(A, "node-1", true, "", "-", List.of(), Optional.of(replicas)),
+                    new Responding(B, "node-2", true, "", "-", List.of(), Optional.of(forming)),
+                    new Unreachable(B, "does not answer"))))
         .containsExactly(
             "NODE    EPOCH  PHASE     NOT FINAL  WAITS FOR  REPLICAS",
             "node-1  4      active    1.5 s      node-2~2   node-1, node-2~2 (unreachable, 12 rows"
@@ -93,35 +93,35 @@ class StatusTest {
             "node-1 rejects commands: the disk is full",
             "node-1 proposes: retire node-2~2",
             "node-1: a clock is off");
-    assertThat(ReplicasTable.lines(List.of(new Silent(B, "does not answer")))).isEmpty();
+    assertThat(ReplicasTable.lines(List.of(new Unreachable(B, "does not answer")))).isEmpty();
   }
 
   @Test
   void howFarAnUpgradeIsFollowsFromWhatAllNodesSay() {
-    Forms first = new Forms(1, false, Map.of());
-    assertThat(forms(new Forms(1, false, Map.of("node-1", 2, "node-2", 1)), first))
+    FormatVersions first = new FormatVersions(1, false, Map.of());
+    assertThat(forms(new FormatVersions(1, false, Map.of("node-1", 2, "node-2", 1)), first))
         .isEqualTo("format version: 1, a newer version requires upgrading node-2");
     assertThat(
             forms(
-                new Forms(1, true, Map.of("node-1", 2, "node-2", 2)),
-                new Forms(1, false, Map.of("node-1", 1, "node-2", 2))))
+                new FormatVersions(1, true, Map.of("node-1", 2, "node-2", 2)),
+                new FormatVersions(1, false, Map.of("node-1", 1, "node-2", 2))))
         .isEqualTo(
             "format version: 1, all nodes read 2, held back at node-1 (converge.upgrade.hold)");
     assertThat(
             forms(
-                new Forms(2, false, Map.of("node-1", 2, "node-2", 2)),
-                new Forms(1, false, Map.of("node-1", 2, "node-2", 2))))
+                new FormatVersions(2, false, Map.of("node-1", 2, "node-2", 2)),
+                new FormatVersions(1, false, Map.of("node-1", 2, "node-2", 2))))
         .isEqualTo("format version: 2");
   }
 
-  private static String forms(Forms one, Forms two) {
+  private static String forms(FormatVersions one, FormatVersions two) {
     List<NodeView> views = new ArrayList<>();
-    for (Forms forms : List.of(one, two)) {
+    for (FormatVersions forms : List.of(one, two)) {
       Replicas replicas =
           new Replicas(
               0, "active", Optional.empty(), List.of(), 0, List.of(), List.of(), List.of(), forms);
       String name = "node-" + (views.size() + 1);
-      views.add(new Answering(A, name, true, "", "-", List.of(), Optional.of(replicas)));
+      views.add(new Responding(A, name, true, "", "-", List.of(), Optional.of(replicas)));
     }
     return ReplicasTable.lines(views).get(3);
   }
@@ -148,9 +148,9 @@ class StatusTest {
 
       assertThat(
               new NodeViews(new Addresses(Map.of()).client(Duration.ofSeconds(3)))
-                  .ask(List.of(there, nowhere)))
+                  .fetch(List.of(there, nowhere)))
           .containsExactly(
-              new Answering(
+              new Responding(
                   there,
                   "node-1",
                   true,
@@ -158,7 +158,7 @@ class StatusTest {
                   "node-1",
                   List.of(new Member("node-1", "Up", true), new Member("node-2", "Up", false)),
                   Optional.empty()),
-              new Silent(
+              new Unreachable(
                   nowhere,
                   "is unreachable: connection failed; check the URL and that the node is running"));
     } finally {

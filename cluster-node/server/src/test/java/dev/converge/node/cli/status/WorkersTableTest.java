@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.cli.status.NodeView.Answering;
+import dev.converge.node.cli.status.NodeView.Responding;
 import dev.converge.node.json.Json;
 import java.net.URI;
 import java.util.List;
@@ -29,7 +29,7 @@ class WorkersTableTest {
   }
 
   private static NodeView view(String name, boolean isReady) {
-    return new Answering(
+    return new Responding(
         URI.create("http://127.0.0.1:8551"), name, isReady, "", "-", List.of(), Optional.empty());
   }
 
@@ -46,10 +46,10 @@ class WorkersTableTest {
 
   @Test
   void anUnreachableWorkerAndAnUnhostedPartitionAreEachAFault() {
-    assertThat(WorkersTable.isWell(region("eu-1", true, "'eu-1'"))).isTrue();
-    assertThat(WorkersTable.isWell(region("eu-1", false, "'eu-1'"))).isFalse();
-    assertThat(WorkersTable.isWell(region("eu-1", true, "null"))).isFalse();
-    assertThat(WorkersTable.isWell(json("{'status':404}"))).as("a plain node").isTrue();
+    assertThat(WorkersTable.isHealthy(region("eu-1", true, "'eu-1'"))).isTrue();
+    assertThat(WorkersTable.isHealthy(region("eu-1", false, "'eu-1'"))).isFalse();
+    assertThat(WorkersTable.isHealthy(region("eu-1", true, "null"))).isFalse();
+    assertThat(WorkersTable.isHealthy(json("{'status':404}"))).as("a plain node").isTrue();
   }
 
   @Test
