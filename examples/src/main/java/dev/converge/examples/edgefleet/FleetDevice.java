@@ -10,8 +10,8 @@ import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Settings;
 import dev.converge.edge.client.core.Status;
-import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.core.value.DeviceIdentity;
+import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -56,7 +56,8 @@ final class FleetDevice {
     this.shared = shared;
     this.store = new MemoryStore(name);
     DeviceIdentity self =
-        new DeviceIdentity(name, "1", "edge-fleet", types, new TreeSet<>(), Set.of(Capabilities.GZIP));
+        new DeviceIdentity(
+            name, "1", "edge-fleet", types, new TreeSet<>(), Set.of(Capabilities.GZIP));
     this.state = DeviceState.of(Settings.DEFAULT, self, store.load(), firstNode, now());
   }
 

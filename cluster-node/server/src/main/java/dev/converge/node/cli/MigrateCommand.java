@@ -147,7 +147,8 @@ final class MigrateCommand implements Callable<Integer> {
       throws CommandFailedException, StartupException, InterruptedException {
     try {
       JdbcOldEvents old =
-          new JdbcOldEvents(new ReadOnlyDataSource(from, user, password), OldPayload.reader(), table);
+          new JdbcOldEvents(
+              new ReadOnlyDataSource(from, user, password), OldPayload.reader(), table);
       return OfflineMigration.run(
           loaded.node(),
           RegionSettings.from(loaded.raw(), loaded.node()),

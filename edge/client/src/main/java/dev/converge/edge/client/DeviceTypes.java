@@ -28,7 +28,13 @@ final class DeviceTypes {
     Map<String, HostedType<?, ?, ?>> all = new HashMap<>();
     List.of(new ValueType(), new TextType(), new ListType())
         .forEach(type -> all.put(type.type().name(), type));
-    config.types().forEach(type -> all.put(type.type().name(), type)); // Configured types override built-in types of the same name.
+    config
+        .types()
+        .forEach(
+            type ->
+                all.put(
+                    type.type().name(),
+                    type)); // Configured types override built-in types of the same name.
     all.forEach((name, type) -> types.put(name, new EngineView<>(type)));
     for (String name : sealed.keySet()) {
       if (!(all.get(name) instanceof DocumentType)) {

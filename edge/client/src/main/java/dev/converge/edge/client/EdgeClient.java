@@ -1,9 +1,9 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.NetworkQuality;

@@ -1,9 +1,9 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.query.Condition;
 import dev.converge.edge.client.store.StoreException;
@@ -146,7 +146,8 @@ final class Queries {
     return !state.facts().isGrowing()
         && state
                 .ranges()
-                .findKey((range, isLacking) -> !isLacking && range.has(first) && implies(query, range))
+                .findKey(
+                    (range, isLacking) -> !isLacking && range.has(first) && implies(query, range))
             != null;
   }
 

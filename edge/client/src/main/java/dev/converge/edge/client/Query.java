@@ -41,7 +41,11 @@ public final class Query {
   public record Row(String id, View view) {}
 
   private Query(
-      EntityRange range, List<Condition> conditions, Ordering ordering, @Nullable Row previous, int limit) {
+      EntityRange range,
+      List<Condition> conditions,
+      Ordering ordering,
+      @Nullable Row previous,
+      int limit) {
     this.range = range;
     this.conditions = conditions;
     this.ordering = ordering;

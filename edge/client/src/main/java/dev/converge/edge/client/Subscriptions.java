@@ -1,8 +1,8 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.EntityIds;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Input;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.crypto.Sealing;
@@ -85,6 +85,7 @@ final class Subscriptions {
                 loop.subscribe(new Input.LeaveAll(range));
               }
             });
-    loop.subscribe(new Input.LeaveAll(new EntityRange(type, prefix))); // also those opened one by one
+    loop.subscribe(
+        new Input.LeaveAll(new EntityRange(type, prefix))); // also those opened one by one
   }
 }

@@ -61,7 +61,9 @@ final class ViewCache {
     private long creation;
 
     private CachedView(
-        @Nullable TrackedEntity known, @Nullable EntityState confirmed, EngineView<?, ?, ?>.Stack stack) {
+        @Nullable TrackedEntity known,
+        @Nullable EntityState confirmed,
+        EngineView<?, ?, ?>.Stack stack) {
       this.known = known;
       this.confirmed = confirmed;
       this.stack = stack;
@@ -190,7 +192,8 @@ final class ViewCache {
       stack = type.stack(name.id(), confirmed);
     } catch (WireException e) {
       loop.take(new Input.Outdated(name, true));
-      CachedView empty = new CachedView(loop.state().entities().get(name), null, type.stack(name.id(), null));
+      CachedView empty =
+          new CachedView(loop.state().entities().get(name), null, type.stack(name.id(), null));
       empty.problems.add("the stored state cannot be read and will be reloaded: " + e.getMessage());
       return empty;
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Effect;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.SetAside;
 import dev.converge.edge.client.core.Status;

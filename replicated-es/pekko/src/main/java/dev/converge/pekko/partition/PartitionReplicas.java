@@ -1,6 +1,5 @@
 package dev.converge.pekko.partition;
 
-
 /** Relates replica names to the partitions of a layout; see {@link PartitionId#replicaName}. */
 public final class PartitionReplicas {
   static final int NONE = -1;

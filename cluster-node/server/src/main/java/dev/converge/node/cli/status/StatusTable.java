@@ -2,8 +2,8 @@ package dev.converge.node.cli.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.cli.common.Columns;
-import dev.converge.node.cli.status.NodeView.Responding;
 import dev.converge.node.cli.status.NodeView.Member;
+import dev.converge.node.cli.status.NodeView.Responding;
 import dev.converge.node.cli.status.NodeView.Unreachable;
 import java.util.ArrayList;
 import java.util.List;

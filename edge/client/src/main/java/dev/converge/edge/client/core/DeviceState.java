@@ -2,9 +2,9 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.TrackedEntity;
-import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.core.value.DeviceIdentity;
+import dev.converge.edge.client.core.value.Moment;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Parts;
 import dev.converge.pekko.SessionToken;
@@ -198,7 +198,8 @@ public record DeviceState(
    * Returns whether the sync cursor is valid for an entity: its state is stored, or it had none.
    */
   public boolean isFetched(EntityName name) {
-    TrackedEntity tracked = entities.containsKey(name) || !isInRange(name) ? entities.get(name) : TrackedEntity.ABSENT;
+    TrackedEntity tracked =
+        entities.containsKey(name) || !isInRange(name) ? entities.get(name) : TrackedEntity.ABSENT;
     return tracked != null
         && !tracked.isBehind()
         && !health.isDenied(name)

@@ -87,7 +87,8 @@ final class Downloads {
     return !step.connection.suspects().isEmpty()
         || step.ranges.findKey((range, isLacking) -> isLacking) != null
         || step.entities.findKey(
-                (name, tracked) -> tracked.isBehind() && step.health.isWorthRequesting(name, step.link))
+                (name, tracked) ->
+                    tracked.isBehind() && step.health.isWorthRequesting(name, step.link))
             != null;
   }
 
@@ -159,7 +160,8 @@ final class Downloads {
       responded(step, session, changes, mustRequestAgain);
     } else if (changes.ask() == session.poll()) {
       step.session = session.polling(0, session.pollAt());
-      boolean isEarly = !hasChanges && step.now.steady() < session.pollAt() + step.settings.poll() / 2;
+      boolean isEarly =
+          !hasChanges && step.now.steady() < session.pollAt() + step.settings.poll() / 2;
       if (step.phase == Phase.IDLE
           && !isEarly
           && !changes.more()) { // otherwise the next sync polls again
@@ -178,7 +180,8 @@ final class Downloads {
     boolean isFull = changes.more() || !requested.isEmpty();
     Window down = step.pacing.down();
     step.pacing = step.pacing.down(down.responded(step.now, isFull ? down.size() : 0));
-    step.session = session.requesting(0, !isFull && !mustRequestAgain && !step.schedule.isInterim());
+    step.session =
+        session.requesting(0, !isFull && !mustRequestAgain && !step.schedule.isInterim());
     if (isFull && !step.schedule.isInterim()) {
       step.schedule = step.schedule.horizon(step.nextSeq); // writes go between the pages
     }

@@ -37,7 +37,8 @@ public sealed interface Effect {
    * @param scrubbed the writes whose commands are to be replaced by an empty object
    * @param mustScrub whether the bytes of what is deleted must not remain in the files. That holds
    *     for erased states in any case
-   * @param groups the {@code TrackedEntity.groups} of entities, stored after their states; empty to delete
+   * @param groups the {@code TrackedEntity.groups} of entities, stored after their states; empty to
+   *     delete
    */
   record Save(
       @Nullable Queued made,

@@ -17,9 +17,12 @@ import java.util.Map;
  * @param where the {@linkplain Filter#where() conditions} on their states as canonical JSON; empty
  *     for none
  */
-public record EntityRange(String type, String prefix, String where) implements Comparable<EntityRange> {
+public record EntityRange(String type, String prefix, String where)
+    implements Comparable<EntityRange> {
   private static final Comparator<EntityRange> ORDER =
-      Comparator.comparing(EntityRange::type).thenComparing(EntityRange::prefix).thenComparing(EntityRange::where);
+      Comparator.comparing(EntityRange::type)
+          .thenComparing(EntityRange::prefix)
+          .thenComparing(EntityRange::where);
 
   /** Creates a range without conditions. */
   public EntityRange(String type, String prefix) {

@@ -18,7 +18,9 @@ final class Filters {
    * their common prefix, and the device ignores the extra entities that it receives.
    */
   static List<Filter> of(
-      SortedSet<EntityName> names, PersistentMap<EntityRange, Boolean> ranges, boolean isLackingOnly) {
+      SortedSet<EntityName> names,
+      PersistentMap<EntityRange, Boolean> ranges,
+      boolean isLackingOnly) {
     Map<String, List<String>> byType = new TreeMap<>();
     names.forEach(
         name -> {

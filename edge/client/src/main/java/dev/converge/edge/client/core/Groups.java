@@ -66,7 +66,8 @@ final class Groups {
    * @param seen the gateway's position
    * @param isUnsure whether a write of this device may be missing from that position
    */
-  static void gone(SyncStep step, EntityName name, TrackedEntity tracked, SessionToken seen, boolean isUnsure) {
+  static void gone(
+      SyncStep step, EntityName name, TrackedEntity tracked, SessionToken seen, boolean isUnsure) {
     for (Queued write : step.queue.of(name)) {
       SessionToken place = write.place();
       if (write.isOnTop() && place != null && seen.covers(place)) {
@@ -79,7 +80,8 @@ final class Groups {
   }
 
   /** Deletes a state. An entity that was opened or has unfinished writes remains, as absent. */
-  private static void remove(SyncStep step, EntityName name, TrackedEntity tracked, boolean staysBehind) {
+  private static void remove(
+      SyncStep step, EntityName name, TrackedEntity tracked, boolean staysBehind) {
     if (!staysBehind && (tracked.isMatch() || step.isInRange(name)) && isSettled(step, name)) {
       step.leave(name);
       return;
@@ -110,7 +112,10 @@ final class Groups {
       step.queue.forEachOpen(
           (seq, write) -> {
             TrackedEntity tracked = step.entities.get(write.entity());
-            if (write.isOnTop() && write.place() != null && tracked != null && !tracked.isBehind()) {
+            if (write.isOnTop()
+                && write.place() != null
+                && tracked != null
+                && !tracked.isBehind()) {
               step.behind(write.entity(), tracked);
             }
           });
@@ -147,7 +152,8 @@ final class Groups {
     if (!difference.isEmpty()) {
       step.entities.forEach(
           (name, tracked) -> {
-            if (tracked.time() != 0 && difference.isSuspect(name.type(), name.id(), tracked.groups())) {
+            if (tracked.time() != 0
+                && difference.isSuspect(name.type(), name.id(), tracked.groups())) {
               suspects.add(name);
             }
           });

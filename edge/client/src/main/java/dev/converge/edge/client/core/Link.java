@@ -7,8 +7,8 @@ import java.util.List;
  * The state of the current connection that outlasts a repeated hello.
  *
  * @param keepsOrder whether its messages reach one gateway once and in order
- * @param firstRequest the lowest request number since the last hello; responses to earlier requests do
- *     not cover all that the device wants
+ * @param firstRequest the lowest request number since the last hello; responses to earlier requests
+ *     do not cover all that the device wants
  * @param isCaughtUp whether the last states came without {@link Frame.Changes#more}
  * @param suspects the states that the gateway is to confirm, as the sums of their groups differ
  * @param holdsRequest the request that has named the first suspects; 0 for none

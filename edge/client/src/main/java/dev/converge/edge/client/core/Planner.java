@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Selects the next batch of writes to upload. Writes to one entity are sent in order and wait for
  * each other; writes to other entities may overtake them. A batch has the writes of one priority
  * and those that they depend on, grouped by entity, so that they share commits and need to name few
- * other writes. Under access rules, {@link OrderedWrites} writes also keep their order across entities.
+ * other writes. Under access rules, {@link OrderedWrites} writes also keep their order across
+ * entities.
  */
 final class Planner {
   private final SyncStep step;
@@ -41,7 +42,8 @@ final class Planner {
   private int size;
   private boolean isFull;
 
-  private Planner(SyncStep step, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
+  private Planner(
+      SyncStep step, Session session, Predicate<Queued> which, Predicate<Queued> isHeld) {
     this.isHeld = isHeld;
     this.step = step;
     this.session = session;

@@ -35,7 +35,10 @@ final class Removals {
       step.reloadRanges(range -> range.has(name));
       step.discard(name);
       step.mustScrub = true;
-    } else if (tracked != null && !tracked.isBehind() && !tracked.isMatch() && !step.isInRange(name)) {
+    } else if (tracked != null
+        && !tracked.isBehind()
+        && !tracked.isMatch()
+        && !step.isInRange(name)) {
       step.behind(name, tracked);
     }
     for (Queued write : step.queue.of(name)) {
@@ -73,7 +76,8 @@ final class Removals {
       return;
     }
     step.reloadRanges(
-        range -> before.denied().contains(range.filter()) && !now.denied().contains(range.filter()));
+        range ->
+            before.denied().contains(range.filter()) && !now.denied().contains(range.filter()));
     step.entities.forEach(
         (name, tracked) -> {
           if (earlier.isDenied(name) && !step.health.isDenied(name)) {

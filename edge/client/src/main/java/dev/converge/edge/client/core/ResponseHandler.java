@@ -203,7 +203,8 @@ final class ResponseHandler {
         return; // the device already has this state
       }
     }
-    TrackedEntity taken = new TrackedEntity(seen, state.time(), false, tracked.isMatch(), state.groups());
+    TrackedEntity taken =
+        new TrackedEntity(seen, state.time(), false, tracked.isMatch(), state.groups());
     step.take(name, state, taken);
     if (tracked.isBehind() && step.isStale) {
       // The session may not know that the entity is wanted, so its sync cursors would skip changes.
@@ -218,7 +219,8 @@ final class ResponseHandler {
   }
 
   /** Excludes an entity from syncing. It keeps its state, unless access is denied. */
-  private static void failed(SyncStep step, EntityName name, TrackedEntity tracked, SyncError error) {
+  private static void failed(
+      SyncStep step, EntityName name, TrackedEntity tracked, SyncError error) {
     // The gateway would send the same bytes again; other causes may have passed by the next sync.
     boolean isLasting = error.code().equals(SyncError.UNREADABLE);
     step.behind(name, tracked);

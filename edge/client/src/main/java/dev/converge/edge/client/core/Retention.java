@@ -31,7 +31,8 @@ final class Retention {
             step.put(
                 write.left(Status.ASKED, "forgotten", "sent too long ago to be retried safely"));
           } else {
-            ResponseHandler.safe(step, write); // or it was lost long ago, with all nodes that had it
+            ResponseHandler.safe(
+                step, write); // or it was lost long ago, with all nodes that had it
           }
         });
   }

@@ -80,14 +80,25 @@ record Session(
   Session timed(long clusterTime, Moment now) {
     Lead next = new Lead(clusterTime, now);
     return new Session(
-        welcome, next, verified, lacking, open, batch, inFlight, early, pendingRequest, poll, pollAt,
+        welcome,
+        next,
+        verified,
+        lacking,
+        open,
+        batch,
+        inFlight,
+        early,
+        pendingRequest,
+        poll,
+        pollAt,
         isComplete);
   }
 
   /** Continues the session after a repeated hello. */
   Session welcomed(Frame.Welcome again, Moment now) {
     Lead next = new Lead(again.now(), now);
-    return new Session(again, next, verified, lacking, open, batch, inFlight, early, 0, 0, 0, false);
+    return new Session(
+        again, next, verified, lacking, open, batch, inFlight, early, 0, 0, 0, false);
   }
 
   Session sent(long number, PersistentMap<Long, Long> writes) {
@@ -172,7 +183,17 @@ record Session(
   /** Returns a copy with these conflicts to report. */
   Session open(PersistentSet<Long> nowOpen) {
     return new Session(
-        welcome, lead, verified, lacking, nowOpen, batch, inFlight, early, pendingRequest, poll, pollAt,
+        welcome,
+        lead,
+        verified,
+        lacking,
+        nowOpen,
+        batch,
+        inFlight,
+        early,
+        pendingRequest,
+        poll,
+        pollAt,
         isComplete);
   }
 
@@ -194,7 +215,17 @@ record Session(
 
   Session polling(long request, long at) {
     return new Session(
-        welcome, lead, verified, lacking, open, batch, inFlight, early, pendingRequest, request, at,
+        welcome,
+        lead,
+        verified,
+        lacking,
+        open,
+        batch,
+        inFlight,
+        early,
+        pendingRequest,
+        request,
+        at,
         isComplete);
   }
 }

@@ -2,10 +2,10 @@ package dev.converge.edge.client.core;
 
 import dev.converge.crdt.persistent.PersistentMap;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.TrackedEntity;
-import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.core.value.DeviceIdentity;
+import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.core.value.Tokens;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayList;
@@ -232,7 +232,8 @@ final class SyncStep {
 
   /** Returns whether an entity is wanted if its state meets some conditions. */
   boolean mayMatch(EntityName name) {
-    return ranges.findKey((range, isLacking) -> !range.where().isEmpty() && range.has(name)) != null;
+    return ranges.findKey((range, isLacking) -> !range.where().isEmpty() && range.has(name))
+        != null;
   }
 
   boolean hasChanged(Queued write) {

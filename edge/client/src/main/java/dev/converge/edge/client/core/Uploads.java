@@ -82,7 +82,8 @@ final class Uploads {
     if (large.upTo() > 0 && gained > 0) {
       step.failures = 0;
     } else if (large.upTo() >= 0 && gained <= 0 && !isWhole && write != null) {
-      step.put(ResponseHandler.postponed(step, write, 0, "the gateway has lost the uploaded chunks"));
+      step.put(
+          ResponseHandler.postponed(step, write, 0, "the gateway has lost the uploaded chunks"));
     }
   }
 
@@ -169,7 +170,8 @@ final class Uploads {
       }
       if (verdict.is() == Verdict.Is.REFUSED) {
         refused.add(write.seq());
-      } else if (ResponseHandler.lacksOwn(verdict) && unmet.add(List.of(write.entity(), write.seen()))) {
+      } else if (ResponseHandler.lacksOwn(verdict)
+          && unmet.add(List.of(write.entity(), write.seen()))) {
         resendEarlier(step, write);
       }
     }
@@ -217,7 +219,8 @@ final class Uploads {
    *
    * @param resumeAt when the next session begins
    */
-  static void rejected(SyncStep step, PersistentMap<Long, Long> batch, SyncError error, long resumeAt) {
+  static void rejected(
+      SyncStep step, PersistentMap<Long, Long> batch, SyncError error, long resumeAt) {
     Long only = batch.size() == 1 ? batch.onlyKey() : null;
     Queued write = only == null ? null : step.queue.get(only);
     if (write == null || write.isDone() || write.place() != null) {

@@ -1,10 +1,10 @@
 package dev.converge.edge.client.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.client.core.value.TrackedEntity;
@@ -84,7 +84,8 @@ public final class MemoryStore implements DeviceStore {
       entities.put(name, new TrackedEntity(SessionToken.parse(state.seen()), state.time(), false));
     }
     for (EntityName name : what.behind()) {
-      TrackedEntity known = entities.getOrDefault(name, new TrackedEntity(SessionToken.EMPTY, 0, true));
+      TrackedEntity known =
+          entities.getOrDefault(name, new TrackedEntity(SessionToken.EMPTY, 0, true));
       entities.put(name, known.behind());
     }
     what.matches()

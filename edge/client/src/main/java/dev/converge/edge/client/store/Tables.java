@@ -1,14 +1,14 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Handling;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.core.value.Tokens;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.store.SqlDatabase.Row;
 import dev.converge.edge.protocol.WriteName;
 import java.util.HashMap;
@@ -140,7 +140,8 @@ final class Tables {
         conditions == null ? "" : conditions);
   }
 
-  static void writeAreas(SqlDatabase database, StorageCipher cipher, Map<EntityRange, Boolean> ranges) {
+  static void writeAreas(
+      SqlDatabase database, StorageCipher cipher, Map<EntityRange, Boolean> ranges) {
     database.execute(DELETE_AREAS);
     ranges.forEach(
         (area, isLacking) ->

@@ -1,8 +1,8 @@
 package dev.converge.edge.client.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.core.value.DeviceIdentity;
+import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -35,7 +35,8 @@ abstract class DrivenDevice {
   DeviceState start(String run) {
     return DeviceState.of(
         Settings.DEFAULT,
-        new DeviceIdentity("phone", run, "test", Map.of(), new TreeSet<>(), Set.of(Capabilities.HISTORY)),
+        new DeviceIdentity(
+            "phone", run, "test", Map.of(), new TreeSet<>(), Set.of(Capabilities.HISTORY)),
         store.load(),
         0,
         new Moment(time + clockError, time, 0.5));

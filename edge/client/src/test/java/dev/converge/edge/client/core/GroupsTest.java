@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.client.core.value.ClusterFacts;
-import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.client.core.value.Moment;
+import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -173,13 +173,15 @@ class GroupsTest extends DrivenDevice {
   private void check(JsonNode vector) {
     Map<EntityName, TrackedEntity> entities = new HashMap<>();
     for (JsonNode one : vector.get("held")) {
-      TrackedEntity known = new TrackedEntity(SessionToken.parse(token(5)), one.get("time").asLong(), false);
+      TrackedEntity known =
+          new TrackedEntity(SessionToken.parse(token(5)), one.get("time").asLong(), false);
       entities.put(name(one), known.withGroups(texts(one.get("groups"))));
     }
     Contents contents =
         new Contents("phone", List.of(), entities, Map.of(), null, 0, 0, ClusterFacts.NONE);
     Moment now = new Moment(1, 1, 0);
-    SyncStep turn = new SyncStep(DeviceState.of(Settings.DEFAULT, state.self(), contents, 0, now), now);
+    SyncStep turn =
+        new SyncStep(DeviceState.of(Settings.DEFAULT, state.self(), contents, 0, now), now);
     if (vector.has("access")) {
       Groups.changed(turn, new Frame.Access(texts(vector.get("access")), ""));
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.core.value.DeviceIdentity;
+import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
@@ -39,7 +39,8 @@ final class SessionVector {
   }
 
   private DeviceState start() {
-    DeviceIdentity self = new DeviceIdentity("phone", "r" + ++runs, "vectors", Map.of("note", 1), new TreeSet<>());
+    DeviceIdentity self =
+        new DeviceIdentity("phone", "r" + ++runs, "vectors", Map.of("note", 1), new TreeSet<>());
     Settings usual = Settings.DEFAULT;
     Settings settings =
         new Settings(

@@ -9,7 +9,8 @@ import java.util.List;
  * @param seen the session token of the confirmed state; empty if there is no state
  * @param time the time of the newest event in that state
  * @param isBehind whether a gateway may have newer events that the sync cursor already covers
- * @param isMatch whether it is wanted only as long as it meets the conditions of an {@code EntityRange}
+ * @param isMatch whether it is wanted only as long as it meets the conditions of an {@code
+ *     EntityRange}
  * @param groups those of the user's groups that may read the state; empty without access rules
  */
 public record TrackedEntity(
