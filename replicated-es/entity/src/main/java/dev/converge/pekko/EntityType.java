@@ -9,7 +9,7 @@ import dev.converge.pekko.TypeCodecs.CborStateCodec;
 import dev.converge.pekko.TypeCodecs.EntityClasses;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.CborStates;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.TypeGraph;
 import java.time.Instant;
 import java.util.Collections;

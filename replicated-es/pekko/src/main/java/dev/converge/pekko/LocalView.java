@@ -9,7 +9,7 @@ import dev.converge.pekko.entity.SessionWait;
 import dev.converge.pekko.entity.StateReader;
 import dev.converge.pekko.entity.hooks.HookControl;
 import dev.converge.pekko.entity.hooks.HookProgress;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.entity.StateReader.Reading;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.converge.node.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import java.nio.charset.CharsetEncoder;
 import java.sql.SQLException;
 import java.util.HashMap;

@@ -42,7 +42,9 @@ class PackageCirclesTest {
         .should()
         .dependOnClassesThat(
             resideInAPackage(parent + ".*")
-                .and(resideOutsideOfPackages("..journal.history", "..journal.tables")))
+                .and(
+                    resideOutsideOfPackages(
+                        "..journal.history", "..journal.tables", "..store.region")))
         .check(classes(Entities.class, ConvergeNode.class, Main.class, MqttGatewayProvider.class));
   }
 

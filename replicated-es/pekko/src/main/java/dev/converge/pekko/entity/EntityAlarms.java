@@ -5,7 +5,7 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
 import dev.converge.pekko.entity.memory.EntityMemory;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,7 +8,7 @@ public sealed interface LogEntry {
   /**
    * An event of an entity, by far the most frequent.
    *
-   * @param key type and id of the entity, see {@link dev.converge.pekko.peer.Keys}
+   * @param key type and id of the entity, see {@link dev.converge.pekko.wire.Keys}
    * @param encoded the event, as {@link EventRecordCodec} wrote it; kept as it came
    * @param known the same decoded, where that was done and its content matched its hash: so it is
    *     done once, while the row passes through a node; null elsewhere

@@ -10,7 +10,7 @@ import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.SessionToken;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.security.access.AccessRules;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

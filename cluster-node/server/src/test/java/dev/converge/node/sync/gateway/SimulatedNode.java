@@ -19,7 +19,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.partition.PartitionId;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.converge.pekko.entity.hooks;
 
 import dev.converge.pekko.entity.EntityRuntime;
-import dev.converge.pekko.peer.Keys;
+import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,0 @@
-/** The names of entities in logs. */
-@NullMarked
-package dev.converge.pekko.peer;
-
-import org.jspecify.annotations.NullMarked;
