@@ -117,10 +117,8 @@ public final class EntityStorage<S, E> {
     if (newest != null && load.needs().isEmpty()) {
       // With few rows to fold, a tentative checkpoint is not worth a query.
       fold = new JournalFold<>(this, newest, null, List.of(), load.limits());
-      fold.limitEvents(load.maxBytes());
       int few = Math.min(load.limits().fewEvents(), OrderedRows.FIRST_PAGE - 1);
-      if (fold.scan(few, load.isWanted())) {
-        fold.run(load.isWanted());
+      if (runIfShort(fold, load, few)) {
         fold.memory().stateSize().loadedFrom(stored == null ? 0 : DecodedSize.of(stored.bytes()));
       } else {
         fold = null;
@@ -186,13 +184,21 @@ public final class EntityStorage<S, E> {
         if (load.mayDefer() && start.omissions() != null) {
           fold.allowDeferral();
         }
-        fold.limitEvents(load.maxBytes());
-        if (!fold.scan(load.maxRows(), load.isWanted())) {
+        if (!runIfShort(fold, load, load.maxRows())) {
           throw new JournalFold.TooLongException(true);
         }
-        fold.run(load.isWanted());
       }
     };
+  }
+
+  /** Runs a fold unless it has more than {@code maxRows} rows; returns whether it did. */
+  private static boolean runIfShort(JournalFold<?, ?> fold, Load load, long maxRows) {
+    fold.limitEvents(load.maxBytes());
+    boolean isShort = fold.scan(maxRows, load.isWanted());
+    if (isShort) {
+      fold.run(load.isWanted());
+    }
+    return isShort;
   }
 
   /**
