@@ -67,7 +67,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   private ConvergeNode(NodeWiring wiring, RunState run) {
     this.name = wiring.setup().name();
     this.config = wiring.setup().config();
-    this.parts = wiring.life().parts();
+    this.parts = wiring.lifetime().parts();
     this.run = run;
     this.wiring = wiring;
   }
@@ -182,10 +182,10 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
         actors.start();
       }
       run.isRunning = true;
-      if (run.isAskedToLeave) {
+      if (run.isLeaveRequested) {
         node.leave();
       }
-      wiring.life().ended().thenAccept(node::fail);
+      wiring.lifetime().ended().thenAccept(node::fail);
       String http = setup.hasHttp() ? "HTTP on " + config.http() : "no HTTP";
       LOG.info("{} is ready: {}, data in {}", node.name, http, config.dataDir());
       return node;
@@ -315,16 +315,16 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
               wiring.services().store()::nodes,
               ActorSettings.ofProgram(config, settings),
               program,
-              wiring.life().ended());
+              wiring.lifetime().ended());
       parts.add("actors", actors::close);
       wiring.services().cluster().showActors(actors::members);
       return actors;
     }
   }
 
-  /** Stops as after a signal, once it has started. Returns at once. */
+  /** Begins a graceful shutdown, which is deferred until the node has started. Returns at once. */
   private void leave() {
-    run.isAskedToLeave = true;
+    run.isLeaveRequested = true;
     if (run.isRunning) {
       Daemon.thread("drain", this::stop).start();
     }
@@ -346,7 +346,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     stop();
   }
 
-  /** Stops although clients and peers may still need what is here: it starts again at once. */
+  /** Stops without draining, because the node restarts at once. */
   void stopToRestart() {
     stop(false);
   }
@@ -363,7 +363,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       Drain before = drain;
       if (leaves && before != null) {
         try {
-          before.await(wiring.life().ended());
+          before.await(wiring.lifetime().ended());
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
         }
@@ -421,12 +421,12 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
    * stage completes only if the journal of the application's persistent actors has lost commits.
    */
   public CompletionStage<Void> over() {
-    return wiring.life().over();
+    return wiring.lifetime().over();
   }
 
   /**
-   * Stops the node, as it would be half alive: an error has ended a thread of its own, or another
-   * process has its database. What waits to be told is told also if it does not stop.
+   * Stops the node after an error has ended one of its threads, or another process has taken its
+   * database. {@link #terminated} fails even if stopping hangs.
    */
   private void fail(Throwable why) {
     synchronized (parts) {

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeoutException;
  *
  * @param time for load balancers to notice; streams are ended one by one in its second half
  * @param http already reports that the node is not ready
- * @param rows the writes that peers have not confirmed
+ * @param writes the writes that peers have not confirmed
  */
-record Drain(Duration time, Optional<HttpApi> http, LastRows rows) {
+record Drain(Duration time, Optional<HttpApi> http, LastRows writes) {
   /**
    * Blocks until the node may stop.
    *
@@ -32,7 +32,7 @@ record Drain(Duration time, Optional<HttpApi> http, LastRows rows) {
       if (http.isPresent()) {
         http.get().moveStreams(half);
       }
-      rows.await();
+      writes.await();
     } catch (ExecutionException | CancellationException e) {
       // The node has ended as well.
     }

@@ -19,18 +19,18 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
       TypeWiring types,
       Entities entities,
       ServiceWiring services,
-      Lifetime life) {
+      Lifetime lifetime) {
     NodeConfig config = setup.config();
     Partitions partitions = storage.partitions();
     Optional<Region> region = partitions.region();
     UserGroups.Setup ofGroups =
         new UserGroups.Setup(
-            config, partitions, types.hosted(), types.rules(), storage.executor(), life.ended());
+            config, partitions, types.hosted(), types.rules(), storage.executor(), lifetime.ended());
     UserGroups groups =
         region
             .map(it -> UserGroups.inRegion(ofGroups, it))
             .orElseGet(() -> UserGroups.local(ofGroups));
-    life.add("groups", groups::close);
+    lifetime.add("groups", groups::close);
     if (!config.edge().enabled()) {
       return new EdgeWiring(groups, Optional.empty());
     }
@@ -44,14 +44,14 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             services.metrics().sync(),
             MemoryBudget.of(storage.system().settings().config()),
             storage.executor(),
-            life.ended(),
+            lifetime.ended(),
             groups,
             services.files().stream().mapToLong(it -> it.settings().maxSize()).findFirst());
     DeviceServices edge =
         region
             .map(it -> DeviceServices.inRegion(parts, it, setup.wallMillis()))
             .orElseGet(() -> DeviceServices.local(parts));
-    life.add("edge", edge::close);
+    lifetime.add("edge", edge::close);
     return new EdgeWiring(groups, Optional.of(edge));
   }
 }

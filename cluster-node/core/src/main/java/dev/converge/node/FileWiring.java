@@ -27,7 +27,7 @@ final class FileWiring {
 
   /** Starts the telemetry service, before the first partition opens. */
   static Optional<TelemetryService> startReadings(
-      NodeSetup setup, Partitions partitions, List<HostedType<?, ?, ?>> hosted, Lifetime life)
+      NodeSetup setup, Partitions partitions, List<HostedType<?, ?, ?>> hosted, Lifetime lifetime)
       throws StartupException {
     ColdPlaces cold =
         partitions
@@ -36,8 +36,8 @@ final class FileWiring {
             .orElseGet(() -> ColdPlaces.local(setup.config()));
     Optional<TelemetryService> readings =
         TelemetryService.start(
-            setup.config(), hosted, partitions, cold, setup.wallMillis(), life.ended());
-    readings.ifPresent(service -> life.add("telemetry", service::close));
+            setup.config(), hosted, partitions, cold, setup.wallMillis(), lifetime.ended());
+    readings.ifPresent(service -> lifetime.add("telemetry", service::close));
     return readings;
   }
 
@@ -46,7 +46,7 @@ final class FileWiring {
       Partitions partitions,
       List<HostedType<?, ?, ?>> hosted,
       StoreMembers members,
-      Lifetime life) {
+      Lifetime lifetime) {
     Optional<Region> region = partitions.region();
     Optional<FileService> files =
         FileService.start(
@@ -59,7 +59,7 @@ final class FileWiring {
             new NodeQuestions(partitions),
             region.isPresent() ? membersOf(region.get(), partitions) : members::names,
             setup.wallMillis());
-    files.ifPresent(service -> life.add("files", service::close));
+    files.ifPresent(service -> lifetime.add("files", service::close));
     return files;
   }
 

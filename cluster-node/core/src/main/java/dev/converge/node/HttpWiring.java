@@ -36,13 +36,13 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
       ServiceWiring services,
       OpenTelemetry telemetry,
       Runnable leave,
-      Lifetime life) {
+      Lifetime lifetime) {
     NodeConfig config = setup.config();
     Partitions partitions = storage.partitions();
     Entities entities = replication.entities();
     NodeStore store = services.store();
     NodeMetrics metrics = services.metrics();
-    EdgeWiring devices = EdgeWiring.start(setup, storage, types, entities, services, life);
+    EdgeWiring devices = EdgeWiring.start(setup, storage, types, entities, services, lifetime);
     NodeBackup backup =
         new NodeBackup(
             config.name(), partitions, store::export, services.files(), setup.wallMillis());
@@ -77,12 +77,12 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
             metrics.http(),
             telemetry,
             routes);
-    life.add("HTTP", () -> StartedParts.await(api.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
+    lifetime.add("HTTP", () -> StartedParts.await(api.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
     return new HttpWiring(api, devices.edge());
   }
 
   /** Connects the gateway to its MQTT broker, if it has one. */
-  void connectMqtt(NodeSetup setup, ActorSystem<Void> system, SyncMetrics metrics, Lifetime life)
+  void connectMqtt(NodeSetup setup, ActorSystem<Void> system, SyncMetrics metrics, Lifetime lifetime)
       throws StartupException {
     if (edge.isPresent() && setup.config().edge().mqtt().isPresent()) {
       MqttProvider.Connection mqtt =
@@ -95,8 +95,8 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
                   api::authenticate,
                   metrics,
                   system.executionContext(),
-                  life.ended());
-      life.add("MQTT", mqtt::close);
+                  lifetime.ended());
+      lifetime.add("MQTT", mqtt::close);
     }
   }
 }

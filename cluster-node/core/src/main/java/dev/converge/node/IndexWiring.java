@@ -8,7 +8,7 @@ import dev.converge.node.timer.TimerPlacement;
 import dev.converge.node.timer.Timers;
 import dev.converge.pekko.Partitions;
 
-/** The start of a node's indexes, and of the timers that are stored in them. */
+/** Starts a node's indexes, and the timers that are stored in them. */
 final class IndexWiring {
   private IndexWiring() {}
 
@@ -17,7 +17,7 @@ final class IndexWiring {
       StorageWiring storage,
       TypeWiring types,
       NodeMetrics metrics,
-      Lifetime life) {
+      Lifetime lifetime) {
     Partitions partitions = storage.partitions();
     IndexService.Setup parts =
         new IndexService.Setup(
@@ -25,13 +25,13 @@ final class IndexWiring {
             partitions,
             id -> NodeStorage.localDir(setup.config(), id),
             storage.shared().budget(),
-            life.ended());
+            lifetime.ended());
     IndexService indexes =
         partitions
             .region()
             .map(region -> IndexService.inRegion(parts, region))
             .orElseGet(() -> IndexService.local(parts));
-    life.add("indexes", indexes::close);
+    lifetime.add("indexes", indexes::close);
     metrics.addIndexes(indexes);
     if (!types.timers().isEmpty()) {
       Timers firing =
@@ -42,8 +42,8 @@ final class IndexWiring {
               TimerSettings.from(setup.raw()),
               metrics.registerTimers(),
               setup.wallMillis(),
-              life.ended());
-      life.add("timers", firing::close);
+              lifetime.ended());
+      lifetime.add("timers", firing::close);
       firing.start(partitions);
     }
     return indexes;

@@ -73,7 +73,7 @@ final class LagWatch {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Takes over the result of a round that began so long ago, before any round of its own. */
+  /** Adopts the result of an earlier round of this age. Called before the watch's first round. */
   void assume(Duration age) {
     confirmed = nanoTime.getAsLong() - age.toNanos();
   }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees that others have what a node wrote, before it stops: what has reached nobody cannot be read
- * until it is back. Thread-safe.
+ * Waits for peers to replicate a node's writes before it stops, because a write that no peer has
+ * cannot be read until the node returns. Thread-safe.
  */
 final class LastRows {
   private static final Logger LOG = LoggerFactory.getLogger(LastRows.class);
@@ -33,9 +33,9 @@ final class LastRows {
   /**
    * The node's own log in one partition.
    *
-   * @param end its end at one moment
-   * @param members the names of the present set of replicas, this one among them
-   * @param peers how its peers stand, by name
+   * @param end its last LSN at one moment
+   * @param members the names in the current replica set, including this node's
+   * @param peers the status of its peers, by name
    */
   record Log(long end, Supplier<Set<String>> members, Supplier<Map<String, PeerStatus>> peers) {
     static Log of(Partition partition) {
@@ -82,8 +82,8 @@ final class LastRows {
   }
 
   /**
-   * Waits until a majority has all that is written now: for some seconds, all calls together, and
-   * only for those that can be reached.
+   * Waits until a majority has everything written so far. It waits only for reachable peers, and
+   * all calls share one timeout of a few seconds.
    */
   synchronized void await() throws InterruptedException {
     List<Log> written = logs.get();
@@ -93,7 +93,7 @@ final class LastRows {
     }
   }
 
-  /** Says so if it was in vain. */
+  /** Logs a warning if some writes have not reached a majority. */
   void report() {
     if (!logs.get().stream().allMatch(Log::isWithMajority)) {
       LOG.warn(

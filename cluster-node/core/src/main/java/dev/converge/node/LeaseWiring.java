@@ -26,7 +26,7 @@ record LeaseWiring(
     PartitionLeases leases) {
 
   /** Prepares the region's databases, and checks its shared directory. */
-  static LeaseWiring start(NodeSetup setup, PartitionLayout layout, Lifetime life)
+  static LeaseWiring start(NodeSetup setup, PartitionLayout layout, Lifetime lifetime)
       throws StartupException {
     RegionSettings settings = setup.region().orElseThrow();
     TimeFactor time = TimeFactor.from(setup.raw());
@@ -37,8 +37,8 @@ record LeaseWiring(
               .formatted(settings.worker(), settings.sharedDir()));
     }
     RegionDatabases.require(setup.config(), settings, layout);
-    PartitionLeases leases = new PartitionLeases(settings.worker(), layout, time, life.ended());
-    life.add("leases", leases::close);
+    PartitionLeases leases = new PartitionLeases(settings.worker(), layout, time, lifetime.ended());
+    lifetime.add("leases", leases::close);
     LeaseWiring wiring = new LeaseWiring(setup.config(), settings, layout, time, leases);
     RegionDatabases.placement(setup.config()).forEach(wiring::watch);
     return wiring;
@@ -53,7 +53,7 @@ record LeaseWiring(
 
   /** Creates the partitions, each of which takes its lease before its journal is opened. */
   WorkerPartitions createPartitions(
-      Function<PartitionId, ReplicaHome> journals, JournalGroup group, Lifetime life) {
+      Function<PartitionId, ReplicaHome> journals, JournalGroup group, Lifetime lifetime) {
     Function<PartitionId, ReplicaHome> leased =
         id -> {
           DatabaseAddress server = RegionDatabases.serverOf(config, id, group);
@@ -62,12 +62,12 @@ record LeaseWiring(
           return journals.apply(id);
         };
     return new WorkerPartitions(
-        settings.worker(), layout, leased, leases, life.over(), life.ended());
+        settings.worker(), layout, leased, leases, lifetime.over(), lifetime.ended());
   }
 
   /** Creates the member, and makes it the region of the partitions. */
   RegionMember createMember(
-      RegionProvider provider, WorkerPartitions partitions, Scheduler scheduler, Lifetime life) {
+      RegionProvider provider, WorkerPartitions partitions, Scheduler scheduler, Lifetime lifetime) {
     DatabaseAddress first = RegionDatabases.first(config);
     RegionMember member =
         provider.create(
@@ -80,9 +80,9 @@ record LeaseWiring(
                 new WorkerHosting(partitions, scheduler),
                 scheduler,
                 time,
-                life.ended()));
+                lifetime.ended()));
     partitions.belongTo(member);
-    life.add("cluster membership", member::close);
+    lifetime.add("cluster membership", member::close);
     return member;
   }
 }

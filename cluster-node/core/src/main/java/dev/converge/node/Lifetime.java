@@ -3,10 +3,10 @@ package dev.converge.node;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What ends a node, and what stops with it.
+ * The started parts of a node, and the signals that end it.
  *
  * @param parts receives each part as it starts, so that a start that fails halfway can be undone
- * @param ended is completed when a part that the node cannot do without has ended
+ * @param ended is completed when an essential part has ended
  * @param over see {@link ConvergeNode#over}
  */
 record Lifetime(

@@ -60,16 +60,16 @@ final class LinkWiring {
   /** Returns the wait for a first peer. A worker skips it, because its store is durable. */
   static Readiness readiness(
       NodeConfig config, Partitions partitions, BooleanSupplier hasMetPeers) {
-    NodeQuestions questions = new NodeQuestions(partitions);
+    NodeQuestions requests = new NodeQuestions(partitions);
     return new Readiness(
         !config.peers().isEmpty() && partitions.region().isEmpty(),
-        () -> questions.peers().isEmpty(),
+        () -> requests.peers().isEmpty(),
         hasMetPeers,
         () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
   }
 
   /** Returns the wait for unreplicated writes, which a worker leaves to a remaining one. */
-  static LastRows lastRows(NodeConfig config, Partitions partitions) {
+  static LastRows pendingWrites(NodeConfig config, Partitions partitions) {
     return new LastRows(
         config.name(),
         () ->

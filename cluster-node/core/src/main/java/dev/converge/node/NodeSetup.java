@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 /**
  * Everything that a node is started with.
  *
- * @param raw settings that win over the node's own
- * @param ownTypes the program's entity types for use in Java alone
+ * @param raw settings that override the node's own
+ * @param ownTypes the program's entity types that only Java callers can use
  * @param servedTypes those that HTTP clients and devices may use too
  * @param hasHttp whether the node serves HTTP and devices
  * @param runsActorPlugins whether it joins the Pekko cluster for plugins

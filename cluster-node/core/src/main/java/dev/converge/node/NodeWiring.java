@@ -23,7 +23,7 @@ import java.util.Optional;
 record NodeWiring(
     NodeSetup setup,
     NetworkConfig network,
-    Lifetime life,
+    Lifetime lifetime,
     OpenTelemetry telemetry,
     StorageWiring storage,
     TypeWiring types,
@@ -32,7 +32,7 @@ record NodeWiring(
     StartupWait startup) {
 
   /** Starts everything but the access for clients. */
-  static NodeWiring start(NodeSetup setup, RunState run, Lifetime life) throws StartupException {
+  static NodeWiring start(NodeSetup setup, RunState run, Lifetime lifetime) throws StartupException {
     NodeConfig config = setup.config();
     Config raw = setup.raw();
     OptionalLibrary.requireFor(config);
@@ -46,24 +46,24 @@ record NodeWiring(
     }
     RetirementSettings.retireAfter(raw); // an invalid value must stop the node, not one partition
     DataFolderLock lock = DataFolderLock.acquire(config.dataDir());
-    life.add("data directory lock", lock::close);
+    lifetime.add("data directory lock", lock::close);
     config.tls().ifPresent(tls -> NodeTls.of(tls).configure(!config.peers().isEmpty(), raw));
     Telemetry telemetry = Telemetry.of(config.name());
-    life.add("traces", telemetry::close);
+    lifetime.add("traces", telemetry::close);
 
     StorageWiring storage =
         setup.region().isPresent()
-            ? StorageWiring.ofWorker(setup, network, layout, telemetry.api(), life)
-            : StorageWiring.ofNode(setup, layout, telemetry.api(), life);
-    TypeWiring types = TypeWiring.start(setup, storage.documents(), storage.partitions(), life);
-    ReplicationWiring replication = ReplicationWiring.start(setup, network, storage, types, life);
-    ServiceWiring services = ServiceWiring.start(setup, storage, types, replication, run, life);
+            ? StorageWiring.ofWorker(setup, network, layout, telemetry.api(), lifetime)
+            : StorageWiring.ofNode(setup, layout, telemetry.api(), lifetime);
+    TypeWiring types = TypeWiring.start(setup, storage.documents(), storage.partitions(), lifetime);
+    ReplicationWiring replication = ReplicationWiring.start(setup, network, storage, types, lifetime);
+    ServiceWiring services = ServiceWiring.start(setup, storage, types, replication, run, lifetime);
     storage
         .system()
         .getWhenTerminated()
         .thenRun(
             () ->
-                life.ended()
+                lifetime.ended()
                     .complete(new IllegalStateException("its actor system has terminated")));
     StartupWait startup =
         new StartupWait(
@@ -74,7 +74,7 @@ record NodeWiring(
             types.rules(),
             Scheduler.on(storage.executor()));
     return new NodeWiring(
-        setup, network, life, telemetry.api(), storage, types, replication, services, startup);
+        setup, network, lifetime, telemetry.api(), storage, types, replication, services, startup);
   }
 
   /**
@@ -83,36 +83,36 @@ record NodeWiring(
    * @param leave begins an orderly stop
    */
   Drain serve(RunState run, Runnable leave) throws StartupException {
-    LastRows lastRows = LinkWiring.lastRows(setup.config(), storage.partitions());
-    life.add(
+    LastRows pendingWrites = LinkWiring.pendingWrites(setup.config(), storage.partitions());
+    lifetime.add(
         "replication of pending writes",
         () -> {
           if (run.isLeaving) {
-            lastRows.await();
-            lastRows.report();
+            pendingWrites.await();
+            pendingWrites.report();
           }
         });
     Optional<HttpWiring> http =
         setup.hasHttp()
             ? Optional.of(
                 HttpWiring.start(
-                    setup, storage, types, replication, services, telemetry, leave, life))
+                    setup, storage, types, replication, services, telemetry, leave, lifetime))
             : Optional.empty();
     startup.awaitWrites();
     startup.requireSameLayout();
     if (http.isPresent()) {
-      http.get().connectMqtt(setup, storage.system(), services.metrics().sync(), life);
+      http.get().connectMqtt(setup, storage.system(), services.metrics().sync(), lifetime);
     }
-    return new Drain(setup.config().drainTime(), http.map(HttpWiring::api), lastRows);
+    return new Drain(setup.config().drainTime(), http.map(HttpWiring::api), pendingWrites);
   }
 
   /** Joins the region, and waits for a while until its partitions accept writes. */
   void joinRegion(WorkerWiring worker, ConvergeNode node) throws StartupException {
-    worker.join(node, types.plugins(), life.parts());
+    worker.join(node, types.plugins(), lifetime.parts());
     startup.awaitJoin(
-        () -> services.monitor().health(worker.absence()).isReady() || life.ended().isDone());
-    if (life.ended().isDone()) {
-      Throwable cause = life.ended().join();
+        () -> services.monitor().health(worker.absence()).isReady() || lifetime.ended().isDone());
+    if (lifetime.ended().isDone()) {
+      Throwable cause = lifetime.ended().join();
       throw new StartupException(node.name() + " cannot start: " + cause.getMessage(), cause);
     }
     startup.awaitWrites();

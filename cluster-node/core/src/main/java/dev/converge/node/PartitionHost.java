@@ -74,12 +74,12 @@ final class PartitionHost implements Partition {
             node.shared());
     parts.add("replication", replication::close);
     WriteTraces traces = replication.link().traces();
-    LinkQuestions questions = new LinkQuestions(replication.link());
+    LinkQuestions requests = new LinkQuestions(replication.link());
     entities =
         Entities.ofPartition(
             node.system(),
             database,
-            NodeParts.on(database, replication.replicas(), questions, clock).with(traces),
+            NodeParts.on(database, replication.replicas(), requests, clock).with(traces),
             node.types(),
             NodeStorage.entities(config.entities()),
             id,
@@ -88,7 +88,7 @@ final class PartitionHost implements Partition {
     config.documents().forEach((type, rules) -> entities.declareSettings(type, describe(rules)));
     DocumentSettings.Copy documents = node.documents().copyIn(database, entities::reload);
     parts.add("document settings", documents::close);
-    documents.start(questions, replication.replicas(), node.system().executionContext());
+    documents.start(requests, replication.replicas(), node.system().executionContext());
     replication.start(entities.side());
     Housekeeping housekeeping =
         Housekeeping.start(

@@ -4,16 +4,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The end of a node's start, as load balancers see it. Requests are served at once, but a store
- * without a database is empty until it has synced with a peer, which is awaited briefly. Once
- * reached, readiness stays. Thread-safe.
+ * Decides when a starting node reports itself ready to load balancers. Requests are served at once,
+ * but a store without a database is empty until it has synced with a peer, which is awaited
+ * briefly. Once ready, it stays ready. Thread-safe.
  */
 final class Readiness {
   /** The longest wait for a first peer, in milliseconds. */
-  static final long ALONE = 3_000;
+  static final long PEER_TIMEOUT = 3_000;
 
   /** The longest wait for that peer's data. */
-  static final long AT_MOST = 8_000;
+  static final long SYNC_TIMEOUT = 8_000;
 
   private final BooleanSupplier isAlone;
   private final BooleanSupplier hasMetPeers;
@@ -24,10 +24,10 @@ final class Readiness {
   /**
    * Begins to wait.
    *
-   * @param hasPeers whether there is anybody to wait for
-   * @param isAlone whether none of them answers
-   * @param hasMetPeers whether the store has what they have
-   * @param millis milliseconds that never go back
+   * @param hasPeers whether any peer is configured
+   * @param isAlone whether no peer is reachable
+   * @param hasMetPeers whether the store has synced with the peers
+   * @param millis a monotonic clock
    */
   Readiness(
       boolean hasPeers, BooleanSupplier isAlone, BooleanSupplier hasMetPeers, LongSupplier millis) {
@@ -43,8 +43,8 @@ final class Readiness {
       long waited = millis.getAsLong() - startedAt;
       isReached =
           hasMetPeers.getAsBoolean()
-              || waited >= AT_MOST
-              || (waited >= ALONE && isAlone.getAsBoolean());
+              || waited >= SYNC_TIMEOUT
+              || (waited >= PEER_TIMEOUT && isAlone.getAsBoolean());
     }
     return isReached;
   }

@@ -35,25 +35,25 @@ record ReplicationWiring(
       NetworkConfig network,
       StorageWiring storage,
       TypeWiring types,
-      Lifetime life)
+      Lifetime lifetime)
       throws StartupException {
     LocalPartitions partitions = storage.partitions();
     NodeClock clock = new NodeClock(setup.wallMillis());
     ConnectionSettings link = LinkAddresses.settings(setup.config(), network, setup.raw());
     PeerConnections connections =
-        LinkWiring.connect(setup, storage.system(), partitions, link, life.parts());
+        LinkWiring.connect(setup, storage.system(), partitions, link, lifetime.parts());
     Optional<Entities> routed = routed(setup, storage, types.all());
     if (routed.isPresent()) {
       Entities all = routed.get();
       storage.shared().entities().routeBy(all::get, partitions.layout());
-      life.add("entity routing", () -> StartedParts.await(all.stop()));
+      lifetime.add("entity routing", () -> StartedParts.await(all.stop()));
     }
     Optional<TelemetryService> readings =
-        FileWiring.startReadings(setup, partitions, types.hosted(), life);
+        FileWiring.startReadings(setup, partitions, types.hosted(), lifetime);
     // The wall clock may have been set back since the last run.
     partitions.onOpen(partition -> clock.observe(partition.database().promise().time()));
     partitions.onOpen(ReleaseWatch::start);
-    life.add("partitions", partitions::stop);
+    lifetime.add("partitions", partitions::stop);
     partitions.start(
         new HostContext(
             setup,

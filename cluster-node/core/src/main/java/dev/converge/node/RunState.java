@@ -8,15 +8,15 @@ final class RunState {
   /** From the end of the start until the node stops or fails. */
   volatile boolean isRunning;
 
-  /** Tells an orderly stop from a failure or a restart. */
+  /** Distinguishes a graceful shutdown from a failure or a restart. */
   volatile boolean isLeaving;
 
   /** An operator may ask for a drain while the node is still starting. */
-  volatile boolean isAskedToLeave;
+  volatile boolean isLeaveRequested;
 
   /** Returns the cause to report while the node starts or drains. */
   Optional<Cause> transition() {
-    if (isAskedToLeave || isLeaving) {
+    if (isLeaveRequested || isLeaving) {
       return Optional.of(Cause.DRAINING);
     }
     return isRunning ? Optional.empty() : Optional.of(Cause.STARTING);

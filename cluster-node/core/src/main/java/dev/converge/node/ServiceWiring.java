@@ -43,7 +43,7 @@ record ServiceWiring(
       TypeWiring types,
       ReplicationWiring replication,
       RunState run,
-      Lifetime life) {
+      Lifetime lifetime) {
     NodeConfig config = setup.config();
     LocalPartitions partitions = storage.partitions();
     PeerConnections connections = replication.connections();
@@ -52,17 +52,17 @@ record ServiceWiring(
     CompletableFuture<NodeStates> states = new CompletableFuture<>();
     NodeMetrics metrics = new NodeMetrics(() -> states.join().collect());
     metrics.addProjections(replication.entities().feed(), setup.wallMillis());
-    IndexService indexes = IndexWiring.start(setup, storage, types, metrics, life);
-    NodeQuestions questions = new NodeQuestions(partitions);
+    IndexService indexes = IndexWiring.start(setup, storage, types, metrics, lifetime);
+    NodeQuestions requests = new NodeQuestions(partitions);
     AddressExchange addresses =
-        AddressExchange.start(questions, questions::known, connections, life.ended());
-    life.add("addresses", addresses::close);
+        AddressExchange.start(requests, requests::known, connections, lifetime.ended());
+    lifetime.add("addresses", addresses::close);
 
     StoreMembers members = new StoreMembers(partitions::open);
     Optional<FileService> files =
-        FileWiring.startAttachments(setup, partitions, types.hosted(), members, life);
+        FileWiring.startAttachments(setup, partitions, types.hosted(), members, lifetime);
     files.ifPresent(metrics::addFiles);
-    NodeStore store = StoreWiring.start(config, storage, replication, members, life);
+    NodeStore store = StoreWiring.start(config, storage, replication, members, lifetime);
     ClusterRuntime cluster =
         new ClusterRuntime(
             config,
@@ -72,8 +72,8 @@ record ServiceWiring(
                 .map(it -> ClusterPlacement.inRegion(config, partitions, it.member()))
                 .orElseGet(() -> ClusterPlacement.local(config, partitions)),
             connections,
-            life.ended());
-    life.add("discovery", cluster::close);
+            lifetime.ended());
+    lifetime.add("discovery", cluster::close);
     cluster.start();
 
     Readiness readiness =
@@ -93,8 +93,8 @@ record ServiceWiring(
                             partitions, it.member()::isServedElsewhere))
                 .orElseGet(() -> HealthMonitor.Placement.local(partitions.layout())),
             store.condition(),
-            life.ended());
-    life.add("health", monitor::close);
+            lifetime.ended());
+    lifetime.add("health", monitor::close);
     Supplier<Health> health =
         () ->
             monitor.health(

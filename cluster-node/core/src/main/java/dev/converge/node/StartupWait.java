@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Holds up the start of a node for a few seconds, so that a started node accepts writes. */
+/** Delays the start of a node for a few seconds, so that a started node accepts writes. */
 final class StartupWait {
   private static final Duration WRITE_GRACE = Duration.ofSeconds(4);
   private static final Duration JOIN_GRACE = Duration.ofSeconds(15);

@@ -54,23 +54,23 @@ record StorageWiring(
 
   /** Opens the journals of a node that hosts all its partitions. */
   static StorageWiring ofNode(
-      NodeSetup setup, PartitionLayout layout, OpenTelemetry telemetry, Lifetime life)
+      NodeSetup setup, PartitionLayout layout, OpenTelemetry telemetry, Lifetime lifetime)
       throws StartupException {
     StoredLayout.require(setup.config(), layout);
-    SharedResources shared = startShared(setup, layout, Optional.empty(), telemetry, life);
+    SharedResources shared = startShared(setup, layout, Optional.empty(), telemetry, lifetime);
     RestoreMark.requireAbsent(setup.config(), layout, shared.journals());
     Journals journals = new Journals(setup, shared.journals());
     LocalPartitions partitions =
-        new LocalPartitions(setup.name(), layout, journals::open, life.over(), life.ended());
-    life.add("database", partitions::close);
+        new LocalPartitions(setup.name(), layout, journals::open, lifetime.over(), lifetime.ended());
+    lifetime.add("database", partitions::close);
     ActorSystem<Void> system =
         startSystem(setup, Entities.config(partitions.openJournals().get(0)));
     if (layout.isPartitioned()) {
-      RootJournal root = new RootJournal(setup, shared.journals(), life.over(), life.ended());
-      life.add("root journal", root::close);
+      RootJournal root = new RootJournal(setup, shared.journals(), lifetime.over(), lifetime.ended());
+      lifetime.add("root journal", root::close);
       root.serve(JournalBinding.of(system.classicSystem()));
     }
-    life.add("node system", () -> terminate(system));
+    lifetime.add("node system", () -> terminate(system));
     return new StorageWiring(
         shared,
         journals.incarnations(),
@@ -86,21 +86,21 @@ record StorageWiring(
       NetworkConfig network,
       PartitionLayout layout,
       OpenTelemetry telemetry,
-      Lifetime life)
+      Lifetime lifetime)
       throws StartupException {
     RegionProvider provider = RegionProvider.load();
     Config remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
-    LeaseWiring leasing = LeaseWiring.start(setup, layout, life);
+    LeaseWiring leasing = LeaseWiring.start(setup, layout, lifetime);
     Config journal = provider.actorJournal(RegionDatabases.first(setup.config()));
     SharedResources shared =
-        startShared(setup, layout, Optional.of(leasing.leases()), telemetry, life);
+        startShared(setup, layout, Optional.of(leasing.leases()), telemetry, lifetime);
     Journals journals = new Journals(setup, shared.journals());
-    WorkerPartitions partitions = leasing.createPartitions(journals::open, shared.journals(), life);
-    life.add("database", partitions::close);
+    WorkerPartitions partitions = leasing.createPartitions(journals::open, shared.journals(), lifetime);
+    lifetime.add("database", partitions::close);
     ActorSystem<Void> system = startSystem(setup, journal);
-    life.add("node system", () -> terminate(system));
+    lifetime.add("node system", () -> terminate(system));
     RegionMember member =
-        leasing.createMember(provider, partitions, Scheduler.on(system.executionContext()), life);
+        leasing.createMember(provider, partitions, Scheduler.on(system.executionContext()), lifetime);
     boolean runsPlugins = setup.runsActorPlugins() && network.startsActors();
     WorkerWiring worker = new WorkerWiring(setup, member, remoting, journal, runsPlugins);
     return new StorageWiring(
@@ -122,7 +122,7 @@ record StorageWiring(
       PartitionLayout layout,
       Optional<PartitionLeases> leases,
       OpenTelemetry telemetry,
-      Lifetime life) {
+      Lifetime lifetime) {
     NodeConfig config = setup.config();
     SharedResources shared =
         new SharedResources(
@@ -131,8 +131,8 @@ record StorageWiring(
             leases,
             setup.wallMillis(),
             () -> new WriteTraces(telemetry, config.name(), config.tracing().showsIds()),
-            life.ended());
-    life.add("shared resources", shared::close);
+            lifetime.ended());
+    lifetime.add("shared resources", shared::close);
     return shared;
   }
 

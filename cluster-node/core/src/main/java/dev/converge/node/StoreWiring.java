@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The start of a node's key-value store. */
+/** Starts a node's key-value store. */
 final class StoreWiring {
   private StoreWiring() {}
 
@@ -24,18 +24,18 @@ final class StoreWiring {
       StorageWiring storage,
       ReplicationWiring replication,
       StoreMembers members,
-      Lifetime life) {
+      Lifetime lifetime) {
     return storage.partitions().region().isPresent()
-        ? startDivided(config, storage, replication, life)
-        : NodeStore.of(startWhole(config, storage, replication, members, life));
+        ? startInRegion(config, storage, replication, lifetime)
+        : NodeStore.of(startLocal(config, storage, replication, members, lifetime));
   }
 
-  private static ReplicatedStore startWhole(
+  private static ReplicatedStore startLocal(
       NodeConfig config,
       StorageWiring storage,
       ReplicationWiring replication,
       StoreMembers members,
-      Lifetime life) {
+      Lifetime lifetime) {
     ReplicatedStore store =
         new ReplicatedStore(
             config.name(),
@@ -46,7 +46,7 @@ final class StoreWiring {
             storage.executor(),
             NodeStorage.openStore(config),
             NodeStorage.expiry(config));
-    life.add("store", store::close);
+    lifetime.add("store", store::close);
     store.retiredWhere(members::isRetired);
     store.olderMembersFrom(
         () ->
@@ -54,12 +54,12 @@ final class StoreWiring {
                 .flatMap(partition -> partition.replicas().olderMembers().stream())
                 .toList());
     store.connect(replication.connections().channel(Channels.STORE), members::names);
-    store.ended().thenAccept(life.ended()::complete);
+    store.ended().thenAccept(lifetime.ended()::complete);
     return store;
   }
 
-  private static RegionStore startDivided(
-      NodeConfig config, StorageWiring storage, ReplicationWiring replication, Lifetime life) {
+  private static RegionStore startInRegion(
+      NodeConfig config, StorageWiring storage, ReplicationWiring replication, Lifetime lifetime) {
     RegionStore store =
         new RegionStore(
             storage.partitions().region().orElseThrow(),
@@ -71,8 +71,8 @@ final class StoreWiring {
                 limits(config),
                 NodeStorage.expiry(config)),
             config.peers().size() + 1,
-            life.ended());
-    life.add("store", store::close);
+            lifetime.ended());
+    lifetime.add("store", store::close);
     storage
         .partitions()
         .onOpen(

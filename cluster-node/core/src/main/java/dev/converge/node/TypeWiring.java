@@ -45,7 +45,7 @@ record TypeWiring(
 
   /** Loads the types and validates what the configuration declares for them. */
   static TypeWiring start(
-      NodeSetup setup, DocumentSettings documents, Partitions partitions, Lifetime life)
+      NodeSetup setup, DocumentSettings documents, Partitions partitions, Lifetime lifetime)
       throws StartupException {
     NodeConfig config = setup.config();
     ClassLoader plugins = Plugins.in(config.entities().plugins());
@@ -56,7 +56,7 @@ record TypeWiring(
     List<HostedType<?, ?, ?>> hosted =
         CrdtTypes.addedTo(served, setup.ownTypes(), config.entities());
     AccessRules rules =
-        setup.hasHttp() ? startRules(setup, hosted, partitions, life) : AccessRules.NONE;
+        setup.hasHttp() ? startRules(setup, hosted, partitions, lifetime) : AccessRules.NONE;
     List<EntityType<?, ?, ?>> all = new ArrayList<>(setup.ownTypes());
     hosted.forEach(type -> all.add(type.type()));
     all.add(DeviceRegistry.TYPE);
@@ -71,7 +71,7 @@ record TypeWiring(
 
   /** Compiles the rules and schemas, which only HTTP callers and devices are subject to. */
   private static AccessRules startRules(
-      NodeSetup setup, List<HostedType<?, ?, ?>> hosted, Partitions partitions, Lifetime life)
+      NodeSetup setup, List<HostedType<?, ?, ?>> hosted, Partitions partitions, Lifetime lifetime)
       throws StartupException {
     NodeConfig config = setup.config();
     try {
@@ -81,7 +81,7 @@ record TypeWiring(
       }
       BooleanSupplier isLagging = () -> false;
       if (!settings.rules().isEmpty() && settings.maxLag().isPresent()) {
-        isLagging = watchLag(partitions, settings.maxLag().get(), setup.wallMillis(), life);
+        isLagging = watchLag(partitions, settings.maxLag().get(), setup.wallMillis(), lifetime);
       }
       return AccessRulesProvider.load(settings)
           .compile(settings, config.documents(), hosted, isLagging);
@@ -91,9 +91,9 @@ record TypeWiring(
   }
 
   private static BooleanSupplier watchLag(
-      Partitions partitions, Duration maxLag, LongSupplier wallMillis, Lifetime life) {
-    ThreadScheduler thread = new ThreadScheduler("access-lag", 1, life.ended());
-    life.add("access lag", thread::shutdown);
+      Partitions partitions, Duration maxLag, LongSupplier wallMillis, Lifetime lifetime) {
+    ThreadScheduler thread = new ThreadScheduler("access-lag", 1, lifetime.ended());
+    lifetime.add("access lag", thread::shutdown);
     Optional<Region> region = partitions.region();
     return region.isPresent()
         ? new WorkerLag(region.get(), partitions, maxLag, wallMillis, thread)::isLagging

@@ -32,14 +32,14 @@ class ReadinessTest {
   void who_meets_nobody_waits_less_than_who_is_given_much() {
     Readiness readiness = begin(true);
     isAlone = false;
-    now += Readiness.ALONE;
+    now += Readiness.PEER_TIMEOUT;
     assertThat(readiness.isReached()).isFalse();
-    now += Readiness.AT_MOST - Readiness.ALONE;
+    now += Readiness.SYNC_TIMEOUT - Readiness.PEER_TIMEOUT;
     assertThat(readiness.isReached()).isTrue();
 
     isAlone = true;
     Readiness lonely = begin(true);
-    now += Readiness.ALONE - 1;
+    now += Readiness.PEER_TIMEOUT - 1;
     assertThat(lonely.isReached()).isFalse();
     now += 1;
     assertThat(lonely.isReached()).isTrue();

@@ -3,7 +3,9 @@ package dev.converge.sharding;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** Tells when a sampled condition has held for some time without interruption. Not thread-safe. */
+/**
+ * Detects when a sampled condition has held for some time without interruption. Not thread-safe.
+ */
 final class Lasting {
   private final long nanos;
   private OptionalLong since = OptionalLong.empty();

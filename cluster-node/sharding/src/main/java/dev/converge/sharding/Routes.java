@@ -9,7 +9,7 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 
 /**
- * The hosts that last answered for each partition. Sharding only locates a partition. Requests go
+ * The hosts that last responded for each partition. Sharding only locates a partition. Requests go
  * to its host directly, so none is lost in a handover or delivered late from sharding's buffer, and
  * a caller always knows whether a request can have run. Thread-safe.
  */
@@ -24,19 +24,19 @@ final class Routes {
    *
    * @param clockOffset at least what the host's monotonic clock is ahead of this worker's
    */
-  record Route(ActorRef endpoint, long askedAt, long heardAt, long clockOffset) {}
+  record Route(ActorRef endpoint, long sentAt, long receivedAt, long clockOffset) {}
 
   /** Returns the host that serves a partition, if it has said so recently. */
   Optional<Route> find(int partition, long now) {
     return Optional.ofNullable(routes.get(partition))
-        .filter(it -> now - it.heardAt() < FRESH_NANOS);
+        .filter(it -> now - it.receivedAt() < FRESH_NANOS);
   }
 
   void learn(Located located, ActorRef endpoint, long now) {
     routes.compute(
         located.partition(),
         (partition, known) -> {
-          if (known != null && located.sentAt() - known.askedAt() < 0) {
+          if (known != null && located.sentAt() - known.sentAt() < 0) {
             return known; // overtaken by a later response
           }
           return located.isServing()

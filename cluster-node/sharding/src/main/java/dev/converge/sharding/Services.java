@@ -36,7 +36,7 @@ final class Services {
 
   private final Hosting hosting;
   private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
-  private final Map<Integer, Stay> stays = new ConcurrentHashMap<>();
+  private final Map<Integer, Assignment> assignments = new ConcurrentHashMap<>();
 
   /** How a call has ended; the bytes of a failure are its message. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -49,7 +49,7 @@ final class Services {
   }
 
   /** A partition's time on this worker. Its fields are guarded by it. */
-  private static final class Stay {
+  private static final class Assignment {
     final CompletableFuture<Void> drained = new CompletableFuture<>();
     final Set<CompletableFuture<Result>> polls = Collections.newSetFromMap(new IdentityHashMap<>());
     int holds;
@@ -71,18 +71,18 @@ final class Services {
 
   /** Begins to host a partition. */
   void arrive(int partition) {
-    stays.put(partition, new Stay());
+    assignments.put(partition, new Assignment());
     hosting.assign(partition);
   }
 
   /** Refuses new calls, waits for the others, and closes the partition. */
   CompletionStage<Void> handOver(int partition) {
-    Stay stay = withdraw(partition);
+    Assignment assignment = withdraw(partition);
     // If the actor system ends meanwhile, the partition may have come back to the next one.
-    return stay.drained
+    return assignment.drained
         .completeOnTimeout(null, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(
-            drained -> stays.containsKey(partition) ? stay.drained : hosting.revoke(partition));
+            drained -> assignments.containsKey(partition) ? assignment.drained : hosting.revoke(partition));
   }
 
   /** Closes a partition at once. */
@@ -91,59 +91,59 @@ final class Services {
     return hosting.revoke(partition);
   }
 
-  private Stay withdraw(int partition) {
-    Stay stay = Objects.requireNonNullElseGet(stays.remove(partition), Stay::new);
+  private Assignment withdraw(int partition) {
+    Assignment assignment = Objects.requireNonNullElseGet(assignments.remove(partition), Assignment::new);
     List<CompletableFuture<Result>> polls;
     boolean isIdle;
-    synchronized (stay) {
-      stay.isLeaving = true;
-      isIdle = stay.holds == 0;
-      polls = List.copyOf(stay.polls);
+    synchronized (assignment) {
+      assignment.isLeaving = true;
+      isIdle = assignment.holds == 0;
+      polls = List.copyOf(assignment.polls);
     }
     polls.forEach(poll -> poll.complete(Result.NOT_HERE));
     if (isIdle) {
-      stay.drained.complete(null);
+      assignment.drained.complete(null);
     }
-    return stay;
+    return assignment;
   }
 
   boolean isServing(int partition) {
-    return stays.containsKey(partition) && hosting.isServing(partition);
+    return assignments.containsKey(partition) && hosting.isServing(partition);
   }
 
   /** Returns whether a partition is assigned to this worker and not served by it. */
   boolean hasUnserved() {
-    return stays.keySet().stream().anyMatch(partition -> !hosting.isServing(partition));
+    return assignments.keySet().stream().anyMatch(partition -> !hosting.isServing(partition));
   }
 
   /** See {@link Region#hold}. */
   Optional<Hold> hold(int partition) {
-    Stay stay = stays.get(partition);
-    if (stay == null || !hosting.isServing(partition)) {
+    Assignment assignment = assignments.get(partition);
+    if (assignment == null || !hosting.isServing(partition)) {
       return Optional.empty();
     }
-    synchronized (stay) {
-      if (stay.isLeaving) {
+    synchronized (assignment) {
+      if (assignment.isLeaving) {
         return Optional.empty();
       }
-      stay.holds++;
+      assignment.holds++;
     }
     AtomicBoolean isOpen = new AtomicBoolean(true);
     return Optional.of(
         () -> {
           if (isOpen.getAndSet(false)) {
-            release(stay);
+            release(assignment);
           }
         });
   }
 
-  private static void release(Stay stay) {
+  private static void release(Assignment assignment) {
     boolean isDrained;
-    synchronized (stay) {
-      isDrained = --stay.holds == 0 && stay.isLeaving;
+    synchronized (assignment) {
+      isDrained = --assignment.holds == 0 && assignment.isLeaving;
     }
     if (isDrained) {
-      stay.drained.complete(null);
+      assignment.drained.complete(null);
     }
   }
 
@@ -186,17 +186,17 @@ final class Services {
   }
 
   private boolean watch(int partition, CompletableFuture<Result> poll) {
-    Stay stay = stays.get(partition);
-    if (stay == null || !hosting.isServing(partition)) {
+    Assignment assignment = assignments.get(partition);
+    if (assignment == null || !hosting.isServing(partition)) {
       return false;
     }
-    synchronized (stay) {
-      if (stay.isLeaving) {
+    synchronized (assignment) {
+      if (assignment.isLeaving) {
         return false;
       }
-      stay.polls.add(poll);
+      assignment.polls.add(poll);
     }
-    poll.thenRun(() -> stay.forget(poll));
+    poll.thenRun(() -> assignment.forget(poll));
     return true;
   }
 

@@ -14,7 +14,7 @@ import org.apache.pekko.actor.AddressFromURIString;
  * @param node its name
  * @param address of the system
  * @param isMember whether it is in a cluster
- * @param founder who should found one, as far as this node can see: the lowest name
+ * @param founder the node that should found one: the lowest name that this node knows
  */
 record Seat(String node, Address address, boolean isMember, String founder) {
   byte[] toBytes() {

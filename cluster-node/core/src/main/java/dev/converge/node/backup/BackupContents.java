@@ -14,10 +14,9 @@ import java.util.Set;
 /**
  * A summary of a backup that was read in full.
  *
- * @param events how many events of entities it has; those that compaction has taken out are in the
- *     states of their entities alone
- * @param entities of how many
- * @param keys how many keys of the store
+ * @param events the number of entity events; compacted ones are only in their entities' snapshots
+ * @param entities the number of entities
+ * @param keys the number of store keys
  */
 public record BackupContents(
     BackupHeader header, BackupEnd end, long events, long entities, long keys) {

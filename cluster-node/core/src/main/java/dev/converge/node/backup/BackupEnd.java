@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /**
  * The trailer of a backup.
  *
- * @param at the moment whose journals it has
+ * @param at the time at which its journals were captured
  * @param partitions one for each partition, in order
  */
 public record BackupEnd(Instant at, List<Logs> partitions) {

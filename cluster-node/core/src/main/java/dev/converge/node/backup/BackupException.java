@@ -2,7 +2,7 @@ package dev.converge.node.backup;
 
 import java.io.IOException;
 
-/** A backup that is not to be used; the message says what is wrong with it. */
+/** Thrown when a backup is unusable; the message names the cause. */
 public final class BackupException extends IOException {
   private static final long serialVersionUID = 1L;
 

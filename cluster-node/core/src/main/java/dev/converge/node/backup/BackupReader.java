@@ -25,8 +25,8 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link BackupWriter} wrote, block by block, and checks each. Whatever else it is given
- * is a {@link BackupException}. Not thread-safe.
+ * Reads the output of {@link BackupWriter} block by block, and verifies each. Any other input
+ * causes a {@link BackupException}. Not thread-safe.
  */
 public final class BackupReader implements AutoCloseable {
   private static final String NAME = "converge backup ";

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rows of a backup to keep for a point-in-time restore: of each log those up to the first event
- * that is later, and none that comes after a row that is left out. So it is a state that could have
- * been, and lacks at most what was being committed at that moment.
+ * The rows of a backup to keep for a point-in-time restore: each log up to its first later event,
+ * without rows that depend on an omitted row. The result is a consistent state that lacks at most
+ * the commits that were in flight at that time.
  *
- * <p>One cut covers all partitions. It compares the timestamps of events, by which the merged feed
- * is ordered too, and no watermarks, so an idle partition does not hold it back.
+ * <p>One cut-off covers all partitions. It compares the timestamps of events, by which the merged
+ * feed is ordered too, and no watermarks, so an idle partition does not hold it back.
  *
  * @param last events after it are left out
  * @param held {origin → LSN}: the rows that are kept

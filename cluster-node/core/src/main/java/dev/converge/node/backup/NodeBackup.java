@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Writes all that a running node has into a stream, as fast as that takes it: first the store as it
- * is when this begins, then the journals as they are when the store is written. Beside one page it
- * keeps nothing in memory but what is written to the store meanwhile. Thread-safe.
+ * Streams a backup of a running node, as fast as the stream accepts it: first the store as of the
+ * start, then the journals as of the time when the store has been written. It keeps only one page
+ * in memory, and what is written to the store meanwhile. Thread-safe.
  */
 public final class NodeBackup {
   private final String node;

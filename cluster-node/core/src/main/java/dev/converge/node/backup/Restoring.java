@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a backup, or what it had at a moment, into empty databases. Not thread-safe. */
+/** Restores a backup into empty databases, completely or up to a point in time. Not thread-safe. */
 public final class Restoring {
   /** The most pages awaiting their commit. */
   private static final int UNDER_WAY = 8;

@@ -1,16 +1,15 @@
 /**
- * All that a node keeps, in one file that any node can begin with. One idea: the file has rows and
- * states in the forms in which nodes give them to each other, so that it belongs to no database and
- * to no machine.
+ * Backup and restore: all data of a node in one file, from which any node can be restored. The file
+ * has rows and states in their replication formats, so it depends on no database or machine.
  *
  * <pre>
- * NodeBackup     writes it, at a node that runs
- * BackupExport   the store, then a section for each partition
- * FileExport     then the attachments, which FileImport restores
- * BackupWriter   blocks, each with a checksum; and a digest of all
- * BackupReader   the same, the other way
- * BackupContents what is in it, after a look at everything
- * Cut            which rows of it are kept to go back to a moment
+ * NodeBackup      writes a backup of a running node
+ * BackupExport    the store, then a section for each partition
+ * FileExport      then the attachments, which FileImport restores
+ * BackupWriter    writes blocks with checksums, and a digest of all
+ * BackupReader    reads and verifies them
+ * BackupContents  a summary of a backup that was read in full
+ * RestoreCutoff   the rows that a point-in-time restore keeps
  * </pre>
  */
 @NullMarked

@@ -6,7 +6,7 @@ import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/** Clients for addresses of nodes, which speak HTTP/1.1 without TLS. */
+/** Creates clients that speak HTTP/1.1 without TLS to nodes. */
 public final class PlainHttp {
   private PlainHttp() {}
 

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A directory with a folder for each entity: {@code v1/ab/ab01…/}, named by the SHA-256 of {@code
- * type/id}, since ids are not valid file names. The file {@code entity} in it has that text. Other
- * processes may change the directory at any time.
+ * A directory with a subdirectory for each entity: {@code v1/ab/ab01…/}, named by the SHA-256 of
+ * {@code type/id}, since ids are not valid file names. The file {@code entity} in it has that
+ * string. Other processes may change the directory at any time.
  */
 final class EntityFolders {
   static final String TEMPORARY = ".tmp";

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The callers allowed on a route. */
 public enum Access {
-  /** Everybody: health, the console's files, and what tells somebody how to sign in. */
+  /** Any caller: health checks, the console's files, and sign-in information. */
   OPEN(null),
   /** Callers with the role {@code read}. */
   READ(Role.READ),
@@ -14,7 +14,7 @@ public enum Access {
   WRITE(Role.WRITE),
   /** Callers with the role {@code operate}. */
   OPERATE(Role.OPERATE),
-  /** Other nodes. Without TLS nobody can be told from one. */
+  /** Other nodes. Without TLS, any caller is accepted as one. */
   NODE(null);
 
   private final @Nullable Role role;

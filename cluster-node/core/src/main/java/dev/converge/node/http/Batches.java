@@ -5,13 +5,11 @@ import dev.converge.node.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bodies with many things to do. */
+/** Parses the bodies of batch requests. */
 public final class Batches {
   private Batches() {}
 
-  /**
-   * Returns the elements of the one field of the body, an array with at most {@code most} of them.
-   */
+  /** Returns the elements of the body's only field, an array of at most {@code most} elements. */
   public static List<JsonNode> of(Call call, String field, int most) {
     Fields fields = call.fields();
     JsonNode elements = fields.any(field);

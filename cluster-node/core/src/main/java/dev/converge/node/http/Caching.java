@@ -11,15 +11,15 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Says what caches may do with the answer to a GET (RFC 9111): keep a document for its own reader,
- * and ask each time whether it is still that. Whoever names the document that he has gets a 304
- * without a body if there is no other.
+ * Sets the cache headers of GET responses (RFC 9111). A JSON document may be kept in a private
+ * cache, which must revalidate it on each use. A request with the current ETag gets a 304 without a
+ * body.
  */
 public final class Caching {
-  private static final HttpHeader KEPT_BY_ITS_READER =
+  private static final HttpHeader PRIVATE_NO_CACHE =
       RawHeader.create("Cache-Control", "private, no-cache");
-  private static final HttpHeader NEVER_KEPT = RawHeader.create("Cache-Control", "no-store");
-  private static final HttpHeader BY_ACCEPT = RawHeader.create("Vary", "Accept");
+  private static final HttpHeader NO_STORE = RawHeader.create("Cache-Control", "no-store");
+  private static final HttpHeader VARY_ACCEPT = RawHeader.create("Vary", "Accept");
 
   private static final String TAG = "ETag";
 
@@ -37,18 +37,18 @@ public final class Caching {
       return response;
     }
     HttpResponse varying =
-        response.getHeader("Vary").isPresent() ? response : response.addHeader(BY_ACCEPT);
+        response.getHeader("Vary").isPresent() ? response : response.addHeader(VARY_ACCEPT);
     if (!response.status().equals(StatusCodes.OK)
         || !response.entity().getContentType().equals(ContentTypes.APPLICATION_JSON)
         || !(response.entity() instanceof HttpEntity.Strict
             || response.getHeader(TAG).isPresent())) {
-      return varying.addHeader(NEVER_KEPT);
+      return varying.addHeader(NO_STORE);
     }
     HttpResponse tagged =
         (response.entity() instanceof HttpEntity.Strict body
                 ? varying.addHeader(tag(DocumentId.of(body.getData().toArray())))
                 : varying)
-            .addHeader(KEPT_BY_ITS_READER);
+            .addHeader(PRIVATE_NO_CACHE);
     return isKnown(request, tagged.getHeader(TAG).map(HttpHeader::value).orElse(""))
         ? HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED).addHeaders(tagged.getHeaders())
         : tagged;

@@ -21,16 +21,16 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * One request, its body read whole: what a route looks at. Its getters throw a {@link Problem} that
- * names what is wrong.
+ * One request with its complete body, as a route sees it. Its getters throw a {@link Problem} that
+ * names the invalid input.
  *
  * @param request the request
- * @param path what stood in the route's placeholders, decoded
- * @param query the query's parameters
+ * @param path the decoded values of the route's placeholders
+ * @param query the query parameters
  * @param body the body; empty for none
- * @param who makes it
+ * @param who the caller
  * @param share the caller's share of the node
- * @param known query parameters that are not the route's business, and may be there
+ * @param known query parameters that are accepted although the route does not read them
  */
 @SuppressWarnings("ArrayRecordComponent") // lives for one request and is never compared
 public record Call(
@@ -99,7 +99,7 @@ public record Call(
     return json;
   }
 
-  /** Complains about query parameters that the route does not have. */
+  /** Rejects query parameters that the route does not support. */
   public void onlyQuery(String... ofRoute) {
     if (query.isEmpty()) {
       return;
@@ -121,8 +121,7 @@ public record Call(
   }
 
   /**
-   * Returns a whole number in the query between {@code least} and {@code most}, or {@code
-   * ifAbsent}.
+   * Returns an integer in the query between {@code least} and {@code most}, or {@code ifAbsent}.
    */
   public int number(String name, int ifAbsent, int least, int most) {
     String text = query.get(name);
@@ -135,7 +134,7 @@ public record Call(
         return value;
       }
     } catch (NumberFormatException e) {
-      // said below
+      // Reported below.
     }
     throw Problem.badParameter(
         name,
@@ -150,12 +149,12 @@ public record Call(
             + "'");
   }
 
-  /** Returns a time in the query, or {@code ifAbsent}; see {@link #duration(String)}. */
+  /** Returns a duration in the query, or {@code ifAbsent}; see {@link #duration(String)}. */
   public Duration duration(String name, Duration ifAbsent) {
     return duration(name).orElse(ifAbsent);
   }
 
-  /** Returns a time in the query, such as {@code 2s} or {@code 500ms}, up to a minute. */
+  /** Returns a duration in the query, such as {@code 2s} or {@code 500ms}, up to a minute. */
   public Optional<Duration> duration(String name) {
     String text = query.get(name);
     if (text == null) {
@@ -173,7 +172,7 @@ public record Call(
         return Optional.of(value);
       }
     } catch (NumberFormatException | ArithmeticException e) {
-      // said below
+      // Reported below.
     }
     throw Problem.badParameter(
         name,
@@ -184,7 +183,7 @@ public record Call(
             + "'");
   }
 
-  /** Returns a header's value; several lines are one list, as RFC 9110 has it. */
+  /** Returns a header's value; several lines are joined into one list (RFC 9110). */
   public Optional<String> header(String name) {
     String all = null;
     for (HttpHeader header : request.getHeaders()) {
@@ -195,7 +194,7 @@ public record Call(
     return Optional.ofNullable(all);
   }
 
-  /** Returns whether the client wants {@code media} where there is JSON too. */
+  /** Returns whether the client prefers {@code media} to JSON. */
   public boolean prefers(String media) {
     return Accept.prefers(header("Accept").orElse(""), media);
   }

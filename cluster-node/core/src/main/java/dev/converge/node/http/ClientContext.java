@@ -5,11 +5,11 @@ import dev.converge.pekko.SessionToken;
 import java.util.Optional;
 
 /**
- * A client's session for entities and store: the request header {@code Converge-Context}, one token
- * or several with commas between them.
+ * A client's session for entities and store: the request header {@code Converge-Context}, a
+ * comma-separated list of tokens.
  */
 public record ClientContext(SessionToken entities, StoreSession store) {
-  /** The most tokens in a header; what is behind that is no token. */
+  /** The maximum number of tokens in a header; a longer list is invalid. */
   private static final int MAX_TOKENS = 256;
 
   /** The least length of the four header lines that the Java client fills before it merges. */

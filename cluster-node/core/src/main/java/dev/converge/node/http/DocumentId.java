@@ -23,7 +23,7 @@ public final class DocumentId {
     return new DocumentId().add(document).text();
   }
 
-  /** Writes {@code document} once, in pieces, to see what it is. */
+  /** Computes the id of {@code document} by rendering it once, in pieces. */
   public static DocumentId of(LazyJson document, boolean isNumbersAsText) {
     DocumentId id = new DocumentId();
     for (Iterator<byte[]> pieces = document.pieces(isNumbersAsText); pieces.hasNext(); ) {

@@ -27,13 +27,12 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer of Server-Sent Events: documents as they come, none twice in a row, and a heartbeat
- * where nothing comes. If the documents end with an error, the last event is named {@code problem}
- * and carries it; the client connects anew then, as it does after any end.
+ * A response of Server-Sent Events: a stream of documents without consecutive duplicates, and with
+ * heartbeats while it is idle. If the source fails, the last event is named {@code problem} and
+ * carries the error; the client then reconnects, as it does after any end.
  *
- * <p>An event's id is made of what it says. So a client that connects anew with {@code
- * Last-Event-ID}, at this node or another, is told the present state only if that is another than
- * it has.
+ * <p>An event's id is derived from its content. A client that reconnects to any node with {@code
+ * Last-Event-ID} therefore receives the current state only if it has changed.
  */
 public final class EventStream {
   static final ContentType CONTENT_TYPE = ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM);
@@ -41,7 +40,7 @@ public final class EventStream {
   /** The header that stops nginx from buffering the response. */
   private static final HttpHeader UNBUFFERED = RawHeader.create("X-Accel-Buffering", "no");
 
-  /** The last event of a stream that a node ends: the client had better connect to another. */
+  /** The last event of a stream that a node ends; it tells the client to use another node. */
   public static final ByteString MOVING = ByteString.fromString("event: moving\ndata: {}\n\n");
 
   private static final ByteString HEARTBEAT = ByteString.fromString(":\n\n");
@@ -53,8 +52,8 @@ public final class EventStream {
    * One event.
    *
    * @param name its name; empty for most
-   * @param id what a client says when it connects anew
-   * @param data what it says; null if there is nothing to tell but where the client is
+   * @param id the value that a reconnecting client sends as {@code Last-Event-ID}
+   * @param data its content; null if it only advances the client's position
    */
   public record Event(String name, String id, @Nullable LazyJson data) {
     public Event(String id, JsonNode json) {
@@ -66,7 +65,7 @@ public final class EventStream {
     }
 
     /** Returns an event without data, which clients do not show but resume from. */
-    public static Event place(String id) {
+    public static Event position(String id) {
       return new Event("", id, null);
     }
 
@@ -80,7 +79,7 @@ public final class EventStream {
       if (data == null) {
         return Source.single(ByteString.fromString(head + "\n"));
       }
-      if (data.fits(LargeResponses.WHOLE)) {
+      if (data.fits(LargeResponses.MAX_STRICT_CHARS)) {
         byte[] shown = Json.show(data.tree());
         String json = new String(isNumbersAsText ? NumbersAsText.converted(shown) : shown, UTF_8);
         return unsent.bytes(ByteString.fromString(head + "data: " + json + "\n\n"));
@@ -184,9 +183,9 @@ public final class EventStream {
     return size > 1 && piece.apply(size - 1) == '\n' && piece.apply(size - 2) == '\n';
   }
 
-  /** Returns whether an answer is a stream. */
-  public static boolean isOne(HttpResponse answer) {
-    return answer.entity().getContentType().equals(CONTENT_TYPE);
+  /** Returns whether a response is an event stream. */
+  public static boolean isEventStream(HttpResponse response) {
+    return response.entity().getContentType().equals(CONTENT_TYPE);
   }
 
   /**

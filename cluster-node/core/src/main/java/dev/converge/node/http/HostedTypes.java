@@ -26,11 +26,10 @@ public final class HostedTypes {
   }
 
   /**
-   * Types with levels.
+   * Creates the types with their consistency levels.
    *
-   * @param levels by type, what a request asks for that says nothing itself; local, where there is
-   *     none
-   * @throws IllegalArgumentException if a type with levels is not there
+   * @param levels the default levels by type; local for a type that is not listed
+   * @throws IllegalArgumentException if {@code levels} names an unknown type
    */
   public HostedTypes(
       Collection<HostedType<?, ?, ?>> types, Map<String, Levels> levels, boolean hasKeysPerCaller) {
@@ -50,7 +49,7 @@ public final class HostedTypes {
     }
   }
 
-  /** Returns the levels of a type. */
+  /** Returns the default consistency levels of a type. */
   public Levels levels(HostedType<?, ?, ?> type) {
     return levels.getOrDefault(type.type().name(), Levels.LOCAL);
   }

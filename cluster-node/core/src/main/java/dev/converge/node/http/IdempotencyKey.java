@@ -28,7 +28,7 @@ public final class IdempotencyKey {
     boolean quoted = key.length() >= 2 && key.startsWith("\"") && key.endsWith("\"");
     String name = quoted ? key.substring(1, key.length() - 1) : key;
     if (name.startsWith(WriteName.MARK)) {
-      // Whoever reads a history could use up the next names of a device.
+      // Otherwise a caller who reads a history could use up a device's next write ids.
       throw Problem.badRequest(
           where + ": keys that start with " + WriteName.MARK + " are reserved for devices");
     }

@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 public final class LargeResponses {
   /** The largest document, in characters, that is built in one piece. */
-  public static final long WHOLE = 256 << 10;
+  public static final long MAX_STRICT_CHARS = 256 << 10;
 
   private LargeResponses() {}
 
@@ -24,7 +24,7 @@ public final class LargeResponses {
    * @param heap the bytes that the document holds before it is rendered
    */
   public static CompletionStage<HttpResponse> of(Call call, LazyJson document, long heap) {
-    return document.fits(WHOLE)
+    return document.fits(MAX_STRICT_CHARS)
         ? CompletableFuture.completedFuture(Responses.json(document.tree()))
         : call.share().render(() -> inPieces(call, document, heap));
   }

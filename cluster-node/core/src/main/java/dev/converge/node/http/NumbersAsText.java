@@ -18,8 +18,8 @@ import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code ?numbers=text}: all numbers in what users have written come as texts, for readers that
- * have 53 bits for a number, as JavaScript does. What the API itself counts stays a number.
+ * Implements {@code ?numbers=text}, which renders all numbers in user data as strings, for clients
+ * with 53-bit numbers such as JavaScript. The API's own counts remain numbers.
  */
 public final class NumbersAsText {
   public static final String PARAMETER = "numbers";
@@ -52,20 +52,20 @@ public final class NumbersAsText {
   }
 
   /** Runs a route and converts its response if the client asks for that. */
-  static CompletionStage<HttpResponse> answer(Call call, Router.Handler route) {
+  static CompletionStage<HttpResponse> serve(Call call, Router.Handler route) {
     boolean isWanted = isWanted(call);
-    CompletionStage<HttpResponse> answer = route.handle(call.knowing(PARAMETER));
-    return isWanted ? answer.thenApply(NumbersAsText::converted) : answer;
+    CompletionStage<HttpResponse> response = route.handle(call.knowing(PARAMETER));
+    return isWanted ? response.thenApply(NumbersAsText::converted) : response;
   }
 
   /** Converts a strict JSON response; chunked ones are already converted. */
-  private static HttpResponse converted(HttpResponse answer) {
-    if (answer.entity() instanceof HttpEntity.Strict body
+  private static HttpResponse converted(HttpResponse response) {
+    if (response.entity() instanceof HttpEntity.Strict body
         && body.getContentType().equals(ContentTypes.APPLICATION_JSON)) {
-      return answer.withEntity(
+      return response.withEntity(
           ContentTypes.APPLICATION_JSON, converted(body.getData().toArrayUnsafe()));
     }
-    return answer;
+    return response;
   }
 
   /** Converts an API message. */

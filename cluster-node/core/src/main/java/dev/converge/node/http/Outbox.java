@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * A buffer for a slow reader: the newest message of each subject, in order of first change, and a
  * few messages that must not be skipped. So its size is bounded by the number of subjects, however
  * slow the reader is. If that exceeds the caller's quota, the reader gets a {@link Problem}.
- * Thread-safe; O(1), where nothing else is said.
+ * Thread-safe; O(1) unless stated otherwise.
  *
- * @param <K> subjects, told apart by their equality
- * @param <T> what is read
+ * @param <K> the subjects, compared by equality
+ * @param <T> the messages
  */
 public final class Outbox<K, T> {
   /** Subjects are counted in steps, and the first step is free. */

@@ -8,7 +8,7 @@ import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
 /**
- * Requests that Pekko HTTP cannot even parse get a problem document too. Named in {@code
+ * Returns problem documents for requests that Pekko HTTP cannot parse. Named in {@code
  * converge-http.conf}.
  */
 public final class ParsingProblems extends ParsingErrorHandler {

@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An error as {@code application/problem+json} (RFC 9457), thrown by whoever finds it. Never
+ * An error as {@code application/problem+json} (RFC 9457), thrown where it is detected. Never
  * carries a stack trace.
  */
 public final class Problem extends RuntimeException {
@@ -76,7 +76,7 @@ public final class Problem extends RuntimeException {
     this.title = title;
   }
 
-  /** Returns a problem that is no more than its status says. */
+  /** Returns a problem of the type {@code about:blank}, which adds nothing to its status. */
   static Problem plain(StatusCode status, String detail) {
     return new Problem("about:blank", status.intValue(), status.reason(), detail);
   }
@@ -240,7 +240,7 @@ public final class Problem extends RuntimeException {
       return new Problem(ProblemType.GONE, String.valueOf(e.getMessage()));
     }
     if (e instanceof EntityDamagedException) {
-      // No time to retry after: it stays so here until it is repaired. Another node can answer.
+      // No Retry-After: it fails here until it is repaired. Another node can serve it.
       return new Problem(
           ProblemType.DAMAGED,
           e.getMessage()
@@ -252,7 +252,7 @@ public final class Problem extends RuntimeException {
       return new Problem(ProblemType.CODE_FAILED, String.valueOf(e.getMessage()));
     }
     if (e instanceof EntityStreamException) {
-      // Nobody is there any more to read it.
+      // The client has disconnected, and will not read this.
       return badRequest("the request body is incomplete");
     }
     return null;

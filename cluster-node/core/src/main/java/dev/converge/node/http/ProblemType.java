@@ -3,8 +3,8 @@ package dev.converge.node.http;
 import java.util.Locale;
 
 /**
- * The kinds of problem that a program can tell apart. A name is a promise: it is the {@code type}
- * of the document, {@code /problems/level-not-reached} for {@link #LEVEL_NOT_REACHED}.
+ * The problem types that clients can distinguish. The names must not change, because they form the
+ * document's {@code type}: {@code /problems/level-not-reached} for {@link #LEVEL_NOT_REACHED}.
  */
 public enum ProblemType {
   BAD_REQUEST(400, "Bad request"),
@@ -12,7 +12,7 @@ public enum ProblemType {
   UNAUTHORIZED(401, "Unauthorized"),
   /** The caller is known, but lacks permission for this action or data. */
   FORBIDDEN(403, "Forbidden"),
-  /** The page of another origin asks, and may not. */
+  /** The request comes from a page whose origin is not allowed. */
   FOREIGN_ORIGIN(403, "Origin not allowed"),
   /** The name in {@code Host} is none of this node's. */
   UNKNOWN_HOST(403, "Unknown host name"),
@@ -26,7 +26,7 @@ public enum ProblemType {
   METHOD_NOT_ALLOWED(405, "Method not allowed"),
   REQUEST_TIMEOUT(408, "Request timeout"),
   CONFLICT(409, "Conflict"),
-  /** A request has come again that is done; what was answered then is not kept. */
+  /** The request is a duplicate of an executed one, whose response was not kept. */
   DONE_ALREADY(409, "Request already executed"),
   /** The context of a command lacks changes from before the offline horizon. */
   STALE_CONTEXT(409, "Context beyond the offline horizon"),
@@ -37,7 +37,7 @@ public enum ProblemType {
    * A feed cursor's events have left the journal, or the history that a client saw was abandoned.
    */
   GONE(410, "Gone"),
-  /** The node has started again since the run that the request is for; see {@code NodeRun}. */
+  /** The node has restarted since the process run that the request names; see {@code NodeRun}. */
   OTHER_RUN(412, "Node restarted"),
   /** {@code If-Match} or {@code If-None-Match} does not hold; see {@link Preconditions}. */
   PRECONDITION_FAILED(412, "Precondition failed"),
@@ -51,7 +51,7 @@ public enum ProblemType {
   INVALID(422, "Invalid document"),
   WRONG_HASH(422, "Hash mismatch"),
   NOT_ENOUGH_RIGHTS(422, "Insufficient counter rights"),
-  /** An {@code Idempotency-Key} that came with another request before. */
+  /** The {@code Idempotency-Key} was already used for a different request. */
   KEY_REUSED(422, "Idempotency key reused"),
   UPGRADE_REQUIRED(426, "Upgrade required"),
   TOO_MANY_REQUESTS(429, "Too many requests"),
@@ -59,12 +59,12 @@ public enum ProblemType {
   OVERLOADED(429, "Overloaded"),
   INTERNAL(500, "Internal error"),
   CODE_FAILED(500, "Entity code failed"),
-  /** Written by a newer node, in a way that this one does not know. */
+  /** The data was written by a newer node, in a format that this one does not support. */
   NOT_IMPLEMENTED(501, "Not implemented"),
   UNAVAILABLE(503, "Service unavailable"),
   /** The node is not ready yet, or not any more. */
   STARTING(503, "Node not ready"),
-  /** The write is done here and will spread; fewer nodes than asked for have it so far. */
+  /** The write is committed here and will replicate, but has not reached its consistency level. */
   LEVEL_NOT_REACHED(503, "Consistency level not reached"),
   /** The outcome of the request is not yet known. */
   NO_ANSWER(503, "Outcome unknown"),

@@ -27,21 +27,21 @@ import org.apache.pekko.stream.StreamTcpException;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads the bodies of requests, packed or not. A body that is too large, or that nobody wants, is
- * read to its end as well, within bounds: a client that is still sending when the connection closes
- * would lose the answer.
+ * Reads request bodies, and decompresses them if necessary. An oversized or unwanted body is still
+ * read and discarded, up to a limit, because a client that is still sending when the connection
+ * closes would lose the response.
  */
 public final class RequestBody {
   /** The time limit for receiving a body. */
-  private static final Duration TIME = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** The most bytes read from a body that is being discarded. */
-  private static final long DROPPED = 64L << 20;
+  private static final long MAX_DISCARDED = 64L << 20;
 
   private final Materializer materializer;
   private final long max;
 
-  /** Reads bodies of up to {@code max} bytes, before and after they are unpacked. */
+  /** Reads bodies of up to {@code max} bytes, both before and after decompression. */
   public RequestBody(ActorSystem<?> system, long max) {
     this.max = max;
     this.materializer = HttpListener.materializer(system.classicSystem());
@@ -56,7 +56,7 @@ public final class RequestBody {
     return bytes(request, max, reserve)
         .thenApply(
             bytes -> {
-              byte[] body = unpacked(request, bytes, reserve);
+              byte[] body = decompressed(request, bytes, reserve);
               if (!reserve.test(body.length)) {
                 throw noMemory();
               }
@@ -64,21 +64,21 @@ public final class RequestBody {
             });
   }
 
-  /** Completes when the client has sent the body, or has had its time. */
+  /** Discards the body; completes when it has been received or has timed out. */
   public CompletionStage<?> drop(HttpRequest request) {
     return bytes(request, 0, size -> true).handle((none, error) -> true);
   }
 
   private CompletionStage<ByteString> bytes(HttpRequest request, long kept, LongPredicate reserve) {
     Received received = new Received(kept, reserve);
-    if (request.entity() instanceof HttpEntity.Strict whole) {
-      return received.add(whole.getData()).result();
+    if (request.entity() instanceof HttpEntity.Strict strict) {
+      return received.add(strict.getData()).result();
     }
     return request
         .entity()
-        .withSizeLimit(max + DROPPED)
+        .withSizeLimit(max + MAX_DISCARDED)
         .getDataBytes()
-        .completionTimeout(TIME)
+        .completionTimeout(TIMEOUT)
         .runFold(received, Received::add, materializer)
         .exceptionallyCompose(error -> CompletableFuture.failedFuture(problem(error)))
         .thenCompose(Received::result);
@@ -130,7 +130,7 @@ public final class RequestBody {
         ? new Problem(
             ProblemType.REQUEST_TIMEOUT,
             "the request body was not received within "
-                + TIME.toSeconds()
+                + TIMEOUT.toSeconds()
                 + " s; the request was not executed")
         : error;
   }
@@ -143,7 +143,7 @@ public final class RequestBody {
             + " bytes; send a smaller body or raise converge.http.max-body");
   }
 
-  private byte[] unpacked(HttpRequest request, ByteString bytes, LongPredicate reserve) {
+  private byte[] decompressed(HttpRequest request, ByteString bytes, LongPredicate reserve) {
     String encoding =
         request
             .getHeader("Content-Encoding")
@@ -162,8 +162,8 @@ public final class RequestBody {
   }
 
   /**
-   * Returns the size of a message once it is unpacked, as gzip's trailer claims it, so that it can
-   * be refused before that work is done. A false claim fails the unpacking.
+   * Returns the decompressed size of a message as gzip's trailer states it, so that it can be
+   * refused before it is decompressed. A false size fails the decompression.
    */
   public static long claimedSize(byte[] message, long max) {
     if (!Compression.isPacked(message) || message.length < Integer.BYTES) {

@@ -18,8 +18,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A span for each request, below the client's if it sends a {@code traceparent}. It is current
- * while the handler is called, so that what the handler begins is below it. Thread-safe.
+ * Creates a span for each request, as a child of the client's if it sends a {@code traceparent}.
+ * The span is current while the handler is called, so it is the parent of the handler's spans.
+ * Thread-safe.
  */
 public final class RequestSpans {
   private static final AttributeKey<String> METHOD = AttributeKey.stringKey("http.request.method");
@@ -50,7 +51,7 @@ public final class RequestSpans {
   private final Tracer tracer;
   private final boolean showsIds;
 
-  /** Spans that go to {@code telemetry}. */
+  /** Creates spans with {@code telemetry}. */
   public RequestSpans(OpenTelemetry telemetry, boolean showsIds) {
     this.telemetry = telemetry;
     this.tracer = telemetry.getTracer("dev.converge.http");
@@ -77,11 +78,11 @@ public final class RequestSpans {
         .get();
   }
 
-  /** Runs {@code answer} within a span. */
+  /** Runs {@code handler} within a span. */
   public CompletionStage<HttpResponse> around(
-      HttpRequest request, Router.Route route, Supplier<CompletionStage<HttpResponse>> answer) {
+      HttpRequest request, Router.Route route, Supplier<CompletionStage<HttpResponse>> handler) {
     if (telemetry == OpenTelemetry.noop()) {
-      return answer.get();
+      return handler.get();
     }
     Context client =
         telemetry.getPropagators().getTextMapPropagator().extract(Context.root(), request, HEADERS);
@@ -96,14 +97,14 @@ public final class RequestSpans {
     if (showsIds) {
       span.setAttribute(PATH, request.getUri().path());
     }
-    CompletionStage<HttpResponse> answered;
+    CompletionStage<HttpResponse> pending;
     try {
-      answered = client.with(span).wrapSupplier(answer).get();
+      pending = client.with(span).wrapSupplier(handler).get();
     } catch (RuntimeException e) {
       end(span, Problem.of(e).response());
       throw e;
     }
-    return answered.whenComplete(
+    return pending.whenComplete(
         (response, error) -> end(span, error == null ? response : Problem.of(error).response()));
   }
 

@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** The answers that are no problems. */
+/** Builds successful responses; errors are {@link Problem}s. */
 public final class Responses {
   /** The header with a client's opaque session token. */
   public static final String CONTEXT_HEADER = "Converge-Context";
@@ -42,7 +42,7 @@ public final class Responses {
     return call.wantsMinimal() ? noContent().addHeader(MINIMAL) : json(body);
   }
 
-  /** Returns the header that tells a client what it has seen now. */
+  /** Returns the header with the client's updated session token. */
   static HttpHeader context(SessionToken token) {
     return RawHeader.create(CONTEXT_HEADER, token.text());
   }
@@ -52,16 +52,16 @@ public final class Responses {
    * request about any entity.
    */
   public static HttpResponse seen(Call call, HttpResponse response, SessionToken token) {
-    HttpResponse answer = response.addHeader(context(token));
-    return ClientContext.of(call).map(before -> joined(answer, before.with(token))).orElse(answer);
+    HttpResponse withContext = response.addHeader(context(token));
+    return ClientContext.of(call).map(before -> joined(withContext, before.with(token))).orElse(withContext);
   }
 
   /** Adds the context tokens for keys of the store. */
   public static HttpResponse seen(Call call, HttpResponse response, StoreSession here) {
-    HttpResponse answer = response.addHeader(context(here));
+    HttpResponse withContext = response.addHeader(context(here));
     return ClientContext.of(call)
-        .map(seen -> joined(answer, new ClientContext(seen.entities(), seen.store().merge(here))))
-        .orElse(answer);
+        .map(seen -> joined(withContext, new ClientContext(seen.entities(), seen.store().merge(here))))
+        .orElse(withContext);
   }
 
   /**
@@ -69,20 +69,20 @@ public final class Responses {
    * had seen of them.
    */
   public static HttpResponse caughtUp(Call call, HttpResponse response, StoreSession here) {
-    HttpResponse answer = response.addHeader(context(here));
+    HttpResponse withContext = response.addHeader(context(here));
     return ClientContext.of(call)
         .map(
             seen ->
-                joined(answer, new ClientContext(seen.entities(), seen.store().replacedBy(here))))
-        .orElse(answer);
+                joined(withContext, new ClientContext(seen.entities(), seen.store().replacedBy(here))))
+        .orElse(withContext);
   }
 
   private static HttpHeader context(StoreSession session) {
     return RawHeader.create(CONTEXT_HEADER, session.text());
   }
 
-  private static HttpResponse joined(HttpResponse answer, ClientContext all) {
-    return answer.addHeader(RawHeader.create(SESSION_HEADER, all.text()));
+  private static HttpResponse joined(HttpResponse withContext, ClientContext all) {
+    return withContext.addHeader(RawHeader.create(SESSION_HEADER, all.text()));
   }
 
   /** Renders an erasure that {@code node} accepted, which is all that is shown of the entity. */

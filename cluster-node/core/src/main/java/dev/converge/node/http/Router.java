@@ -14,12 +14,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * The table of routes: method and path pattern to handler. A pattern's {@code {name}} stands for
- * one decoded segment, which may contain slashes. A table, so that the routes can be listed and
- * compared with their documentation.
+ * The routing table, which maps a method and a path pattern to a handler. A pattern's {@code
+ * {name}} stands for one decoded segment, which may contain slashes. It is a table so that the
+ * routes can be listed and compared with their documentation.
  */
 public final class Router {
-  /** Answers a call; may also throw what {@link Problem#of} understands. */
+  /** Responds to a call; may also throw what {@link Problem#of} understands. */
   public interface Handler {
     CompletionStage<HttpResponse> handle(Call call);
   }
@@ -35,9 +35,9 @@ public final class Router {
    *
    * @param method GET, POST or DELETE
    * @param pattern such as {@code /v1/data/{key}}
-   * @param access who may ask
-   * @param handler what answers
-   * @param showsValues whether the client may say how numbers are shown
+   * @param access the callers that are allowed
+   * @param handler produces the response
+   * @param showsValues whether the client may request numbers as strings
    */
   public record Route(
       String method,
@@ -53,12 +53,12 @@ public final class Router {
   }
 
   /**
-   * A route, taken apart once.
+   * A route with its parsed pattern.
    *
    * @param parts the segments of its pattern
    */
-  private record Parted(Route route, List<String> parts) {
-    Parted(Route route) {
+  private record ParsedRoute(Route route, List<String> parts) {
+    ParsedRoute(Route route) {
       this(
           route,
           route.pattern().equals("/")
@@ -95,7 +95,7 @@ public final class Router {
   }
 
   /**
-   * A route that fits.
+   * A route that matches a request.
    *
    * @param route the route
    * @param path the values of its placeholders
@@ -104,13 +104,13 @@ public final class Router {
     public Handler handler() {
       Handler shown =
           route.showsValues()
-              ? call -> NumbersAsText.answer(call, route.handler())
+              ? call -> NumbersAsText.serve(call, route.handler())
               : route.handler();
       return call -> Preconditions.guard(call, route, shown);
     }
   }
 
-  private final List<Parted> routes = new ArrayList<>();
+  private final List<ParsedRoute> routes = new ArrayList<>();
   private final Placement placement;
 
   /** Creates a table whose routes all run on this node. */
@@ -123,9 +123,9 @@ public final class Router {
   }
 
   /**
-   * Adds a route. What its pattern calls {@code {key}} is a key of the store, and {@code {type}}
-   * with {@code {id}} an entity: whoever may not see it is kept off before the handler is called.
-   * One that has them from elsewhere, or lists some, asks {@code ScopeCheck} itself.
+   * Adds a route. In its pattern, {@code {key}} is a store key, and {@code {type}} with {@code
+   * {id}} is an entity; a caller without that scope is rejected before the handler is called. A
+   * handler that takes them from elsewhere, or lists them, must call {@code ScopeCheck} itself.
    */
   public Router add(String method, String pattern, Access access, Handler handler) {
     return add(method, pattern, access, call -> HostedAt.HERE, handler);
@@ -141,7 +141,7 @@ public final class Router {
             .filter(operation -> operation.query().contains(NumbersAsText.PARAMETER))
             .isPresent();
     Handler placed = placement.placed(new Route(method, pattern, access, handler, showsValues), at);
-    routes.add(new Parted(new Route(method, pattern, access, placed, showsValues)));
+    routes.add(new ParsedRoute(new Route(method, pattern, access, placed, showsValues)));
     return this;
   }
 
@@ -154,22 +154,22 @@ public final class Router {
   }
 
   public List<Route> routes() {
-    return routes.stream().map(Parted::route).toList();
+    return routes.stream().map(ParsedRoute::route).toList();
   }
 
   /**
-   * Returns the first route that fits; for OPTIONS one that says which methods do.
+   * Returns the first matching route; for OPTIONS, one that lists the allowed methods.
    *
-   * @throws Problem 404 if no pattern does, 405 if one does for another method
+   * @throws Problem 404 if no pattern matches, 405 if one matches only for another method
    */
   public Match find(String method, List<String> segments) {
     Set<String> others = new TreeSet<>();
     String pattern = "";
-    for (Parted parted : routes) {
-      if (parted.matches(segments)) {
-        Route route = parted.route();
+    for (ParsedRoute parsed : routes) {
+      if (parsed.matches(segments)) {
+        Route route = parsed.route();
         if (route.method().equals(method)) {
-          return new Match(route, parted.values(segments));
+          return new Match(route, parsed.values(segments));
         }
         others.add(route.method());
         pattern = route.pattern();
@@ -179,8 +179,8 @@ public final class Router {
       throw Problem.notFound("no route matches /" + String.join("/", segments));
     }
     if (method.equals("OPTIONS")) {
-      HttpResponse answer = Responses.noContent().addHeader(allow(others));
-      Handler handler = call -> CompletableFuture.completedFuture(answer);
+      HttpResponse response = Responses.noContent().addHeader(allow(others));
+      Handler handler = call -> CompletableFuture.completedFuture(response);
       return new Match(new Route(method, pattern, Access.OPEN, handler, false), Map.of());
     }
     throw new Problem(

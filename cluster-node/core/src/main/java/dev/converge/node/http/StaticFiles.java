@@ -48,9 +48,11 @@ public final class StaticFiles {
             RawHeader.create("Content-Security-Policy", policy));
   }
 
-  /** Serves one folder of the class path, relative to this package, without its subfolders. */
-  public static StaticFiles in(String folder, String policy) {
-    return new StaticFiles(name -> resource(folder + "/" + name), policy);
+  /**
+   * Serves one directory of the class path, relative to this package, without its subdirectories.
+   */
+  public static StaticFiles in(String directory, String policy) {
+    return new StaticFiles(name -> resource(directory + "/" + name), policy);
   }
 
   /** Returns a policy that allows the node's own files and API, and inline scripts by hash. */
@@ -80,16 +82,16 @@ public final class StaticFiles {
         call -> {
           call.onlyQuery();
           return CompletableFuture.completedFuture(
-              answer(call, call.path().getOrDefault("file", last)));
+              respond(call, call.path().getOrDefault("file", last)));
         });
   }
 
   /**
-   * Answers with a file, or with 304 if the browser has it.
+   * Responds with a file, or with 304 if the browser has it.
    *
    * @throws Problem 404 if there is no such file
    */
-  public HttpResponse answer(Call call, String name) {
+  public HttpResponse respond(Call call, String name) {
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
     if (type == null || !NAME.matcher(name).matches()) {
       throw missing(name);

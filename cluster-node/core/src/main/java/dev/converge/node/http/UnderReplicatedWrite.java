@@ -5,8 +5,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /**
- * A write that stands at this node, and was not at as many as it asked for in time: a problem, or,
- * for who says {@code ?late=accept}, an answer that says so.
+ * The response to a write that is committed on this node but did not reach its consistency level in
+ * time: a problem or, with {@code ?late=accept}, a result that is marked as late.
  */
 public final class UnderReplicatedWrite {
   public static final String PARAMETER = "late";
@@ -30,7 +30,7 @@ public final class UnderReplicatedWrite {
 
   /** Returns 202, with {@code result} if the client wants a body. */
   public static HttpResponse accepted(Call call, ObjectNode result) {
-    HttpResponse answer = Responses.afterWrite(call, marked(result));
-    return answer.withStatus(StatusCodes.ACCEPTED);
+    HttpResponse response = Responses.afterWrite(call, marked(result));
+    return response.withStatus(StatusCodes.ACCEPTED);
   }
 }

@@ -14,9 +14,9 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exclusive right to a node's data folder: a lock of the operating system on the file {@code
- * node.lock} in it, which ends with the process that holds it, however that ends. The file itself
- * stays and holds the last holder's process id, for messages only. Thread-safe.
+ * An exclusive lock on a node's data directory: an operating system lock on the file {@code
+ * node.lock}, which is released when its process ends for any reason. The file remains, with the
+ * last holder's process id for use in messages only. Thread-safe.
  */
 public final class DataFolderLock implements AutoCloseable {
   private static final String FILE = "node.lock";

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
-/** The metrics of a node's state: a function of it alone. */
+/** Derives metrics from a {@link NodeState} alone. */
 final class NodeFamilies {
   private static final double MILLIS = 1_000;
 

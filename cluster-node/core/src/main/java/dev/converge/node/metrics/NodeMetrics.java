@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * All metrics of one node, of which there may be several in a JVM: of HTTP, of the node's parts, of
- * the JVM. Thread-safe.
+ * All metrics of one node: those of HTTP, of the node's parts, and of the JVM. A JVM can run
+ * several nodes. Thread-safe.
  */
 public final class NodeMetrics {
   private final PrometheusRegistry registry = new PrometheusRegistry();

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node at one moment, from which a scrape is told. With several partitions, the values are their
- * totals, and a replica id is only a node's name.
+ * The state of a node at one moment, from which a scrape is rendered. With several partitions, the
+ * values are their totals, and a replica id is only a node's name.
  *
  * @param self this replica
  * @param health whether it can commit, and why not
@@ -28,8 +28,8 @@ import java.util.Optional;
  * @param conflicts how many entities have a conflict that waits for a person
  * @param storeKeys how many keys the store shows
  * @param peers the peer links, by configured name
- * @param reports what does not mend itself between nodes
- * @param replicas the set of replicas; empty if it could not be told in time
+ * @param reports replication problems that need an operator
+ * @param replicas the set of replicas; empty if it did not respond in time
  * @param tls the node's certificate; empty if it has none
  * @param types how the entity types fit the peers' and the stored data
  * @param partitions each partition; empty if there is only one

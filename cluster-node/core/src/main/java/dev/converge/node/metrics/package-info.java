@@ -1,7 +1,8 @@
 /**
- * A node's Prometheus metrics: counters of HTTP requests, kept as they are answered, and everything
- * else read from the node's parts when it is asked. Names by Prometheus' conventions, with units;
- * labels are of sets that are small and known: routes, peers, kinds, never keys or ids.
+ * A node's Prometheus metrics. HTTP requests are counted as they complete; everything else is read
+ * from the node's parts at each scrape. Names follow Prometheus' conventions and include units.
+ * Label values come from small, known sets such as routes, peers and kinds, and are never keys or
+ * ids.
  */
 @NullMarked
 package dev.converge.node.metrics;

@@ -4,7 +4,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
 
-/** The reading of a device's command, which a gateway and a replay have to do alike. */
+/** Parses a device's command, which a gateway and a replay must do identically. */
 public final class DeviceCommands {
   private DeviceCommands() {}
 

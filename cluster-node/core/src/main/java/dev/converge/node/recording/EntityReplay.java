@@ -47,7 +47,8 @@ import java.util.stream.Collectors;
 /**
  * The replay of one entity: folds its journal, and runs each recorded command again where the
  * gateway ran it. Events of other nodes reach an entity a moment after its journal, and a refusal
- * leaves no row, so that place is known only as a window between two of the gateway's own events.
+ * leaves no row, so that position is known only as a window between two of the gateway's own
+ * events.
  */
 final class EntityReplay<C, E, S> {
   private static final String REFUSED = "refused";

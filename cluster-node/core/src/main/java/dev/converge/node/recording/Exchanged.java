@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message of a device with the gateway's answer. Credentials travel beside frames, so it has
- * none.
+ * A device's message with the gateway's response. It has no credentials, because they travel
+ * outside the frames.
  *
- * @param at the cluster's time when the message came, in milliseconds since 1970
- * @param answeredAt the same when it was answered
+ * @param at the cluster's time when the message arrived, in milliseconds since 1970
+ * @param answeredAt the time of the response, in the same unit
  */
 public record Exchanged(String device, long at, long answeredAt, List<Frame> up, List<Frame> down) {
   private static final Limits ANY =

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Certificate authorities that a program trusts which asks nodes, and has no certificate. */
+/** Trusts CA certificates, for a client of nodes that has no certificate of its own. */
 public final class Authorities {
   private Authorities() {}
 

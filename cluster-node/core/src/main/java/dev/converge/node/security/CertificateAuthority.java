@@ -38,9 +38,9 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 
 /**
- * A certificate authority in a folder, for those who have none: {@code ca.crt}, {@code ca.key}, and
- * a certificate with its key for each name. Elliptic curve P-256. The authority lasts for 10 years,
- * what it issues for 1.
+ * A certificate authority in a directory, for installations without one: {@code ca.crt}, {@code
+ * ca.key}, and a certificate with its key for each name. Keys use the elliptic curve P-256. The CA
+ * certificate is valid for 10 years, and issued certificates for one.
  */
 public final class CertificateAuthority {
   private static final int AUTHORITY_DAYS = 3_650;

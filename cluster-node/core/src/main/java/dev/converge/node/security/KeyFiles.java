@@ -25,12 +25,12 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 
 /**
- * A certificate, its key and the authorities of others, read from PEM files whole: a set of files
- * that is half exchanged does not pass.
+ * A certificate, its key and the trusted CA certificates, read from PEM files and validated
+ * together, so that a half-rotated set is rejected.
  *
- * @param chain the certificate, then those between it and its authority
+ * @param chain the certificate, then its intermediate certificates
  * @param key its private key
- * @param authorities whose certificates are taken
+ * @param authorities the trusted CA certificates
  */
 record KeyFiles(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
   /**

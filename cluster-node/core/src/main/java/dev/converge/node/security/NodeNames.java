@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Tells certificates of nodes from others of the same authority: by a name of the form {@code
+ * Distinguishes the certificates of nodes from others of the same CA: by a name of the form {@code
  * converge:node:NAME}, or by a host that is known as a node's. Immutable.
  *
- * @param hosts in lower case, {@code *.} for any one label in front
+ * @param hosts in lower case; a leading {@code *.} matches any one label
  */
 record NodeNames(Set<String> hosts) {
   /** The prefix of a node's name in a URI among a certificate's alternative names. */

@@ -38,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of a node, from files that are looked at again when a connection is made: whoever exchanges
- * them restarts nothing. A set that does not fit together is said once, and the last good one goes
- * on. One for each set of files in a process. Thread-safe.
+ * The TLS of a node. Its files are checked for changes when a connection is made, so rotating them
+ * needs no restart. An invalid set is logged once, and the last valid one stays in use. A process
+ * has one instance for each set of files. Thread-safe.
  */
 public final class NodeTls implements ConnectionTls {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);

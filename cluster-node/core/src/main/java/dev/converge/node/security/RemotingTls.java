@@ -10,7 +10,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/** Gives the node's TLS to Pekko remoting, which makes it by its name in the settings. */
+/** Provides the node's TLS to Pekko remoting, which creates this class by its configured name. */
 public final class RemotingTls implements SSLEngineProvider {
   private static final String PATH = "converge.security.remoting";
 

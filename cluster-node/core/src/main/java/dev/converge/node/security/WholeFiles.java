@@ -8,7 +8,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Writes files that a node may read at any time: it finds the one before or the new one. */
+/** Replaces files atomically, so that a node reads either the old or the new content. */
 public final class WholeFiles {
   private WholeFiles() {}
 

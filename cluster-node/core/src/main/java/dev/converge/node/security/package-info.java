@@ -1,8 +1,8 @@
 /**
- * The identities of a node and of its counterparts: certificates from files that may change at any
- * time. {@link dev.converge.node.security.NodeTls} is the way in; {@link
- * dev.converge.node.security.KeyFiles} reads, {@link
- * dev.converge.node.security.CertificateAuthority} makes them.
+ * The TLS identities of a node and its counterparts, from certificate files that may change at any
+ * time. {@link dev.converge.node.security.NodeTls} is the entry point; {@link
+ * dev.converge.node.security.KeyFiles} reads the files, and {@link
+ * dev.converge.node.security.CertificateAuthority} creates them.
  */
 @org.jspecify.annotations.NullMarked
 package dev.converge.node.security;

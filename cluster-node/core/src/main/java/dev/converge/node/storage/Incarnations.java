@@ -4,9 +4,9 @@ import java.security.SecureRandom;
 import java.util.function.LongSupplier;
 
 /**
- * Numbers for new writers: milliseconds since the epoch, then 20 random bits. Later ones are larger
- * while the wall clock goes forward; two are never equal, but for a chance of one in a million
- * within the same millisecond of one name. Thread-safe.
+ * Generates incarnation numbers: milliseconds since the Unix epoch, then 20 random bits. They
+ * increase as long as the wall clock does. Two for the same name in the same millisecond collide
+ * with a chance of one in a million. Thread-safe.
  */
 public final class Incarnations implements LongSupplier {
   private static final int RANDOM_BITS = 20;

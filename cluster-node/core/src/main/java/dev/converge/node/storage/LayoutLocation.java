@@ -8,8 +8,8 @@ import dev.converge.pekko.partition.PartitionLayout;
 import java.util.Optional;
 
 /**
- * The place of a node's stored layout and of its partitions. All methods block, and throw a {@link
- * JournalException} on failure. Only {@link #create} and {@link #replace} change anything.
+ * The location of a node's stored layout and of its partitions. All methods block, and throw a
+ * {@link JournalException} on failure. Only {@link #create} and {@link #replace} change anything.
  */
 interface LayoutLocation {
   static LayoutLocation of(NodeConfig config) {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Brings an old journal into the database of a node that does not run. */
+/** Migrates an old journal into the database of a stopped node. */
 public final class OfflineMigration {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Begins the database of a node that does not run, and has none, with a backup. */
+/** Restores a backup into a stopped, empty node. */
 public final class OfflineRestore {
   private OfflineRestore() {}
 

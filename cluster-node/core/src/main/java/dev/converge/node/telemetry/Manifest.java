@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The list of a device's cold files, and the place in the journal where they end. Replacing it is
- * the commit of an archiving step. Each reader loads its own. Not thread-safe.
+ * The list of a device's cold files, and the position in the journal where they end. Replacing it
+ * is the commit of an archiving step. Each reader loads its own. Not thread-safe.
  */
 final class Manifest {
   private static final int FORM = 1;

@@ -86,7 +86,7 @@ class LargeResponsesTest {
         .isEqualTo(new String(whole, java.nio.charset.StandardCharsets.UTF_8));
     Call asTexts = call(Map.of("numbers", "text"));
     Router.Handler route = call -> LargeResponses.of(call, document, 0);
-    assertThat(body(NumbersAsText.answer(asTexts, route).toCompletableFuture().join()))
+    assertThat(body(NumbersAsText.serve(asTexts, route).toCompletableFuture().join()))
         .startsWith("[\"1234567\",\"1234567\",");
   }
 
@@ -114,7 +114,7 @@ class LargeResponsesTest {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     LazyJson document =
         LazyJson.of(
-            2 * LargeResponses.WHOLE,
+            2 * LargeResponses.MAX_STRICT_CHARS,
             () -> {
               threads.add(Thread.currentThread());
               return Json.tree(1);

@@ -80,7 +80,7 @@ public final class AdminApi implements RouteGroup {
             setup.cluster()::httpPeer));
   }
 
-  /** Returns the routes of a worker, which answer for its whole region. */
+  /** Returns the routes of a worker, which report on its whole region. */
   public static AdminApi inRegion(Setup setup, Region region, RegionStates states) {
     ClusterRuntime cluster = setup.cluster();
     Partitions partitions = setup.partitions();

@@ -27,15 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code GET /v1/backup}: all that the node has, in the form of {@link NodeBackup}, as fast as the
- * client takes it. With {@code complete=true} the node first gets what others have that it can
- * reach. A partition that is closed or still joining gives 503.
+ * Serves {@code GET /v1/backup}: all data of the node in the format of {@link NodeBackup}, streamed
+ * as fast as the client reads. With {@code complete=true} the node first catches up with its
+ * reachable peers. A partition that is closed or still joining gives 503.
  */
 final class BackupRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
 
-  /** Shorter than the journal waits with compaction for whoever reads all of it. */
-  private static final Duration SLOWEST = Duration.ofMinutes(2);
+  /** Shorter than the time for which the journal defers compaction for a full read. */
+  private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
   /** The number of chunks of {@link #PIECE_BYTES} buffered for the client. */
   private static final int PIECES = 4;
@@ -109,7 +109,7 @@ final class BackupRoutes {
   }
 
   private static Source<ByteString, ?> written(NodeBackup.Prepared prepared) {
-    return StreamConverters.asOutputStream(SLOWEST)
+    return StreamConverters.asOutputStream(WRITE_TIMEOUT)
         .addAttributes(Attributes.inputBuffer(PIECES, PIECES))
         .mapMaterializedValue(
             out -> {

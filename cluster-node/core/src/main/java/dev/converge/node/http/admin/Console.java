@@ -15,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * The web console: a page, ES modules and styles from the jar, and Preact from its WebJar. The page
- * asks this node's own API and nothing else, and forbids the browser to load from elsewhere.
+ * calls only this node's API, and forbids the browser to load from elsewhere.
  */
 final class Console {
   private static final String PAGE = "index.html";
@@ -52,12 +52,14 @@ final class Console {
     return "'sha256-" + Base64.getEncoder().encodeToString(Sha256.of(map.getBytes(UTF_8))) + "'";
   }
 
-  /** Tells a browser, which wants the page, from a program, which accepts JSON or anything. */
+  /**
+   * Distinguishes a browser, which wants the page, from a program, which accepts JSON or anything.
+   */
   static boolean isWanted(Call call) {
     return call.prefers("text/html");
   }
 
   static CompletionStage<HttpResponse> page(Call call) {
-    return CompletableFuture.completedFuture(ROOT.answer(call, PAGE));
+    return CompletableFuture.completedFuture(ROOT.respond(call, PAGE));
   }
 }

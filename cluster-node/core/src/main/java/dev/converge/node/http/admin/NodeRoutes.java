@@ -154,7 +154,7 @@ final class NodeRoutes {
     return done(Responses.json(ready));
   }
 
-  /** Answers at once; the health check says no from now on, and the node ends by itself. */
+  /** Responds at once. The node reports itself not ready from now on, and then stops. */
   private CompletionStage<HttpResponse> drain(Call call) {
     if (call.body().length > 0) {
       call.fields().end();

@@ -37,20 +37,20 @@ import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code /v1/nodes/{node}/...}: some routes of another node, asked through this one. The console
- * shows all nodes this way with one address, one certificate and one sign-in.
+ * Serves {@code /v1/nodes/{node}/...}, which relays some requests to another node. The console
+ * thereby shows all nodes with one address, one certificate and one sign-in.
  *
  * <p>Only the routes that {@link ApiSpec} lists below this path are relayed, and only to known
- * peers. Each takes the role and scopes of its original here, and the peer checks the caller's
- * token again: this node lends no rights of its own. Thread-safe.
+ * peers. Each requires the role and scopes of its original here, and the peer checks the caller's
+ * token again: this node adds no rights of its own. Thread-safe.
  */
 final class RelayRoutes {
   private static final String PREFIX = "/v1/nodes/{node}";
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
-  private static final long MAX_ANSWER_BYTES = 2 << 20;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
+  private static final long MAX_RESPONSE_BYTES = 2 << 20;
 
-  /** Refused, as dropping them would break what they promise. */
+  /** Refused, because dropping them would break their guarantees. */
   private static final List<String> NOT_RELAYED =
       List.of("Idempotency-Key", Responses.CONTEXT_HEADER);
 
@@ -69,7 +69,7 @@ final class RelayRoutes {
     this.config = config;
     this.access = access;
     this.peers = peers;
-    this.http = PeerHttp.lazy(config, CONNECT_LIMIT);
+    this.http = PeerHttp.lazy(config, CONNECT_TIMEOUT);
   }
 
   /** Adds the routes whose originals the router has by now. */
@@ -107,11 +107,11 @@ final class RelayRoutes {
     Peer peer = peer(node);
     HttpRequest.Builder request =
         HttpRequest.newBuilder(http.get().uri(peer.http(), target(call, original)))
-            .timeout(ANSWER_LIMIT)
+            .timeout(RESPONSE_TIMEOUT)
             .header("Content-Type", "application/json")
             .method(original.method(), BodyPublishers.ofByteArray(call.body()));
     access
-        .shown(call.request())
+        .token(call.request())
         .filter(token -> token.matches("[!-~]+")) // The client would quote any other in its error.
         .ifPresent(it -> request.header("Authorization", "Bearer " + it));
     return http.get()
@@ -127,7 +127,7 @@ final class RelayRoutes {
 
   /** Replaces the peer's 401 to a caller with a certificate, which the peer has not seen. */
   private HttpResponse explained(Call call, Peer peer, HttpResponse response) {
-    boolean hasCertificate = !call.who().isAnybody() && access.shown(call.request()).isEmpty();
+    boolean hasCertificate = !call.who().isAnybody() && access.token(call.request()).isEmpty();
     if (hasCertificate && response.status().equals(StatusCodes.UNAUTHORIZED)) {
       throw new Problem(
               ProblemType.UNAUTHORIZED,
@@ -154,7 +154,7 @@ final class RelayRoutes {
     String path = original.pattern();
     for (Map.Entry<String, String> part : call.path().entrySet()) {
       if (part.getValue().matches("\\.{0,2}")) {
-        // The peer would shorten the path, and come to another route.
+        // The peer would normalize the path, and match another route.
         throw Problem.badParameter(
             part.getKey(), "'" + part.getValue() + "' is not a valid path segment");
       }
@@ -188,15 +188,15 @@ final class RelayRoutes {
   }
 
   private CompletionStage<HttpResponse> read(
-      java.net.http.HttpResponse<Flow.Publisher<List<ByteBuffer>>> answer) {
-    HttpResponse response = HttpResponse.create().withStatus(answer.statusCode());
+      java.net.http.HttpResponse<Flow.Publisher<List<ByteBuffer>>> upstream) {
+    HttpResponse response = HttpResponse.create().withStatus(upstream.statusCode());
     ContentType type =
         response.status().isSuccess() ? ContentTypes.APPLICATION_JSON : Problem.PROBLEM_JSON;
-    return JavaFlowSupport.Source.fromPublisher(answer.body())
+    return JavaFlowSupport.Source.fromPublisher(upstream.body())
         .mapConcat(buffers -> buffers)
         .map(ByteString::fromByteBuffer)
-        .limitWeighted(MAX_ANSWER_BYTES, part -> (long) part.size())
-        .completionTimeout(ANSWER_LIMIT)
+        .limitWeighted(MAX_RESPONSE_BYTES, part -> (long) part.size())
+        .completionTimeout(RESPONSE_TIMEOUT)
         .runFold(ByteString.emptyByteString(), ByteString::concat, system)
         .thenApplyAsync(body -> response.withEntity(type, body), system.executionContext());
   }

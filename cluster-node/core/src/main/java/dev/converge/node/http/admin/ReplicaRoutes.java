@@ -27,7 +27,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** {@code /v1/replicas}: who the replicas are, how far they are, and what an operator does. */
+/**
+ * Serves {@code /v1/replicas}: the replica set, its replication lag, and operators' actions on it.
+ */
 final class ReplicaRoutes {
   private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(15);
 
@@ -104,7 +106,7 @@ final class ReplicaRoutes {
                     .thenCompose(retired -> view()));
   }
 
-  /** Returns the ids of members, which were named as they are shown, or as they are configured. */
+  /** Returns the ids of the members with these display names or configured names. */
   private Set<String> members(ReplicasStatus status, List<String> wanted) {
     Set<String> found = new TreeSet<>();
     for (String name : wanted) {
@@ -141,7 +143,7 @@ final class ReplicaRoutes {
             + status.members().stream().map(each -> names.display(each.replica())).toList());
   }
 
-  /** Answers once it has begun: the node goes on under a new name after that. */
+  /** Responds once the rejoin has begun; the node then continues as a new incarnation. */
   private CompletionStage<HttpResponse> restore(Call call) {
     call.onlyQuery();
     if (call.body().length > 0) {

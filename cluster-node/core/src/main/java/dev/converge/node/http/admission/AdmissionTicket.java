@@ -40,7 +40,7 @@ public final class AdmissionTicket {
     DEVICE,
     /** Work that entities count themselves once the handler has passed it on. */
     ENTITY,
-    /** Work until it is answered. */
+    /** Counts as work until it has its response. */
     STORE,
     /** Work until the handler returns; then it waits for other nodes. */
     STORE_QUORUM;

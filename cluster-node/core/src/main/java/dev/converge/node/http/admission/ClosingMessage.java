@@ -25,7 +25,7 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
   private final Outlet<T> out = Outlet.create("out");
   private final FlowShape<T, T> shape = FlowShape.of(in, out);
   private final Open open;
-  private final T word;
+  private final T finalMessage;
   private final Predicate<T> endsMessage;
 
   /** The streams that can be ended. Thread-safe. */
@@ -46,13 +46,13 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
   }
 
   /**
-   * Streams that are among {@code open} as long as they last.
+   * Creates a stage whose streams are registered in {@code open} while they run.
    *
    * @param endsMessage whether a piece is the last of its message
    */
-  ClosingMessage(Open open, T word, Predicate<T> endsMessage) {
+  ClosingMessage(Open open, T finalMessage, Predicate<T> endsMessage) {
     this.open = open;
-    this.word = word;
+    this.finalMessage = finalMessage;
     this.endsMessage = endsMessage;
   }
 
@@ -122,7 +122,7 @@ final class ClosingMessage<T> extends GraphStage<FlowShape<T, T>> {
       }
       if (isBetweenMessages && isAvailable(out)) {
         isSent = true;
-        push(out, word);
+        push(out, finalMessage);
       } else {
         completeStage();
       }

@@ -4,16 +4,16 @@ import com.typesafe.config.Config;
 import dev.converge.node.config.HttpAccess;
 
 /**
- * The allocation of a node's connections. A connection carries one request at a time, and beyond
- * their number nobody gets an answer, not even a 429: so all else ends below it.
+ * The allocation of a node's connections. A connection carries one request at a time, and a client
+ * beyond the connection limit gets no response, not even a 429, so all other limits are lower.
  *
- * @param streams how many may follow changes
- * @param each how many streams one token may have
- * @param inProgress how many requests may wait for their answer, streams that have begun not
- *     counted
+ * @param streams the maximum number of change streams
+ * @param each the maximum number of streams per token
+ * @param inProgress the maximum number of requests that await their response, not counting open
+ *     streams
  */
 public record ConnectionLimits(int streams, int each, int inProgress) {
-  /** Connections for what is no stream. */
+  /** The connections for requests other than streams. */
   private static final int ORDINARY = 4_096;
 
   /** The heap of a connection in Pekko HTTP. */
@@ -35,7 +35,10 @@ public record ConnectionLimits(int streams, int each, int inProgress) {
     return maxStreams + ORDINARY;
   }
 
-  /** Those of a node with these settings, less the connections that were added for devices. */
+  /**
+   * Returns the limits of a node with these settings, less the connections that were added for
+   * devices.
+   */
   public static ConnectionLimits of(Config settings, HttpAccess access, int devices) {
     int all = settings.getInt("pekko.http.server.max-connections");
     return of(Math.max(all - devices, Math.min(all, connections(access.maxStreams()))), access);

@@ -32,7 +32,8 @@ import org.apache.pekko.util.ByteString;
  * connection, so without a limit of their own streams would leave none to other requests.
  * Thread-safe.
  *
- * <p>A stream counts from when it begins, so some more than allowed may begin at the same moment.
+ * <p>A stream counts from when it begins, so streams that begin concurrently can exceed the limit
+ * slightly.
  */
 public final class Connections {
   /** The notice that tells a WebSocket client to move; event streams have their own. */
@@ -74,7 +75,7 @@ public final class Connections {
    * Creates the connection tracker.
    *
    * @param fitting how many connections fit the heap
-   * @param watch ends streams whose followers may not any more
+   * @param watch ends streams whose callers have lost access
    */
   public Connections(ConnectionLimits limits, int fitting, HttpMetrics metrics, StreamWatch watch) {
     this.limits = limits;
@@ -86,8 +87,8 @@ public final class Connections {
   /**
    * Tracks a WebSocket's flow.
    *
-   * @param call by which it begins
-   * @param reason is told why it ends, if that is because who follows it may not any more
+   * @param call the request that opens it
+   * @param reason receives the cause if it ends because the caller has lost access
    * @throws Problem 429 if too many streams are open
    */
   public Flow<Message, Message, NotUsed> webSocket(
@@ -107,7 +108,8 @@ public final class Connections {
   }
 
   /**
-   * Passes a device's WebSocket on until the node stops, with {@code closing}, or its token ends.
+   * Passes a device's WebSocket on until the node stops, with {@code closing}, or its token
+   * expires.
    */
   public Flow<Message, Message, NotUsed> deviceSocket(
       Flow<Message, Message, NotUsed> flow, Message closing, Call call) {
@@ -116,7 +118,7 @@ public final class Connections {
             flow.via(new ClosingMessage<>(openStreams, closing, message -> true)),
             call.request(),
             call.who(),
-            whyIsToldToTheNextRequest -> {}),
+            ignoredReason -> {}),
         more -> {
           opened(more);
           deviceStreamed(more);
@@ -166,10 +168,10 @@ public final class Connections {
     return open.get() >= fitting;
   }
 
-  /** Counts a device's request, which may be a long poll, until it is answered. */
-  public <T> CompletionStage<T> deviceRequest(CompletionStage<T> answer) {
+  /** Counts a device's request, which may be a long poll, until it has its response. */
+  public <T> CompletionStage<T> deviceRequest(CompletionStage<T> response) {
     deviceRequests.incrementAndGet();
-    return answer.whenComplete((done, error) -> deviceRequests.decrementAndGet());
+    return response.whenComplete((done, error) -> deviceRequests.decrementAndGet());
   }
 
   int deviceRequests() {
@@ -191,13 +193,13 @@ public final class Connections {
    *
    * @throws Problem 429 if it is a stream and too many are open
    */
-  public HttpResponse answer(
+  public HttpResponse track(
       HttpRequest request,
       Router.Route route,
       Principal who,
       String caller,
       HttpResponse response) {
-    if (EventStream.isOne(response)) {
+    if (EventStream.isEventStream(response)) {
       boolean isDevice = route.workload() == Workload.SYNC;
       if (!isDevice) {
         checkStreams(who, caller);
@@ -210,7 +212,7 @@ public final class Connections {
                           openStreams, EventStream.MOVING, EventStream::endsEvent)),
               request,
               who,
-              whyIsToldToTheNextRequest -> {});
+              ignoredReason -> {});
       return EventStream.through(
           response,
           counted(
@@ -228,8 +230,7 @@ public final class Connections {
   }
 
   /**
-   * Asks the client to give its connection back if few are left for others, or if it had better go
-   * elsewhere.
+   * Asks the client to close its connection if few are left for others, or if the node is draining.
    */
   public HttpResponse released(HttpResponse response) {
     return isLeaving || open.get() - streams.get() - deviceRequests.get() > limits.inProgress()
@@ -260,10 +261,10 @@ public final class Connections {
   }
 
   /**
-   * Ends all streams, and those that begin later, in the order of their protocols: so whoever
-   * follows goes on at another node at once.
+   * Ends all streams, including those that begin later, with their protocols' closing messages, so
+   * that clients fail over to another node at once.
    *
-   * @return when none is open, and their clients have been told
+   * @return completes when none is open, and their clients have been notified
    */
   public CompletableFuture<Void> endStreams() {
     isLeaving = true;

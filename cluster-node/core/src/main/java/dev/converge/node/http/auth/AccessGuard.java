@@ -37,12 +37,12 @@ import org.apache.pekko.http.javadsl.model.headers.OAuth2BearerToken;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Encrypts connections, finds out who asks, and holds him to what a route takes: its role, and his
- * scopes where the path names a key or an entity. Routes that name them elsewhere ask {@link
- * ScopeCheck}. Thread-safe.
+ * Provides TLS for connections, authenticates callers, and authorizes them for a route: by its
+ * role, and by their scopes if the path names a key or an entity. Routes that name them elsewhere
+ * call {@link ScopeCheck}. Thread-safe.
  */
 public final class AccessGuard {
-  /** Lets everybody do everything, as a node does that was told nothing of tokens. */
+  /** Allows everything to every caller, as on a node without tokens. */
   public static final AccessGuard NONE =
       new AccessGuard(
           Optional.empty(),
@@ -59,7 +59,7 @@ public final class AccessGuard {
   private static final Principal NODE = Principal.anybody(Role.OPERATE);
 
   /** The principal for open routes, which has access to no data. */
-  private static final CompletableFuture<Principal> STRANGER =
+  private static final CompletableFuture<Principal> NO_ACCESS =
       CompletableFuture.completedFuture(
           new Principal("", Role.READ, new Scopes(List.of(), List.of()), Optional.empty()));
 
@@ -74,8 +74,8 @@ public final class AccessGuard {
   /**
    * Creates a guard.
    *
-   * @param credentials who is known; empty if nobody is asked who he is
-   * @param withoutToken what those may do who show nothing; empty for nothing
+   * @param credentials the known callers; empty if authentication is off
+   * @param withoutToken the role of anonymous callers; empty if they may do nothing
    */
   AccessGuard(
       Optional<NodeTls> tls,
@@ -105,10 +105,10 @@ public final class AccessGuard {
   }
 
   /**
-   * The guard of a node.
+   * Creates the guard of a node.
    *
-   * @param devices knows the tokens of enrolled devices, also where the node asks for no others
-   * @throws IllegalStateException if the file of tokens is not whole
+   * @param devices authenticates enrolled devices, even if the node requires no other tokens
+   * @throws IllegalStateException if the tokens file is invalid
    */
   public static AccessGuard of(NodeConfig node, Config settings, Optional<Credentials> devices) {
     AccessConfig config = node.access();
@@ -143,21 +143,21 @@ public final class AccessGuard {
   }
 
   /** Returns whether credentials are configured, so that a caller's access can be revoked. */
-  boolean knowsSome() {
+  boolean hasCredentials() {
     return credentials.isPresent();
   }
 
   /**
    * Authenticates and authorizes a request.
    *
-   * @param known is told who it is, also if he may not
-   * @return fails with a {@link Problem} if he may not: 401 if nobody knows him, 403 otherwise
+   * @param known receives the authenticated caller, even if authorization then fails
+   * @return fails with a {@link Problem}: 401 if the caller is unknown, and 403 if access is denied
    */
   public CompletionStage<Principal> admit(
       HttpRequest request, Router.Match match, Consumer<Principal> known) {
     Router.Route route = match.route();
     if (route.access() == Access.OPEN) {
-      return STRANGER;
+      return NO_ACCESS;
     }
     if (route.access() == Access.NODE) {
       checkNode(request);
@@ -167,7 +167,7 @@ public final class AccessGuard {
         .handle(
             (who, error) -> {
               if (error != null) {
-                throw shown(request).isPresent() ? wrong(request, error) : Problem.of(error);
+                throw token(request).isPresent() ? invalidToken(request, error) : Problem.of(error);
               }
               known.accept(who);
               check(who, route);
@@ -178,7 +178,7 @@ public final class AccessGuard {
             });
   }
 
-  private Problem wrong(HttpRequest request, Throwable error) {
+  private Problem invalidToken(HttpRequest request, Throwable error) {
     Problem problem = Problem.of(error);
     // An expired token is no guess, and its client renews it on a 401.
     return problem.is(ProblemType.UNAUTHORIZED) && !problem.hasHeader(EXPIRED)
@@ -197,7 +197,7 @@ public final class AccessGuard {
    */
   public Optional<Instant> deviceExpiry(HttpRequest request, Principal who) {
     return callers
-        .flatMap(known -> shown(request).flatMap(known::deviceLifetime))
+        .flatMap(known -> token(request).flatMap(known::deviceLifetime))
         .map(lifetime -> Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(lifetime))
         .or(who::until);
   }
@@ -207,21 +207,21 @@ public final class AccessGuard {
   }
 
   /** Returns the principal of a token presented for sign-in. Fails as {@link #admit}. */
-  public CompletionStage<Principal> whose(HttpRequest request, String token) {
+  public CompletionStage<Principal> principalOf(HttpRequest request, String token) {
     if (credentials.isEmpty()) {
       throw Problem.badRequest("cannot sign in: token authentication is not enabled on this node");
     }
-    return whose(credentials.get(), token)
+    return principalOf(credentials.get(), token)
         .handle(
             (who, error) -> {
               if (error != null) {
-                throw wrong(request, error);
+                throw invalidToken(request, error);
               }
               return who;
             });
   }
 
-  private static CompletionStage<Principal> whose(Credentials known, String token) {
+  private static CompletionStage<Principal> principalOf(Credentials known, String token) {
     return found(
         known.principalOf(token),
         () -> {
@@ -304,7 +304,7 @@ public final class AccessGuard {
   }
 
   private CompletionStage<Principal> identified(HttpRequest request) {
-    Optional<String> token = shown(request);
+    Optional<String> token = token(request);
     if (token.isPresent() || credentials.isEmpty()) {
       return who(token);
     }
@@ -332,15 +332,15 @@ public final class AccessGuard {
   /** Authenticates a caller by a token alone. Fails as {@link #who(HttpRequest)}. */
   public CompletionStage<Principal> who(Optional<String> token) {
     if (devices.isPresent() && token.isPresent() && DeviceRegistry.isDeviceToken(token.get())) {
-      return whose(devices.get(), token.get());
+      return principalOf(devices.get(), token.get());
     }
     return token.isPresent() && credentials.isPresent()
-        ? whose(credentials.get(), token.get())
+        ? principalOf(credentials.get(), token.get())
         : nobody();
   }
 
   /** Returns the token of a request, from a header or by its cookie. */
-  public Optional<String> shown(HttpRequest request) {
+  public Optional<String> token(HttpRequest request) {
     return bearer(request).or(() -> Subprotocols.token(request)).or(() -> sessions.token(request));
   }
 
@@ -353,8 +353,8 @@ public final class AccessGuard {
   }
 
   private static CompletionStage<Principal> found(
-      CompletionStage<Optional<Principal>> asked, Supplier<CompletionStage<Principal>> ifNot) {
-    return asked
+      CompletionStage<Optional<Principal>> lookup, Supplier<CompletionStage<Principal>> ifNot) {
+    return lookup
         .exceptionally(
             error -> {
               Throwable cause = Failures.cause(error);

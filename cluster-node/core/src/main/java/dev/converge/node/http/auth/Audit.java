@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes down who has done what: a line of JSON for each request that takes a role from the
- * configured one on, and for each that was refused to somebody. Never a body, a query or a token.
- * Thread-safe.
+ * Writes the audit log: a line of JSON for each request that requires at least the configured role,
+ * and for each that is denied. It never logs a body, a query or a token. Thread-safe.
  */
 public final class Audit {
-  /** The name of the logger, for those who want its lines in a file of their own. */
+  /** The name of the logger, by which its lines can be routed to a separate file. */
   static final String LOGGER = "dev.converge.audit";
 
   private static final Set<Integer> REFUSALS = Set.of(401, 403);
@@ -55,12 +54,12 @@ public final class Audit {
   }
 
   /**
-   * Takes down a request that is answered.
+   * Logs a completed request, if it is to be audited.
    *
-   * @param match null if none was looked for, or there is none
-   * @param who null if that is not known
+   * @param match null if the request was not routed, or has no route
+   * @param who null if the caller is unknown
    */
-  public void answered(
+  public void completed(
       HttpRequest request, Router.@Nullable Match match, @Nullable Principal who, int status) {
     boolean isRefusal = isOn && REFUSALS.contains(status);
     if (isRefusal

@@ -51,7 +51,8 @@ public final class BrowserSessions {
   /**
    * Creates the instance for a node.
    *
-   * @param port where it listens. Browsers give the cookies of one node to all on the same host
+   * @param port makes the cookie's name unique, because browsers send a cookie to every port of a
+   *     host
    */
   BrowserSessions(int port) {
     this.cookie = "converge-" + port;

@@ -20,9 +20,9 @@ public final class Exposure {
   }
 
   /**
-   * Says so in the log, or refuses, as the configuration has it.
+   * Logs a warning or refuses to start, as configured, if the node is exposed.
    *
-   * @throws IllegalStateException if such a node shall not start
+   * @throws IllegalStateException if an exposed node must not start
    */
   public static void check(NodeConfig config) {
     if (!isOpen(config)) {

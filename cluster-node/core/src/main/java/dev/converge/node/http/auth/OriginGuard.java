@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps pages of others, which an operator's browser shows, from writing to the node and from
- * reading it. A browser says whose page asks; programs say nothing, and are let through.
+ * Prevents pages of other origins in an operator's browser from reading from or writing to the
+ * node. Browsers identify the requesting page; other clients do not, and are let through.
  *
- * <p>After RFC 6454 ({@code Origin}) and W3C Fetch Metadata ({@code Sec-Fetch-Site}). Against DNS
- * rebinding, where a page calls this node by a name of its own, the names are checked; on loopback
- * alone, as in a network names with dots are normal.
+ * <p>It follows RFC 6454 ({@code Origin}) and W3C Fetch Metadata ({@code Sec-Fetch-Site}). Against
+ * DNS rebinding, it also checks the host name, but only on loopback, because names with dots are
+ * normal in a network.
  */
 public final class OriginGuard {
   private static final Set<String> SAFE = Set.of("GET", "HEAD");
@@ -37,7 +37,7 @@ public final class OriginGuard {
   private static final List<HttpHeader> SHARED =
       List.of(
           RawHeader.create("Access-Control-Allow-Methods", "*"),
-          // The star does not stand for this one.
+          // The wildcard does not cover Authorization.
           RawHeader.create("Access-Control-Allow-Headers", "*, Authorization"),
           RawHeader.create("Access-Control-Expose-Headers", "*"),
           RawHeader.create("Access-Control-Max-Age", "7200"));
@@ -60,9 +60,9 @@ public final class OriginGuard {
   }
 
   /**
-   * Lets the request through.
+   * Checks the origin of a request.
    *
-   * @throws Problem 403 if a page of others makes it, or may be making it
+   * @throws Problem 403 if it comes, or may come, from a page of another origin
    */
   public void check(HttpRequest request) {
     String name = name(header(request, "Host").orElse(""));
@@ -71,17 +71,17 @@ public final class OriginGuard {
           ProblemType.UNKNOWN_HOST,
           "the host name " + name + " is not allowed; add it to converge.http.names");
     }
-    boolean onlyAsks =
+    boolean isRead =
         SAFE.contains(request.method().value())
             && request.getAttribute(AttributeKeys.webSocketUpgrade).isEmpty();
     Optional<String> origin = header(request, "Origin");
     if (origin.isPresent()) {
-      // An answer to a question of others is one that their page cannot read.
-      if (!onlyAsks && !isOwn(request, origin.get()) && !origins.contains(origin.get())) {
+      // Reads are safe: the browser hides the response from a page of another origin.
+      if (!isRead && !isOwn(request, origin.get()) && !origins.contains(origin.get())) {
         logRefusal(origin.get());
         throw foreign("the origin " + origin.get() + " is not allowed; if you trust it, add it to");
       }
-    } else if (isFromElsewhere(request) && !(onlyAsks && isVisit(request))) {
+    } else if (isFromElsewhere(request) && !(isRead && isNavigation(request))) {
       throw foreign("cross-site requests require CORS; use fetch() from an origin listed in");
     }
   }
@@ -123,7 +123,7 @@ public final class OriginGuard {
   }
 
   /** Returns whether the request is a browser navigation. */
-  private static boolean isVisit(HttpRequest request) {
+  private static boolean isNavigation(HttpRequest request) {
     return header(request, "Sec-Fetch-Dest").filter("document"::equals).isPresent();
   }
 

@@ -50,7 +50,7 @@ public final class RequestRates {
   /**
    * Counts a request.
    *
-   * @throws Problem 429 if it is one too many
+   * @throws Problem 429 if it exceeds the rate limit
    */
   void count(HttpRequest request, Principal who) {
     if (requests.isEmpty()) {
@@ -70,12 +70,12 @@ public final class RequestRates {
   }
 
   /**
-   * Counts a wrong token.
+   * Counts an invalid token.
    *
-   * @param refusal what is said of it
-   * @return the same, or a 429 in its place if there were too many. That keeps the challenge, so
-   *     that a client still renews its token. Right tokens go on, as several clients may have one
-   *     address
+   * @param refusal the problem for that token
+   * @return {@code refusal}, or a 429 if there were too many. The 429 keeps the challenge, so that
+   *     a client still renews its token. Valid tokens are still accepted, because clients may share
+   *     an address
    */
   Problem wrongToken(HttpRequest request, Problem refusal) {
     Duration wait = wrongTokens.take(address(request), System.nanoTime());

@@ -8,20 +8,20 @@ import dev.converge.node.security.access.Scopes;
 import java.util.List;
 
 /**
- * Holds somebody to the data that his token is for. Each method throws a {@link Problem} 403 that
- * says who he is, what he may and what this was.
+ * Restricts a caller to the scopes of its token. Each method throws a {@link Problem} 403 that
+ * names the caller, its scopes and the requested data.
  */
 public final class ScopeCheck {
   private ScopeCheck() {}
 
-  /** Lets him at a key of the store. */
+  /** Requires access to a store key. */
   public static void key(Principal who, String key) {
     if (!who.scopes().hasKey(key)) {
       throw refused(who, keys(who.scopes()), key);
     }
   }
 
-  /** Lets him at all keys with a prefix. */
+  /** Requires access to all keys with a prefix. */
   public static void prefix(Principal who, String prefix) {
     if (!who.scopes().hasKey(prefix)) {
       throw refused(
@@ -31,14 +31,14 @@ public final class ScopeCheck {
     }
   }
 
-  /** Lets him at an entity. */
+  /** Requires access to an entity. */
   public static void entity(Principal who, String type, String id) {
     if (!who.scopes().hasEntity(type, id)) {
       throw refused(who, entities(who.scopes()), type + " " + id);
     }
   }
 
-  /** Lets him do what is about all data. */
+  /** Requires access to all data. */
   public static void all(Principal who, String what) {
     if (!who.scopes().isAll()) {
       throw new Problem(
@@ -67,7 +67,7 @@ public final class ScopeCheck {
     return String.join(" or ", names);
   }
 
-  private static Problem refused(Principal who, String allowed, String asked) {
+  private static Problem refused(Principal who, String allowed, String requested) {
     return new Problem(
         ProblemType.FORBIDDEN,
         "'"
@@ -76,6 +76,6 @@ public final class ScopeCheck {
             + (who.role() == Role.READ ? "read " : "write ")
             + allowed
             + ", but requested "
-            + asked);
+            + requested);
   }
 }

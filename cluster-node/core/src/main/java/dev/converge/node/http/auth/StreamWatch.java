@@ -18,8 +18,8 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 
 /**
- * Ends a stream soon after who follows it may not any more: his token has ended, was taken out, or
- * is for something else now. Who connects anew is told why. Thread-safe.
+ * Ends a stream soon after its caller loses access, because the token has expired, was revoked, or
+ * has other permissions. A client that reconnects learns the cause. Thread-safe.
  */
 public final class StreamWatch {
   private final AccessGuard access;
@@ -42,23 +42,23 @@ public final class StreamWatch {
 
   public StreamWatch(AccessGuard access, ActorSystem<?> system) {
     this.access = access;
-    if (access.knowsSome()) {
+    if (access.hasCredentials()) {
       system
           .scheduler()
           .scheduleAtFixedRate(
-              TokensFile.RELOAD, TokensFile.RELOAD, this::look, system.executionContext());
+              TokensFile.RELOAD, TokensFile.RELOAD, this::checkAll, system.executionContext());
     }
   }
 
   /**
    * Wraps a flow so that it ends when {@code who} loses access.
    *
-   * @param request by which it began
-   * @param reason is told why it ends, before it does
+   * @param request the request that opened it
+   * @param reason receives the cause before the flow ends
    */
   public <I, O> Flow<I, O, NotUsed> whileAllowed(
       Flow<I, O, NotUsed> flow, HttpRequest request, Principal who, Consumer<String> reason) {
-    if (!access.knowsSome()) {
+    if (!access.hasCredentials()) {
       return flow;
     }
     return flow.viaMat(KillSwitches.<O>single(), Keep.right())
@@ -71,7 +71,7 @@ public final class StreamWatch {
             });
   }
 
-  private void look() {
+  private void checkAll() {
     for (Watched watched : open) {
       access
           .who(watched.request)

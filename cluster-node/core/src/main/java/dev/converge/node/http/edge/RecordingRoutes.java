@@ -31,7 +31,7 @@ final class RecordingRoutes {
   private static final int MOST_SECONDS = 3_600;
   private static final int MOST_WRITES = 100_000;
   private static final int AT_ONCE = 4;
-  private static final Duration SLOWEST = Duration.ofMinutes(1);
+  private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(1);
 
   private final Recorder recorder;
   private final StreamWatch watch;
@@ -59,7 +59,7 @@ final class RecordingRoutes {
       throw Problem.tooMany(AT_ONCE + " recordings of this node are already in progress");
     }
     Source<ByteString, ?> lines =
-        StreamConverters.asOutputStream(SLOWEST)
+        StreamConverters.asOutputStream(WRITE_TIMEOUT)
             .mapMaterializedValue(
                 out -> {
                   inProgress.incrementAndGet();
@@ -71,7 +71,7 @@ final class RecordingRoutes {
                     Flow.<ByteString>create(),
                     call.request(),
                     call.who(),
-                    whyIsToldToTheNextRequest -> {}));
+                    ignoredReason -> {}));
     return completedFuture(
         HttpResponse.create().withEntity(HttpEntities.createChunked(Responses.NDJSON, lines)));
   }

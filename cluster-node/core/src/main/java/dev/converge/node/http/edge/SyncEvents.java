@@ -30,8 +30,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Live states as Server-Sent Events. The node asks in the reader's place each time the reader has
- * taken an event, so a slow reader gets the newest states and nothing piles up.
+ * Streams live states as Server-Sent Events. The node polls the gateway for the client after each
+ * consumed event, so a slow client gets the newest states and nothing is buffered.
  */
 final class SyncEvents {
   private static final long DELAY = 50_000;
@@ -58,9 +58,9 @@ final class SyncEvents {
     String from = call.header("Last-Event-ID").orElse(call.query("from", ""));
     SyncLink link =
         gateway.link(session, session.isPresent() ? call.who() : reader(call.who()), "sse");
-    CompletionStage<?> greeted =
-        session.isPresent() ? CompletableFuture.allOf() : greet(link, call);
-    return greeted
+    CompletionStage<?> opened =
+        session.isPresent() ? CompletableFuture.allOf() : handshake(link, call);
+    return opened
         .thenCompose(
             done -> link.answer(new Frame.Got(0, from.isEmpty() ? null : from, List.of(), 0)))
         .thenApply(
@@ -82,7 +82,7 @@ final class SyncEvents {
     return who.device().isPresent() ? who : who.withRole(Role.READ);
   }
 
-  private static CompletionStage<?> greet(SyncLink link, Call call) {
+  private static CompletionStage<?> handshake(SyncLink link, Call call) {
     String type = call.query("type", "");
     Frame hello =
         new Frame.Hello(
@@ -100,8 +100,8 @@ final class SyncEvents {
             0);
     return link.answer(hello)
         .thenAccept(
-            answer -> {
-              Frame.Welcome welcome = (Frame.Welcome) checked(answer).get(0);
+            response -> {
+              Frame.Welcome welcome = (Frame.Welcome) checked(response).get(0);
               if (!welcome.denied().isEmpty()) {
                 throw new Problem(
                     ProblemType.FORBIDDEN,
@@ -118,8 +118,8 @@ final class SyncEvents {
   }
 
   /** Turns a problem into a status while the stream has not begun. */
-  private static List<Frame> checked(List<Frame> answer) {
-    if (answer.get(answer.size() - 1) instanceof Frame.Problem problem) {
+  private static List<Frame> checked(List<Frame> response) {
+    if (response.get(response.size() - 1) instanceof Frame.Problem problem) {
       ProblemType type =
           switch (problem.code()) {
             case Frame.Problem.NOT_ALLOWED, Frame.Problem.REVOKED -> ProblemType.FORBIDDEN;
@@ -129,18 +129,18 @@ final class SyncEvents {
           };
       throw new Problem(type, problem.detail());
     }
-    return answer;
+    return response;
   }
 
   private Source<List<Frame>, NotUsed> messages(SyncLink link, List<Frame> first) {
     Source<List<Frame>, NotUsed> later =
         Source.unfoldAsync(
-            checkpoint(first),
+            cursor(first),
             from ->
                 from.isEmpty()
                     ? completedFuture(Optional.empty())
                     : link.answer(new Frame.Got(0, from.get(), List.of(), DELAY))
-                        .thenApply(answer -> Optional.of(Pair.create(checkpoint(answer), answer))));
+                        .thenApply(response -> Optional.of(Pair.create(cursor(response), response))));
     return Source.single(first)
         .concat(later)
         .merge(SyncSocket.pushes(link), true)
@@ -151,14 +151,14 @@ final class SyncEvents {
             });
   }
 
-  private static Optional<String> checkpoint(List<Frame> message) {
+  private static Optional<String> cursor(List<Frame> message) {
     return message.get(message.size() - 1) instanceof Frame.Changes changes
         ? Optional.of(changes.from())
         : Optional.empty();
   }
 
   private ByteString event(List<Frame> message) {
-    String id = checkpoint(message).map(from -> "id: " + from + "\n").orElse("");
+    String id = cursor(message).map(from -> "id: " + from + "\n").orElse("");
     ByteString event =
         ByteString.fromString(
             id + "data: " + new String(FrameCodec.write(message), UTF_8) + "\n\n");

@@ -25,8 +25,8 @@ import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
 
 /**
  * {@code /v1/sync}: messages of devices by POST, over a WebSocket, or as Server-Sent Events; see
- * {@code docs/sync-protocol.md}. Whoever has no token could take the name of any device, so then
- * only programs on the same machine are served.
+ * {@code docs/sync-protocol.md}. An anonymous caller could claim to be any device, so it is served
+ * only from the same machine.
  */
 final class SyncRoutes {
   private static final String SESSION = "X-Session-Id";
@@ -55,11 +55,11 @@ final class SyncRoutes {
 
   void addTo(Router router) {
     // The gateway refuses a reader's writes one by one.
-    router.add("POST", RoutePaths.SYNC, Access.READ, this::answer);
-    router.add("GET", RoutePaths.SYNC, Access.READ, this::follow);
+    router.add("POST", RoutePaths.SYNC, Access.READ, this::respond);
+    router.add("GET", RoutePaths.SYNC, Access.READ, this::openStream);
   }
 
-  private CompletionStage<HttpResponse> answer(Call call) {
+  private CompletionStage<HttpResponse> respond(Call call) {
     call.onlyQuery();
     admit(call);
     metrics.bytes(
@@ -79,7 +79,7 @@ final class SyncRoutes {
             });
   }
 
-  private CompletionStage<HttpResponse> follow(Call call) {
+  private CompletionStage<HttpResponse> openStream(Call call) {
     admit(call);
     connections.checkRoom(call.share().caller());
     return call.request()

@@ -44,7 +44,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The sync protocol over a WebSocket. A device that does not read its answers is not read either.
+ * The sync protocol over a WebSocket. It stops reading from a device that does not read its
+ * responses.
  */
 final class SyncSocket {
   /** The messages of one device that are worked on at once. */
@@ -53,7 +54,7 @@ final class SyncSocket {
   /** A whole fleet may send messages of up to this size at once. */
   private static final int ORDINARY_BYTES = 32 << 10;
 
-  /** Enough for a full batch on a thin link. */
+  /** Enough for a full batch on a low-bandwidth link. */
   private static final Duration MESSAGE_TIME = Duration.ofMinutes(2);
 
   private static final Duration SIGNAL_EVERY = Duration.ofSeconds(4);
@@ -123,7 +124,7 @@ final class SyncSocket {
                   StreamEnd.then(ended, link::close);
                   return none;
                 })
-            .mapAsyncUnordered(AT_ONCE - 1, answer -> answer) // one more waits in the stage before
+            .mapAsyncUnordered(AT_ONCE - 1, response -> response) // one more waits in the stage before
             .merge(pushed, true)
             .map(outgoing -> outgoing.message(sent))
             .watchTermination(
@@ -135,7 +136,7 @@ final class SyncSocket {
         connections.deviceSocket(flow, STOPS, call), Capabilities.SUBPROTOCOL);
   }
 
-  /** Streams what the gateway says unasked, until the link is to be closed. */
+  /** Streams the messages that the gateway pushes, until the link is to be closed. */
   static Source<List<Frame>, NotUsed> pushes(SyncLink link) {
     return Source.unfoldAsync(
             link,
@@ -145,7 +146,7 @@ final class SyncSocket {
 
   /**
    * Receives a message and passes it to the gateway, on a thread that serves no connections.
-   * Completes, with the future answer, once the next message may follow.
+   * Completes, with the future response, once the next message may follow.
    */
   private CompletionStage<CompletionStage<Outgoing>> submit(
       SyncLink link,
@@ -157,10 +158,10 @@ final class SyncSocket {
     CallerQuota.Holding reservation = bytes.holding(share.caller());
     AtomicBoolean isAwaited = new AtomicBoolean(true);
     signalProgress(link, isAwaited, MOST_SIGNALS);
-    return whole(message, reservation)
+    return collect(message, reservation)
         .<CompletionStage<Outgoing>>thenComposeAsync(
-            whole -> {
-              byte[] content = whole.map(ByteString::toArray).orElse(null);
+            collected -> {
+              byte[] content = collected.map(ByteString::toArray).orElse(null);
               if (content == null || !reserveUnpacked(content, reservation)) {
                 metrics.problem(Frame.Problem.OVERLOADED);
                 pause.begin();
@@ -171,12 +172,12 @@ final class SyncSocket {
                   content,
                   null,
                   () ->
-                      answer(link, content, message.isText(), deltas, isAwaited)
-                          .thenApply(answer -> encode(answer, link, unsent)));
+                      respond(link, content, message.isText(), deltas, isAwaited)
+                          .thenApply(response -> encode(response, link, unsent)));
             },
             workers)
-        .thenApply(answer -> answer.whenComplete((done, error) -> isAwaited.set(false)))
-        .whenComplete((answer, error) -> reservation.release());
+        .thenApply(response -> response.whenComplete((done, error) -> isAwaited.set(false)))
+        .whenComplete((response, error) -> reservation.release());
   }
 
   /** A large message that waits for its turn also holds the input that has arrived behind it. */
@@ -185,7 +186,7 @@ final class SyncSocket {
     return size <= ORDINARY_BYTES || reservation.growTo(size);
   }
 
-  private CompletionStage<byte[]> answer(
+  private CompletionStage<byte[]> respond(
       SyncLink link, byte[] content, boolean isText, Deltas deltas, AtomicBoolean isAwaited) {
     boolean isDelta = !isText && !Compression.isPacked(content) && link.can(Capabilities.DELTA);
     try {
@@ -219,7 +220,7 @@ final class SyncSocket {
    * Collects a message; of one that is too large, just enough for the gateway to say so. Empty if
    * there is no memory for it.
    */
-  private CompletionStage<Optional<ByteString>> whole(
+  private CompletionStage<Optional<ByteString>> collect(
       Message message, CallerQuota.Holding reservation) {
     if (message.isStrict()) {
       ByteString all =
@@ -267,21 +268,21 @@ final class SyncSocket {
     Message message(Deltas deltas);
   }
 
-  private Outgoing encode(byte[] answer, SyncLink link, UnsentData unsent) {
-    if (answer.length <= Deltas.LARGEST && link.can(Capabilities.DELTA)) {
+  private Outgoing encode(byte[] response, SyncLink link, UnsentData unsent) {
+    if (response.length <= Deltas.LARGEST && link.can(Capabilities.DELTA)) {
       return deltas -> {
-        byte[] delta = deltas.encode(answer);
-        metrics.sent(answer.length, delta.length);
+        byte[] delta = deltas.encode(response);
+        metrics.sent(response.length, delta.length);
         return unsent.binaryMessage(delta);
       };
     }
-    byte[] sent = link.takesGzip() ? Compression.pack(answer) : answer;
+    byte[] sent = link.takesGzip() ? Compression.pack(response) : response;
     try {
       Message message =
           Compression.isPacked(sent)
               ? unsent.binaryMessage(sent)
               : unsent.textMessage(new String(sent, UTF_8));
-      metrics.sent(answer.length, sent.length);
+      metrics.sent(response.length, sent.length);
       return deltas -> message;
     } catch (Problem noRoom) {
       metrics.problem(Frame.Problem.OVERLOADED);

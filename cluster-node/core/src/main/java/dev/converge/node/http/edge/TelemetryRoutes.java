@@ -83,10 +83,10 @@ final class TelemetryRoutes {
       throw Problem.badParameter("to", "'to' must not be before 'from'");
     }
     Format format = format(call);
-    return CompletableFuture.supplyAsync(() -> answer(query, format), blocking);
+    return CompletableFuture.supplyAsync(() -> respond(query, format), blocking);
   }
 
-  private HttpResponse answer(TelemetryQuery query, Format format) {
+  private HttpResponse respond(TelemetryQuery query, Format format) {
     // A trial, while a failure can still be a status. The stream opens its own cursor, as it may
     // never be run.
     try (ReadingCursor trial = telemetry.open(query)) {

@@ -11,7 +11,7 @@ import dev.converge.pekko.OpenConflict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code choose} of a decision, as {@link ConflictRoutes} has it. */
+/** Parses the field {@code choose} of a decision; see {@link ConflictRoutes}. */
 final class ConflictChoice {
   private static final String AS_IT_IS = "as-it-is";
 
@@ -20,7 +20,7 @@ final class ConflictChoice {
   /**
    * Parses the choice made by a person or by a device's rule.
    *
-   * @throws Problem 400 if that is no choice here
+   * @throws Problem 400 if the choice is invalid for this conflict
    */
   static <C, E> Choice<C> of(
       HostedType<C, E, ?> type, JsonNode choose, OpenConflict<E> conflict, EntityJson json) {

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * The name of a conflict among all entities'. As text it needs no escape in a path, and is opaque
- * to clients.
+ * The id of a conflict, unique across entities. Its string needs no escaping in a path, and is
+ * opaque to clients.
  *
  * @param type the entity's type
  * @param entity the entity's id
@@ -22,9 +22,9 @@ record ConflictId(String type, String entity, Dot dot) {
   }
 
   /**
-   * Reads what {@link #text} gave.
+   * Parses the result of {@link #text}.
    *
-   * @throws Problem 404 if it is anything else
+   * @throws Problem 404 if it is malformed
    */
   static ConflictId parse(String text) {
     try {
@@ -34,7 +34,7 @@ record ConflictId(String type, String entity, Dot dot) {
         return new ConflictId(parts[0], parts[2], Dot.parse(parts[1]));
       }
     } catch (IllegalArgumentException e) {
-      // said below
+      // Reported below.
     }
     throw Problem.notFound(
         "conflict '" + text + "' not found; GET /v1/conflicts lists open conflicts");

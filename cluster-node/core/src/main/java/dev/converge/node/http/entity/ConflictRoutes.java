@@ -35,10 +35,10 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code /v1/conflicts}: what waits for a person, and the person's decisions.
+ * {@code /v1/conflicts}: lists escalated conflicts, and accepts decisions on them.
  *
  * <p>{@code choose} is the name of a side ({@code "node-1:3"}), {@code "as-it-is"}, or an object
- * with a command that shall stand in place of all sides.
+ * with a command that replaces all sides.
  */
 public final class ConflictRoutes {
   private static final int MAX_PAGE = 1_000;
@@ -83,8 +83,8 @@ public final class ConflictRoutes {
   }
 
   /**
-   * Returns a page of whole entities; those of types without an HTTP form, or that the caller may
-   * not read, are left out.
+   * Returns a page with all conflicts of some entities; those of types that are not served over
+   * HTTP, or that the caller may not read, are left out.
    */
   private CompletionStage<HttpResponse> list(Call call) {
     call.onlyQuery("after", "limit", "read", "consistency", "timeout");
@@ -220,7 +220,7 @@ public final class ConflictRoutes {
             writes.hasOwnKeys(call));
     RunOptions seen = EntityLevels.session(call).map(options::withSeen).orElse(options);
     Function<OpenConflict<E>, Choice<C>> choice = one -> ConflictChoice.of(type, choose, one, json);
-    return writes.answered(
+    return writes.respond(
         call,
         type,
         id.entity(),
@@ -245,8 +245,8 @@ public final class ConflictRoutes {
     if (options.request() == null) {
       throw settled;
     }
-    // It may be this request that has settled it, and comes again: then it gets its answer. If not,
-    // a side that there is none of is refused.
+    // If this is a retry of the request that resolved it, it is deduplicated and gets its response.
+    // Otherwise the nonexistent side is refused.
     return ref.decide(
             id.dot(), new Choice.Side<>(Dot.of(id.dot().replica(), Long.MAX_VALUE)), options)
         .exceptionally(

@@ -24,7 +24,7 @@ public final class EntityApi implements RouteGroup {
     this.indexes = indexes;
   }
 
-  /** Returns conflicts and decisions in the form of this API, for devices. */
+  /** Returns conflicts and decisions in the format of this API, for devices. */
   public static ConflictFormat conflicts(Entities entities) {
     return ConflictChoice.forDevices(new EntityJson(entities.names()));
   }

@@ -29,7 +29,7 @@ import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 
-/** The JSON forms of what entities answer; replicas by the names that people know. */
+/** Renders the results of entities as JSON, with replicas under their display names. */
 public final class EntityJson {
   private final ReplicaNames names;
 
@@ -48,7 +48,7 @@ public final class EntityJson {
     return answer(type, answer, state);
   }
 
-  /** Renders an answer whose state has been rendered already. */
+  /** Renders a result whose state has been rendered already. */
   ObjectNode answer(HostedType<?, ?, ?> type, EntityAnswer<?> answer, JsonNode state) {
     ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
     node.set("state", state);
@@ -68,11 +68,11 @@ public final class EntityJson {
   private ObjectNode withVersion(ObjectNode node, EntityAnswer<?> answer) {
     node.set("version", version(answer.version()));
     node.put("final", answer.isFinal());
-    // Only where there are some: events that this node is too old to read.
+    // Shown only if there are events that this node is too old to read.
     return answer.parked() == 0 ? node : node.put("parked", answer.parked());
   }
 
-  /** Renders an answer whose state does not fit the response, or that the caller may not read. */
+  /** Renders a result whose state does not fit the response, or that the caller may not read. */
   ObjectNode withoutState(HostedType<?, ?, ?> type, EntityAnswer<?> answer) {
     ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
     return withVersion(node.put("stateOmitted", true), answer);
@@ -129,7 +129,7 @@ public final class EntityJson {
               }
             });
     node.set("event", type.event(event.payload()));
-    node.put("decision", word(decision));
+    node.put("decision", decisionName(decision));
     node.put("reason", decision.explanation().orElse(null));
     if (decision instanceof Decision.Replace<E> replace) {
       node.set("replacement", type.event(replace.event()));
@@ -150,7 +150,7 @@ public final class EntityJson {
     return node.put("hasEffect", outcome.effect().isPresent() && first == null);
   }
 
-  private static String word(Decision<?> decision) {
+  private static String decisionName(Decision<?> decision) {
     if (decision instanceof Decision.Apply<?>) {
       return "applied";
     }

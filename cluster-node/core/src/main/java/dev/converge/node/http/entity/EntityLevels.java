@@ -27,9 +27,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of an entity request: the levels {@code ?write=} and {@code ?consistency=}, or those
- * that the configuration has for the type, {@code ?timeout=}, the session in {@code
- * Converge-Context}, and the {@code Idempotency-Key}.
+ * The options of an entity request: the consistency levels {@code ?write=} and {@code
+ * ?consistency=}, or those that the configuration has for the type, {@code ?timeout=}, the session
+ * in {@code Converge-Context}, and the {@code Idempotency-Key}.
  */
 final class EntityLevels {
   private EntityLevels() {}
@@ -173,8 +173,8 @@ final class EntityLevels {
   }
 
   /**
-   * Returns whether the command is to count as made by somebody who had seen what the session names
-   * and no more: what came since is concurrent with it.
+   * Returns whether the command's causal context is only the session, so that all later events are
+   * concurrent with it.
    */
   static boolean seesOnlySession(Call call) {
     String seen = call.query("seen", "all");

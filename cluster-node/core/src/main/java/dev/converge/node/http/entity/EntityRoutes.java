@@ -49,9 +49,9 @@ public final class EntityRoutes {
   private final EntityWrites writes;
 
   /**
-   * Routes over {@code entities}.
+   * Creates the routes.
    *
-   * @param export without it there is no route for it
+   * @param export empty to omit the export route
    */
   public EntityRoutes(
       EntityHost entities, HostedTypes types, RuleCheck rules, Optional<HistoryExport> export) {
@@ -201,7 +201,7 @@ public final class EntityRoutes {
   private <C, E, S> CompletionStage<HttpResponse> historyPage(
       HostedType<C, E, S> type, EntityRef<C, E, S> ref, int from, int limit) {
     if (from < 0) {
-      // Where the history begins is not asked for: that can cost a look at all of it.
+      // The start of the history is not looked up, because that can scan all of it.
       return ref.history(Integer.MAX_VALUE, 1)
           .thenCompose(end -> ref.history(Math.max(0, end.total() + from), limit, PAGE_BYTES))
           .thenApply(page -> Responses.json(json.history(type, page)));
@@ -269,7 +269,7 @@ public final class EntityRoutes {
         .with("lost", Json.tree(report.lost()));
   }
 
-  /** Says the same however often it is asked for: the first erasure stands. */
+  /** Erases an entity. It is idempotent: the first erasure wins. */
   private CompletionStage<HttpResponse> erase(Call call, HostedType<?, ?, ?> type) {
     call.onlyQuery("write", "timeout");
     RunOptions options = EntityLevels.write(call, types.levels(type));
@@ -305,7 +305,7 @@ public final class EntityRoutes {
     call.onlyQuery();
     String id = call.key("id");
     if (hosted.isErased(type.type(), id)) {
-      // Says when, where and why.
+      // The read fails with the time, node and reason of the erasure.
       return ref(type, id).get().thenApply(none -> Responses.json(Json.object()));
     }
     return export.of(type.type().name(), id, type.type().key(id));

@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Commands to entities: one, or a batch of them. */
+/** Runs commands on entities, singly or in batches. */
 final class EntityWrites {
   private static final int MAX_BATCH = 1_000;
 
@@ -67,13 +67,13 @@ final class EntityWrites {
    * The result of a command.
    *
    * @param shown renders the entity, or the problem; not called if the caller wants no body
-   * @param token of the entity; null for a problem by which nothing was done
-   * @param late whether the command stands and is at too few replicas so far
+   * @param token of the entity; null for a failure without effect
+   * @param late whether the command is committed but has not reached its consistency level
    */
   record Done(Supplier<? extends JsonNode> shown, @Nullable SessionToken token, boolean late) {}
 
   /** The options for running a request's commands. */
-  private record How(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
+  private record Execution(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
     /** Runs a command with either the full local context or only its author's. */
     <S> CompletionStage<EntityAnswer<S>> run(
         EntityRef<?, ?, S> ref,
@@ -82,7 +82,7 @@ final class EntityWrites {
       if (session.isEmpty()) {
         return command.apply(named);
       }
-      // What the client has seen is here first; then the command sees all that is here.
+      // Catch up with the client's session first; the command then observes all local events.
       return seesOnlySession
           ? command.apply(named.withSeen(session.get()))
           : ref.get(ReadLevel.session(session.get()), named.limit())
@@ -90,34 +90,34 @@ final class EntityWrites {
     }
   }
 
-  private How how(Call call, HostedType<?, ?, ?> type) {
+  private Execution execution(Call call, HostedType<?, ?, ?> type) {
     call.onlyQuery("write", "timeout", "seen", UnderReplicatedWrite.PARAMETER);
     boolean unused = UnderReplicatedWrite.isAccepted(call);
-    return new How(
+    return new Execution(
         EntityLevels.write(call, types.levels(type)),
         EntityLevels.session(call),
         EntityLevels.seesOnlySession(call));
   }
 
   <C, E, S> CompletionStage<HttpResponse> run(Call call, HostedType<C, E, S> type) {
-    How how = how(call, type);
+    Execution execution = execution(call, type);
     String id = Call.checkNewKey("id", call.key("id"));
     JsonNode body = call.json();
     C command = command(type, "the body", body);
     RunOptions options =
         EntityLevels.named(
-            type.type(), how.options(), IdempotencyKey.of(call), body, hasOwnKeys(call));
+            type.type(), execution.options(), IdempotencyKey.of(call), body, hasOwnKeys(call));
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {
-      return answered(
-          call, type, id, ref -> how.run(ref, given -> ref.run(command, given), options));
+      return respond(
+          call, type, id, ref -> execution.run(ref, given -> ref.run(command, given), options));
     }
     Predicate<EntityAnswer<S>> holds =
         now ->
             conditions.holdFor(
                 json.answer(type, now), !now.version().isEmpty() || now.parked() > 0);
-    return answered(
-            call, type, id, ref -> how.run(ref, given -> ref.runIf(holds, command, given), options))
+    return respond(
+            call, type, id, ref -> execution.run(ref, given -> ref.runIf(holds, command, given), options))
         .thenApply(Preconditions::tagged);
   }
 
@@ -134,7 +134,7 @@ final class EntityWrites {
   }
 
   /** Runs a command or decision on the guarded entity, and converts its result to a response. */
-  <C, E, S> CompletionStage<HttpResponse> answered(
+  <C, E, S> CompletionStage<HttpResponse> respond(
       Call call,
       HostedType<C, E, S> type,
       String id,
@@ -178,7 +178,7 @@ final class EntityWrites {
    */
   <C, E, S> CompletionStage<HttpResponse> batch(
       Call call, HostedType<C, E, S> type, SplitBatch split) {
-    How how = how(call, type);
+    Execution execution = execution(call, type);
     if (IdempotencyKey.of(call).isPresent()) {
       throw Problem.badRequest(
           "the header 'Idempotency-Key' is not supported for a batch; set the field"
@@ -186,7 +186,7 @@ final class EntityWrites {
     }
     List<JsonNode> commands = Batches.of(call, "commands", MAX_BATCH);
     if (call.partition().isPresent()) {
-      return runAll(call, type, how, commands).thenApply(SplitBatch::response);
+      return runAll(call, type, execution, commands).thenApply(SplitBatch::response);
     }
     CompletionStage<List<Done>> results =
         split.isNeeded()
@@ -194,9 +194,9 @@ final class EntityWrites {
                 split.run(
                     call,
                     commands,
-                    i -> one(call, type, how, new PageBudget(), "command " + i, commands.get(i))))
-            : runAll(call, type, how, commands);
-    return results.thenApply(done -> together(call, done));
+                    i -> one(call, type, execution, new PageBudget(), "command " + i, commands.get(i))))
+            : runAll(call, type, execution, commands);
+    return results.thenApply(done -> batchResponse(call, done));
   }
 
   private static CompletionStage<List<Done>> all(List<CompletableFuture<Done>> results) {
@@ -206,10 +206,10 @@ final class EntityWrites {
 
   /** Runs a batch here. In a part of a {@link SplitBatch}, null stands for another's command. */
   private <C, E, S> CompletionStage<List<Done>> runAll(
-      Call call, HostedType<C, E, S> type, How how, List<JsonNode> commands) {
+      Call call, HostedType<C, E, S> type, Execution execution, List<JsonNode> commands) {
     boolean isPart = call.partition().isPresent();
-    boolean isLocal = how.options().level() instanceof WriteLevel.Local && how.session().isEmpty();
-    // Others wait for rows or replicas before they reach the entity, and could change places.
+    boolean isLocal = execution.options().level() instanceof WriteLevel.Local && execution.session().isEmpty();
+    // Others wait for rows or replicas before they reach the entity, and could be reordered.
     boolean isPipelined = isLocal && !guarded.mayWait(call, type) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
     List<CompletableFuture<Done>> results = new ArrayList<>();
@@ -239,7 +239,7 @@ final class EntityWrites {
                         if (isQueued) {
                           entities.backlog().handOver(1);
                         }
-                        return one(call, type, how, budget, where, each);
+                        return one(call, type, execution, budget, where, each);
                       })));
     }
     return all(results).whenComplete((done, error) -> pipelines.release(isPipelined ? 1 : 0));
@@ -248,7 +248,7 @@ final class EntityWrites {
   private <C, E, S> CompletionStage<Done> one(
       Call call,
       HostedType<C, E, S> type,
-      How how,
+      Execution execution,
       PageBudget budget,
       String where,
       JsonNode node) {
@@ -266,9 +266,9 @@ final class EntityWrites {
       fields.end();
       C command = command(type, "'body' of " + where, body);
       RunOptions options =
-          EntityLevels.named(type.type(), how.options(), key, body, hasOwnKeys(call));
+          EntityLevels.named(type.type(), execution.options(), key, body, hasOwnKeys(call));
       written =
-          guarded.run(call, type, id, ref -> how.run(ref, running(ref, command, outcome), options));
+          guarded.run(call, type, id, ref -> execution.run(ref, running(ref, command, outcome), options));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
@@ -293,8 +293,8 @@ final class EntityWrites {
   }
 
   /**
-   * Returns how an answer is rendered, with its own context token, since the header covers the
-   * whole batch. A state that does not fit the response is released at once.
+   * Returns how a result is rendered, with its own context token, since the header covers the whole
+   * batch. A state that does not fit the response is released at once.
    */
   private <S> Supplier<ObjectNode> shown(
       Call call,
@@ -330,18 +330,18 @@ final class EntityWrites {
    * Builds the batch response. If it contains a problem, the body is sent even to a client that
    * wants none.
    */
-  private static HttpResponse together(Call call, List<Done> results) {
+  private static HttpResponse batchResponse(Call call, List<Done> results) {
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");
     SessionToken seen = SessionToken.EMPTY;
-    boolean isWhole = true;
+    boolean allSucceeded = true;
     for (Done done : results) {
-      isWhole &= done.token() != null && !done.late();
+      allSucceeded &= done.token() != null && !done.late();
       if (done.token() != null) {
         seen = seen.merge(done.token());
       }
     }
-    boolean needsBody = !isWhole || CommandOutcome.isWanted(call);
+    boolean needsBody = !allSucceeded || CommandOutcome.isWanted(call);
     if (needsBody || !call.wantsMinimal()) {
       results.forEach(done -> shown.add(done.shown().get()));
     }

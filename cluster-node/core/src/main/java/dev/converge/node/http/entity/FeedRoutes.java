@@ -187,38 +187,38 @@ final class FeedRoutes {
    *
    * @param truncated and {@code blocked} are those of the last page, so that notices do not repeat
    */
-  private record Place(
+  private record Position(
       String cursor, CompletionStage<Void> more, boolean truncated, @Nullable String blocked) {}
 
   private HttpResponse stream(Call call, String from, FeedPages pages) {
     Source<Supplier<EventStream.Event>, NotUsed> events =
         Source.unfoldAsync(
-                new Place(from, READY, false, null),
-                place ->
-                    place.more().thenCompose(more -> call.share().scan(() -> next(place, pages))))
+                new Position(from, READY, false, null),
+                position ->
+                    position.more().thenCompose(more -> call.share().scan(() -> next(position, pages))))
             .mapConcat(page -> page)
             .map(event -> () -> event);
-    // Or else a connection that breaks before the first event begins at another end.
+    // Otherwise a client that reconnects before the first event would resume at a later end.
     return EventStream.each(
         call,
         call.query("from", "").equals("end")
             ? events.prepend(
-                Source.<Supplier<EventStream.Event>>single(() -> EventStream.Event.place(from)))
+                Source.<Supplier<EventStream.Event>>single(() -> EventStream.Event.position(from)))
             : events);
   }
 
   /** Fetches the next page, only after the client has consumed the previous one. */
-  private CompletionStage<Optional<Pair<Place, List<EventStream.Event>>>> next(
-      Place place, FeedPages pages) {
+  private CompletionStage<Optional<Pair<Position, List<EventStream.Event>>>> next(
+      Position position, FeedPages pages) {
     CompletionStage<Void> moved = feed.moved();
     return pages
-        .read(place.cursor(), STREAM_PAGE)
+        .read(position.cursor(), STREAM_PAGE)
         .thenApply(
             page -> {
-              Place next =
-                  new Place(
+              Position next =
+                  new Position(
                       page.next(), page.atEnd() ? moved : READY, page.truncated(), page.blocked());
-              return Optional.of(Pair.create(next, streamed(place, page)));
+              return Optional.of(Pair.create(next, streamed(position, page)));
             });
   }
 
@@ -226,13 +226,13 @@ final class FeedRoutes {
    * Returns a page's entries and notices, and its end position even if it has no entry, so that a
    * reconnect resumes there.
    */
-  private List<EventStream.Event> streamed(Place from, Page page) {
+  private List<EventStream.Event> streamed(Position from, Page page) {
     List<EventStream.Event> shown = new ArrayList<>(page.entries());
     String begin = from.cursor();
     String last = shown.isEmpty() ? begin : shown.get(shown.size() - 1).id();
     String next = page.next();
     if (!next.equals(last)) {
-      shown.add(EventStream.Event.place(next));
+      shown.add(EventStream.Event.position(next));
     }
     if (page.truncated() && !from.truncated()) {
       shown.add(0, new EventStream.Event(begin, Json.object()).named("truncated"));

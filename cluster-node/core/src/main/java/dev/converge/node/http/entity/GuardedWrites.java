@@ -105,7 +105,7 @@ final class GuardedWrites {
       return shown(call, type, late)
           .thenCompose(answer -> failed(new WriteLevelNotReachedException(message, answer)));
     }
-    if (isToldToAll(cause)) {
+    if (isShownToAll(cause)) {
       return failed(cause);
     }
     return rules
@@ -115,7 +115,7 @@ final class GuardedWrites {
   }
 
   /** The schema is checked only after the rules have allowed the write. */
-  private static boolean isToldToAll(Throwable failure) {
+  private static boolean isShownToAll(Throwable failure) {
     return failure instanceof InvalidDocumentException
         || failure instanceof HistoryGivenUpException
         || (failure instanceof EntityUnavailableException && !Readers.concernsOneEntity(failure));

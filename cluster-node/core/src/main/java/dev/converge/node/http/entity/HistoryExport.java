@@ -18,9 +18,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code GET /v1/entities/{type}/{id}/export}: all events of an entity, as the journal has them, in
- * the form of {@link HistoryFile}. Read page by page, as fast as the client takes them; what is
- * committed meanwhile is in it.
+ * Serves {@code GET /v1/entities/{type}/{id}/export}: all journal events of an entity in the format
+ * of {@link HistoryFile}. They are read page by page, as fast as the client reads, so events that
+ * are committed meanwhile are included.
  */
 final class HistoryExport {
   private static final int PAGE = 500;
@@ -37,7 +37,7 @@ final class HistoryExport {
    * Creates the export.
    *
    * @param rowsById returns the journal of an entity. An export keeps to one journal, because
-   *     positions do not carry over to a partition that reopens with a new database
+   *     positions are not valid in a partition that reopens with a new database
    */
   HistoryExport(Function<String, Rows> rowsById, Executor blocking) {
     this.rowsById = rowsById;

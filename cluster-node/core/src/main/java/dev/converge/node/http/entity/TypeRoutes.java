@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/types}: what can be asked of each type, with its fields. */
+/** Serves {@code /v1/types}: the commands or operations of each type, with their fields. */
 public final class TypeRoutes {
   private final HostedTypes types;
   private final AccessRules rules;

@@ -134,7 +134,7 @@ public final class FileApi implements RouteGroup {
                 request
                     .files()
                     .upload(request.key(), size, call.who().name(), offset, call.body())
-                    .thenApply(progress -> answer(progress, size)));
+                    .thenApply(progress -> respond(progress, size)));
   }
 
   private static CompletionStage<Long> referencedSize(
@@ -156,7 +156,7 @@ public final class FileApi implements RouteGroup {
     return Long.parseLong(text);
   }
 
-  private static HttpResponse answer(FileService.Progress progress, long size) {
+  private static HttpResponse respond(FileService.Progress progress, long size) {
     return Responses.json(
             Json.object()
                 .put("offset", progress.offset())

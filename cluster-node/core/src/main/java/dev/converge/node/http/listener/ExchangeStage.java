@@ -20,7 +20,7 @@ import org.apache.pekko.stream.stage.InHandler;
 import org.apache.pekko.stream.stage.OutHandler;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 
-/** Answers the requests of one connection in turn, and closes it between two of them. Runs once. */
+/** Serves the requests of one connection in order, and closes it between two of them. Runs once. */
 final class ExchangeStage extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
   /** Lets a flood of unused connections displace its own, and not those that clients work with. */
   private static final long UNUSED_HEAD_START = Duration.ofMinutes(1).toNanos();
@@ -64,9 +64,9 @@ final class ExchangeStage extends GraphStage<FlowShape<HttpRequest, HttpResponse
   }
 
   private final class Logic extends TimerGraphStageLogic implements InHandler, OutHandler {
-    private final AsyncCallback<CompletableFuture<HttpResponse>> answered =
-        createAsyncCallback(answer -> respond(answer.join()));
-    private boolean isAnswering;
+    private final AsyncCallback<CompletableFuture<HttpResponse>> responded =
+        createAsyncCallback(pending -> respond(pending.join()));
+    private boolean isHandling;
 
     Logic() {
       super(shape);
@@ -85,19 +85,19 @@ final class ExchangeStage extends GraphStage<FlowShape<HttpRequest, HttpResponse
 
     @Override
     public void onPush() {
-      isAnswering = true;
+      isHandling = true;
       idleSince = Long.MAX_VALUE;
-      CompletableFuture<HttpResponse> answer = handler.apply(grab(in)).toCompletableFuture();
-      if (answer.isDone()) {
-        respond(answer.join());
+      CompletableFuture<HttpResponse> pending = handler.apply(grab(in)).toCompletableFuture();
+      if (pending.isDone()) {
+        respond(pending.join());
       } else {
-        var unused = answer.whenComplete((response, error) -> answered.invoke(answer));
+        var unused = pending.whenComplete((response, error) -> responded.invoke(pending));
       }
     }
 
     @Override
     public void onUpstreamFinish() {
-      if (!isAnswering) {
+      if (!isHandling) {
         completeStage();
       }
     }
@@ -113,7 +113,7 @@ final class ExchangeStage extends GraphStage<FlowShape<HttpRequest, HttpResponse
     }
 
     private void closeWithin(Duration limit) {
-      if (isAnswering) {
+      if (isHandling) {
         scheduleOnce("deadline", limit);
       } else {
         completeStage();
@@ -121,7 +121,7 @@ final class ExchangeStage extends GraphStage<FlowShape<HttpRequest, HttpResponse
     }
 
     private void respond(HttpResponse response) {
-      isAnswering = false;
+      isHandling = false;
       boolean isStream = response.entity().isChunked() || response.status().intValue() < 200;
       idleSince = isStream ? Long.MAX_VALUE : System.nanoTime();
       if (closing.isDone() || isClosed(in)) {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * Joins Pekko's TCP and its HTTP layer by the settings in {@code pekko.http.server}. Pekko's server
- * builder does the same, but has no place for {@link TlsStage}. Thread-safe.
+ * Connects Pekko's TCP and HTTP layers, with the settings in {@code pekko.http.server}. Pekko's
+ * server builder does the same, but cannot include {@link TlsStage}. Thread-safe.
  */
 public final class HttpListener {
   private static final String DISPATCHER = "converge-http-dispatcher";
@@ -63,8 +63,8 @@ public final class HttpListener {
    *
    * @param tls makes an engine for each connection; empty for plain HTTP
    * @param handler gets requests with the client's address as an attribute
-   * @param connections is told 1 when a connection begins to speak HTTP, and -1 when it stops
-   * @param isFull tells whether a new connection must displace an idle one
+   * @param connections receives 1 when a connection begins to speak HTTP, and -1 when it stops
+   * @param isFull returns whether a new connection must displace an idle one
    * @throws java.util.concurrent.CompletionException if the port is taken
    */
   public HttpListener(
@@ -81,7 +81,7 @@ public final class HttpListener {
     this.isFull = isFull;
     this.protocol =
         http(system, settings, tls.isPresent()).atop(encryption(tls)).atop(idleTimeout(settings));
-    // Pekko's layer relies on this: a cancellation must not overtake the last answer.
+    // Pekko's layer relies on this: a cancellation must not overtake the last response.
     this.materializer = materializer(system);
     this.lateCancellation =
         Attributes.apply(
@@ -98,7 +98,7 @@ public final class HttpListener {
                 settings.getSocketOptions(),
                 false,
                 Optional.empty())
-            .mapAsyncUnordered(settings.maxConnections(), this::serveAside)
+            .mapAsyncUnordered(settings.maxConnections(), this::serveAsync)
             .to(Sink.ignore())
             .run(materializer)
             .toCompletableFuture()
@@ -142,7 +142,7 @@ public final class HttpListener {
   }
 
   /** Building a connection's stream takes longer than accepting the next one. */
-  private CompletionStage<Done> serveAside(Tcp.IncomingConnection socket) {
+  private CompletionStage<Done> serveAsync(Tcp.IncomingConnection socket) {
     return CompletableFuture.supplyAsync(() -> serve(socket), materializer.executionContext())
         .thenCompose(Function.identity());
   }

@@ -17,7 +17,7 @@ final class TlsRecords {
   private static final ByteString NONE = ByteString.emptyByteString();
   private static final int RECORD = 16 << 10;
 
-  /** The most that is encrypted ahead of the socket, so a large answer is not held twice. */
+  /** The most that is encrypted ahead of the socket, so a large response is not held twice. */
   private static final int AHEAD = 8 * RECORD;
 
   /** Room for the largest record; by thread, so that idle connections hold no buffers. */
@@ -36,7 +36,7 @@ final class TlsRecords {
     this.engine = engine;
   }
 
-  /** Takes bytes from the socket, cut anywhere. */
+  /** Takes bytes from the socket, split at any point. */
   void receive(ByteString bytes) throws SSLException {
     // A copy, as the engine decrypts in place.
     ByteBuffer records = ByteBuffer.wrap(partialRecord.concat(bytes).toArray());
@@ -48,7 +48,7 @@ final class TlsRecords {
       }
       decrypted = decrypted.concat(produced(result, scratch));
       isInboundDone = result.getStatus() == Status.CLOSED;
-      if (!shakeHands(result.getHandshakeStatus()) && result.bytesConsumed() == 0) {
+      if (!handshake(result.getHandshakeStatus()) && result.bytesConsumed() == 0) {
         break;
       }
     }
@@ -65,7 +65,7 @@ final class TlsRecords {
     while (unencrypted.nonEmpty() && encrypted.size() < AHEAD && !isOutboundDone) {
       SSLEngineResult result = wrap(ByteBuffer.wrap(unencrypted.take(RECORD).toArrayUnsafe()));
       unencrypted = unencrypted.drop(result.bytesConsumed());
-      if (!shakeHands(result.getHandshakeStatus()) && result.bytesProduced() == 0) {
+      if (!handshake(result.getHandshakeStatus()) && result.bytesProduced() == 0) {
         break;
       }
     }
@@ -75,7 +75,7 @@ final class TlsRecords {
   void close() {
     engine.closeOutbound();
     try {
-      shakeHands(HandshakeStatus.NEED_WRAP);
+      handshake(HandshakeStatus.NEED_WRAP);
     } catch (SSLException e) {
       // The peer learns of the end from the socket instead.
     }
@@ -83,7 +83,7 @@ final class TlsRecords {
   }
 
   /** Does what the engine asks for until it needs input; returns whether there was anything. */
-  private boolean shakeHands(HandshakeStatus first) throws SSLException {
+  private boolean handshake(HandshakeStatus first) throws SSLException {
     boolean hasAdvanced = false;
     HandshakeStatus status = first;
     while (status != HandshakeStatus.NOT_HANDSHAKING && status != HandshakeStatus.NEED_UNWRAP) {

@@ -83,7 +83,7 @@ final class TlsStage
 
       @Override
       public void onDownstreamFinish(Throwable cause) {
-        // Leave the other direction open for the rest of an answer.
+        // Leave the other direction open for the rest of a response.
         cancel(fromSocket, cause);
       }
     }

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells open streams when the groups of their users have changed. It only ends idle streams: every
- * state is checked when it is sent. Thread-safe.
+ * Notifies open streams when the groups of their users have changed. It only ends idle streams:
+ * every state is checked when it is sent. Thread-safe.
  */
 public final class GroupWatch {
   public static final Duration EVERY = Duration.ofSeconds(1);

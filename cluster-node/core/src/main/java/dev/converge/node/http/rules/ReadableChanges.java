@@ -167,7 +167,7 @@ final class ReadableChanges<S> implements Flow.Subscription {
   private void failed(Throwable error) {
     readers
         .<Void>fail(who, type, id, error)
-        .whenComplete((none, told) -> subscriber.onError(Failures.cause(told)));
+        .whenComplete((none, visible) -> subscriber.onError(Failures.cause(visible)));
   }
 
   private void onCancel(Runnable cancellation) {

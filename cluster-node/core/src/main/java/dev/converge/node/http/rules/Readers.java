@@ -152,7 +152,7 @@ public final class Readers {
         .thenApply(ids -> !ids.contains(id));
   }
 
-  /** Tells a damaged or incompatible entity from a failure that any entity can meet. */
+  /** Distinguishes a damaged or incompatible entity from a failure that any entity can meet. */
   public static boolean concernsOneEntity(Throwable failure) {
     return failure instanceof IncompatibleDataException
         || failure instanceof EntityDamagedException

@@ -69,7 +69,8 @@ public final class HttpApi {
    * @param telemetry where spans of requests go
    * @param groups the routes, in the order in which they are matched
    * @throws java.io.UncheckedIOException if the port is taken
-   * @throws IllegalArgumentException if the configuration has levels for a type that is not there
+   * @throws IllegalArgumentException if the configuration has consistency levels for an unknown
+   *     type
    */
   public static HttpApi start(
       ActorSystem<?> system,
@@ -191,7 +192,7 @@ public final class HttpApi {
 
   /**
    * Ends all streams, stops taking connections, and lets running requests end within {@code limit}.
-   * The server would cut a stream off, as its answer has begun.
+   * The server would cut a stream off, as its response has begun.
    */
   public CompletionStage<?> stop(Duration limit) {
     groups.forEach(RouteGroup::stop);

@@ -43,8 +43,8 @@ import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP server: keeps off pages of others, reads a request whole, finds its route, and turns
- * every failure into a problem document.
+ * The HTTP server. It rejects foreign origins, routes and reads each request, and turns every
+ * failure into a problem document.
  */
 public final class HttpServer {
   private final NodeRun run = new NodeRun();
@@ -113,7 +113,7 @@ public final class HttpServer {
   }
 
   /** The facts gathered about a request so far; used by one thread at a time. */
-  private static final class Visit {
+  private static final class RequestState {
     private volatile Router.@Nullable Match match;
     private volatile @Nullable Principal who;
   }
@@ -127,27 +127,27 @@ public final class HttpServer {
             limit ->
                 limit
                     .timeoutAccess()
-                    .updateHandler(late -> guard.share(late, noAnswer().response())));
+                    .updateHandler(late -> guard.share(late, timedOut().response())));
     AdmissionTicket ticket = admission.open();
-    Visit visit = new Visit();
-    CompletionStage<HttpResponse> answer;
+    RequestState state = new RequestState();
+    CompletionStage<HttpResponse> pending;
     try {
       guard.check(request);
       Router.Match match = router.find(request.method().value(), segments(request));
-      visit.match = match;
-      answer =
+      state.match = match;
+      pending =
           access
-              .admit(request, match, who -> visit.who = who)
+              .admit(request, match, who -> state.who = who)
               .handle(
                   (who, error) ->
-                      error == null ? answer(request, match, who, ticket) : refused(request, error))
+                      error == null ? respond(request, match, who, ticket) : refused(request, error))
               .thenCompose(Function.identity());
     } catch (RuntimeException e) {
-      answer = refused(request, e);
+      pending = refused(request, e);
     }
-    return answer
+    return pending
         .exceptionally(error -> Problem.of(error).response())
-        .thenApply(response -> ResponseTap.pass(request, visit.match, response))
+        .thenApply(response -> ResponseTap.pass(request, state.match, response))
         .thenApply(response -> ticket.send(request, Caching.applied(request, response)))
         .thenApply(response -> guard.share(request, run.signed(response)))
         .thenApply(connections::released)
@@ -156,13 +156,13 @@ public final class HttpServer {
               ticket.close();
               int status = error == null ? response.status().intValue() : 500;
               long nanos = System.nanoTime() - start;
-              Router.Match match = visit.match;
+              Router.Match match = state.match;
               if (match == null) {
                 metrics.refused(status, nanos);
               } else {
                 metrics.answered(match.route().method(), match.route().pattern(), status, nanos);
               }
-              audit.answered(request, match, visit.who, status);
+              audit.completed(request, match, state.who, status);
             });
   }
 
@@ -170,7 +170,7 @@ public final class HttpServer {
     return bodies.drop(request).thenCompose(done -> CompletableFuture.failedFuture(why));
   }
 
-  private CompletionStage<HttpResponse> answer(
+  private CompletionStage<HttpResponse> respond(
       HttpRequest request, Router.Match match, Principal who, AdmissionTicket ticket) {
     CallerShare share;
     Map<String, String> query;
@@ -198,7 +198,7 @@ public final class HttpServer {
                   .thenCompose(Function.identity());
             })
         .thenApply(
-            response -> connections.answer(request, match.route(), who, share.caller(), response));
+            response -> connections.track(request, match.route(), who, share.caller(), response));
   }
 
   private CompletionStage<HttpResponse> serve(
@@ -208,7 +208,7 @@ public final class HttpServer {
         () -> spans.around(call.request(), match.route(), () -> match.handler().handle(call)));
   }
 
-  private static Problem noAnswer() {
+  private static Problem timedOut() {
     return new Problem(
         ProblemType.NO_ANSWER,
         "the request timed out but may still complete; check its outcome before you retry");

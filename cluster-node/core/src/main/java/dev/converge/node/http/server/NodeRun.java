@@ -9,8 +9,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * One run of the node, by name. Its {@code RequestMemory} ends with it: so whoever repeats an
- * operation of the store names the run that may have done it, and another run does nothing.
+ * The id of one process run of the node. Its {@code RequestMemory} ends with the run, so a client
+ * that retries a store operation names the run that may have executed it, and any other run rejects
+ * the retry.
  */
 final class NodeRun {
   static final String HEADER = "Converge-Run";
@@ -18,9 +19,9 @@ final class NodeRun {
   private final HttpHeader header = RawHeader.create(HEADER, UUID.randomUUID().toString());
 
   /**
-   * Lets requests pass that are for any run, or for this one.
+   * Accepts a request that names this run or none.
    *
-   * @throws Problem 412 for another run; the request has done nothing here
+   * @throws Problem 412 for another run; the request is not executed
    */
   void check(HttpRequest request) {
     request

@@ -42,7 +42,7 @@ final class NotesRoutes {
   private static HttpResponse page(Call call) {
     call.onlyQuery();
     return call.request().getUri().path().endsWith("/")
-        ? PAGE.answer(call, "index.html")
+        ? PAGE.respond(call, "index.html")
         : HttpResponse.create()
             .withStatus(StatusCodes.MOVED_PERMANENTLY)
             .addHeader(RawHeader.create("Location", "notes/"));
@@ -52,7 +52,7 @@ final class NotesRoutes {
     call.onlyQuery();
     HttpResponse response =
         (Accept.takesGzip(call.request()) ? PACKED : PLAIN)
-            .answer(call, call.path().getOrDefault("file", ""))
+            .respond(call, call.path().getOrDefault("file", ""))
             .addHeader(RawHeader.create("Vary", "Accept-Encoding"));
     boolean isPacked =
         response.entity() instanceof HttpEntity.Strict body

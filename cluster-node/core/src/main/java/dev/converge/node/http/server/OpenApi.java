@@ -36,10 +36,10 @@ public final class OpenApi {
 
   /** Adds the route. */
   public static void addTo(Router router, HostedTypes types, AccessRules rules) {
-    router.add("GET", PATH, Access.READ, call -> answer(call, router, types, rules));
+    router.add("GET", PATH, Access.READ, call -> respond(call, router, types, rules));
   }
 
-  private static CompletionStage<HttpResponse> answer(
+  private static CompletionStage<HttpResponse> respond(
       Call call, Router router, HostedTypes types, AccessRules rules) {
     call.onlyQuery();
     return CompletableFuture.completedFuture(Responses.json(document(router, types, rules)));

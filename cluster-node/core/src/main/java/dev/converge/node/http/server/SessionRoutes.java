@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/session}: signing in and out with a browser, and who one is. */
+/** Serves {@code /v1/session}: signs a browser in and out, and describes the caller. */
 final class SessionRoutes {
   private static final String PATH = "/v1/session";
 
@@ -42,7 +42,7 @@ final class SessionRoutes {
     String token = fields.nonEmptyText("token").strip();
     fields.end();
     return access
-        .whose(call.request(), token)
+        .principalOf(call.request(), token)
         .thenApply(
             who ->
                 Responses.json(shown(who))

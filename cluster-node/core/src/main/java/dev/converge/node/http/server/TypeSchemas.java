@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Each type's input as JSON Schema, made from the code that reads it: for {@code /v1/types} as it
- * is, and for {@code /v1/openapi.json} under names that generated clients have for classes.
+ * Each type's input as JSON Schema, derived from the code that parses it. {@code /v1/types} shows
+ * the schemas unchanged, and {@code /v1/openapi.json} under the class names for generated clients.
  */
 public final class TypeSchemas {
   private TypeSchemas() {}

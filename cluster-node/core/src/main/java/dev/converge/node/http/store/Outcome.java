@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of a write request.
  *
- * @param answer for its client
- * @param again for the same request when it comes again: waits for the nodes that have not
- *     confirmed the write in time, and writes nothing; null if none are missing
+ * @param response for its client
+ * @param again handles a retry of the request: waits for the nodes that have not confirmed the
+ *     write in time, and writes nothing; null if none are missing
  */
-record Outcome(HttpResponse answer, @Nullable Function<Call, CompletionStage<Outcome>> again) {
+record Outcome(HttpResponse response, @Nullable Function<Call, CompletionStage<Outcome>> again) {
   /** Returns the outcome of a write that reached its level. */
-  static Outcome done(HttpResponse answer) {
-    return new Outcome(answer, null);
+  static Outcome done(HttpResponse response) {
+    return new Outcome(response, null);
   }
 }

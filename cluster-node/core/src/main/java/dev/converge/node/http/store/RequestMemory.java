@@ -49,7 +49,7 @@ public final class RequestMemory {
       Call call, BiFunction<Call, RecentRequests.@Nullable Name, CompletionStage<Outcome>> run) {
     Optional<OriginId> header = IdempotencyKey.of(call);
     if (header.isEmpty()) {
-      return run.apply(call, null).thenApply(Outcome::answer);
+      return run.apply(call, null).thenApply(Outcome::response);
     }
     String caller = call.who().name();
     var name =
@@ -63,13 +63,13 @@ public final class RequestMemory {
                     ? run.apply(call, name)
                     : Objects.requireNonNull(late.again()).apply(call),
             outcome -> size(call, outcome))
-        .handle(StoreProblems.orElse(Outcome::answer));
+        .handle(StoreProblems.orElse(Outcome::response));
   }
 
   /** A write that is still awaited is kept with its data. */
   private static long size(Call call, Outcome outcome) {
     long size = outcome.again() == null ? 0 : call.body().length;
-    return outcome.answer().entity() instanceof HttpEntity.Strict body
+    return outcome.response().entity() instanceof HttpEntity.Strict body
         ? size + body.getData().size()
         : size;
   }

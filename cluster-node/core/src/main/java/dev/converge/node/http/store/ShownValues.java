@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The selection of values in a write response: the value after each write, while they are short
- * together; else the last one of each key; else none. So an answer, and what it takes to make it,
- * is bounded, however large the values are.
+ * Selects the values that a write response includes: the value after each write if all fit the
+ * limit, else the last value of each key if those fit, else none. This bounds the size and the cost
+ * of a response, however large the values are.
  */
 final class ShownValues {
-  /** Stands in a result whose value is left out, as {@code true}. */
+  /** The field that is {@code true} in a result whose value is omitted. */
   static final String OMITTED = "valueOmitted";
 
   /** The approximate character limit for all values in a response. */
@@ -45,7 +45,7 @@ final class ShownValues {
     return results;
   }
 
-  /** Returns the places of the writes whose values are shown. */
+  /** Returns the indexes of the writes whose values are shown. */
   private static Set<Integer> shown(List<WriteDone> all) {
     Set<Integer> each = new HashSet<>(IntStream.range(0, all.size()).boxed().toList());
     if (areShort(all, each)) {
@@ -62,9 +62,9 @@ final class ShownValues {
     return lasts.size() < all.size() && areShort(all, lasts) ? lasts : Set.of();
   }
 
-  private static boolean areShort(List<WriteDone> all, Iterable<Integer> places) {
+  private static boolean areShort(List<WriteDone> all, Iterable<Integer> indexes) {
     long left = MOST;
-    for (int i : places) {
+    for (int i : indexes) {
       LazyJson value = all.get(i).value();
       left -= value == null ? 0 : value.size(left);
       if (left < 0) {

@@ -28,10 +28,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * {@code GET /v1/data/{key}/changes}: Server-Sent Events, the current value first. An event's data
- * is what a GET answers; of a key that is not there, {@code {"key", "value": null}} without a type.
- * A client that reads slowly misses values in between, never the last one. {@code GET
- * /v1/data?prefix=} with {@code Accept: text/event-stream} is the same for many keys.
+ * Serves {@code GET /v1/data/{key}/changes} as Server-Sent Events, the current value first. An
+ * event's data is the response to a GET or, for a missing key, {@code {"key", "value": null}}
+ * without a type. A slow client misses intermediate values, but never the last one. {@code GET
+ * /v1/data?prefix=} with {@code Accept: text/event-stream} does the same for many keys.
  */
 public final class StoreChanges {
   /** The outbox subject of the {@code present} event; no key is empty. */
@@ -55,8 +55,7 @@ public final class StoreChanges {
 
   /**
    * Streams the keys with a prefix: each existing key, an event {@code present}, then each change.
-   * Of a key that changes faster than a client reads it gets the newest value, so what waits is
-   * bounded by the keys.
+   * A slow client gets only the newest value of each key, so the number of keys bounds the buffer.
    */
   HttpResponse ofPrefix(Call call, String prefix) {
     return EventStream.each(

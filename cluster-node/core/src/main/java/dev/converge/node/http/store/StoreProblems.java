@@ -74,7 +74,7 @@ final class StoreProblems {
     return Problem.of(e);
   }
 
-  /** Returns the answer {@code success} makes, or the problem. */
+  /** Returns a function that applies {@code success} to a value, or throws the problem. */
   static <T, R> BiFunction<@Nullable T, @Nullable Throwable, R> orElse(Function<T, R> success) {
     return (value, error) -> {
       if (error != null || value == null) {

@@ -53,9 +53,9 @@ public final class StoreRoutes {
   private final RequestMemory requests;
 
   /**
-   * Routes over {@code store}.
+   * Creates the routes.
    *
-   * @param requests what requests with an {@code Idempotency-Key} came to
+   * @param requests the outcomes of requests with an {@code Idempotency-Key}
    */
   public StoreRoutes(DistributedData store, RequestMemory requests) {
     this.store = store;
@@ -91,7 +91,7 @@ public final class StoreRoutes {
     }
     return store
         .find(key, consistency(call, ReadParameter.name(call), level))
-        .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
+        .handle(StoreProblems.orElse(entry -> respond(call, key, entry)))
         .thenCompose(Function.identity())
         .thenApply(response -> Responses.seen(call, response, store.seen(key)));
   }
@@ -107,12 +107,12 @@ public final class StoreRoutes {
                             + "' with the value from an earlier response"));
     return store
         .find(key, seen.store(), timeout(call))
-        .handle(StoreProblems.orElse(entry -> answer(call, key, entry)))
+        .handle(StoreProblems.orElse(entry -> respond(call, key, entry)))
         .thenCompose(Function.identity())
         .thenApply(response -> Responses.caughtUp(call, response, store.seen(key)));
   }
 
-  private static CompletionStage<HttpResponse> answer(
+  private static CompletionStage<HttpResponse> respond(
       Call call, String key, Optional<Entry> entry) {
     return LargeResponses.of(call, shown(entry.orElseThrow(() -> StoreProblems.noKey(key))), 0);
   }
@@ -165,7 +165,7 @@ public final class StoreRoutes {
         page.size() == entries.size() ? end : Optional.of(page.get(page.size() - 1).key());
     JsonNode next = last.<JsonNode>map(Json::text).orElse(NullNode.instance);
     Map<String, LazyJson> body = new LinkedHashMap<>();
-    // Each form is made when it is written, as it takes several times the heap of its entry.
+    // Each entry is rendered as it is sent, because its JSON takes several times its heap.
     body.put(
         "keys",
         LazyJson.array(page, null, entry -> values ? StoreChanges.shown(entry) : listed(entry)));
@@ -198,7 +198,7 @@ public final class StoreRoutes {
     return call.duration("timeout", DEFAULT_TIMEOUT);
   }
 
-  /** Returns the level that {@code parameter} says. */
+  /** Parses the consistency level in {@code parameter}. */
   static Consistency consistency(Call call, String parameter, String level) {
     Duration timeout = timeout(call);
     return switch (level) {

@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Operations on the store: one, a removal, or a batch of them. */
+/** Runs writes to the store: an update, a deletion, or a batch of them. */
 final class StoreWrites {
   private static final int MAX_BATCH = 1_000;
 
@@ -45,28 +45,28 @@ final class StoreWrites {
     this.store = store;
   }
 
-  private static Consistency level(Call call) {
+  private static Consistency consistencyLevel(Call call) {
     call.onlyQuery("write", "timeout", UnderReplicatedWrite.PARAMETER, NumbersAsText.PARAMETER);
-    return asked(call);
+    return requestedLevel(call);
   }
 
-  private static Consistency asked(Call call) {
+  private static Consistency requestedLevel(Call call) {
     boolean unused = UnderReplicatedWrite.isAccepted(call);
     return StoreRoutes.consistency(call, "write", call.query("write", "local"));
   }
 
   CompletionStage<Outcome> post(Call call, @Nullable Name name) {
-    Consistency consistency = level(call);
+    Consistency consistency = consistencyLevel(call);
     String key = call.key("key");
     JsonNode body = call.json();
     Operation<?> operation = operation(call.who(), key, Fields.of("the body", body));
     HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
     return sent(hosted, update(operation, body, consistency, hosted))
-        .thenApply(done -> answer(call, done));
+        .thenApply(done -> outcome(call, done));
   }
 
   CompletionStage<Outcome> delete(Call call, @Nullable Name name) {
-    Consistency consistency = level(call);
+    Consistency consistency = consistencyLevel(call);
     return deleteOne(call, name, call.key("key"), consistency);
   }
 
@@ -77,7 +77,7 @@ final class StoreWrites {
   CompletionStage<Outcome> deleteNamed(Call call, @Nullable Name name) {
     call.onlyQuery(
         "key", "write", "timeout", UnderReplicatedWrite.PARAMETER, NumbersAsText.PARAMETER);
-    Consistency consistency = asked(call);
+    Consistency consistency = requestedLevel(call);
     String key = call.query("key", "");
     if (key.isEmpty()) {
       throw Problem.badParameter(
@@ -90,7 +90,7 @@ final class StoreWrites {
   private CompletionStage<Outcome> deleteOne(
       Call call, @Nullable Name name, String key, Consistency consistency) {
     HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
-    return sent(hosted, remove(key, consistency, hosted)).thenApply(done -> answer(call, done));
+    return sent(hosted, remove(key, consistency, hosted)).thenApply(done -> outcome(call, done));
   }
 
   /** Sends what a worker has collected, and returns the result. */
@@ -129,23 +129,23 @@ final class StoreWrites {
             });
   }
 
-  private Outcome answer(Call call, WriteDone done) {
+  private Outcome outcome(Call call, WriteDone done) {
     StoreSession seen = store.seen(String.valueOf(done.key()));
     ObjectNode result = ShownValues.results(call, List.of(done)).get(0);
     if (done.late() == null) {
-      HttpResponse answer =
+      HttpResponse response =
           result.has(WriteDone.DELETED)
               ? Responses.noContent()
               : Responses.afterWrite(call, result);
-      return Outcome.done(Responses.seen(call, answer, seen));
+      return Outcome.done(Responses.seen(call, response, seen));
     }
-    HttpResponse answer =
+    HttpResponse response =
         isAccepted(call, done.late())
             ? UnderReplicatedWrite.accepted(call, result)
             : StoreProblems.of(done.late()).response();
     return new Outcome(
-        Responses.seen(call, answer, seen),
-        next -> done.again(next).thenApply(it -> answer(next, it)));
+        Responses.seen(call, response, seen),
+        next -> done.again(next).thenApply(it -> outcome(next, it)));
   }
 
   /** A write that is not saved is never acknowledged, whatever the client accepts. */
@@ -159,7 +159,7 @@ final class StoreWrites {
    * would dominate the time. In a region, all start at once, in order for each key.
    */
   CompletionStage<Outcome> batch(Call call, @Nullable Name name) {
-    Consistency consistency = level(call);
+    Consistency consistency = consistencyLevel(call);
     List<CompletableFuture<WriteDone>> results = new ArrayList<>();
     CompletionStage<?> last = CompletableFuture.completedFuture(null);
     List<JsonNode> operations = Batches.of(call, "operations", MAX_BATCH);
@@ -174,7 +174,7 @@ final class StoreWrites {
       results.add(done);
       last = isAtOnce ? last : done;
     }
-    return sent(hosted, all(results)).thenApply(done -> answer(call, done));
+    return sent(hosted, all(results)).thenApply(done -> outcome(call, done));
   }
 
   private static CompletionStage<List<WriteDone>> all(List<CompletableFuture<WriteDone>> results) {
@@ -209,28 +209,28 @@ final class StoreWrites {
    * Builds the batch response. If it contains a problem, the body is sent even to a client that
    * wants none.
    */
-  private Outcome answer(Call call, List<WriteDone> results) {
+  private Outcome outcome(Call call, List<WriteDone> results) {
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");
     StoreSession here = StoreSession.EMPTY;
     boolean isLate = false;
-    boolean isWhole = true;
+    boolean allSucceeded = true;
     List<ObjectNode> withValues = ShownValues.results(call, results);
     for (int i = 0; i < results.size(); i++) {
       WriteDone done = results.get(i);
       boolean isProblem =
           done.key() == null || (done.late() != null && !isAccepted(call, done.late()));
       isLate |= done.late() != null;
-      isWhole &= !isProblem;
+      allSucceeded &= !isProblem;
       shown.add(shown(done, withValues.get(i), isProblem));
       if (done.key() != null) {
         here = here.merge(store.seen(done.key()));
       }
     }
-    HttpResponse answer = isWhole ? Responses.afterWrite(call, body) : Responses.json(body);
+    HttpResponse response = allSucceeded ? Responses.afterWrite(call, body) : Responses.json(body);
     return new Outcome(
-        here.isEmpty() ? answer : Responses.seen(call, answer, here),
-        isLate ? next -> again(next, results).thenApply(them -> answer(next, them)) : null);
+        here.isEmpty() ? response : Responses.seen(call, response, here),
+        isLate ? next -> again(next, results).thenApply(them -> outcome(next, them)) : null);
   }
 
   private static JsonNode shown(WriteDone done, ObjectNode result, boolean isProblem) {

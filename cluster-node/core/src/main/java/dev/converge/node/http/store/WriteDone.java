@@ -12,12 +12,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write to the store that was tried.
+ * The result of one write to the store.
  *
- * @param key where; null if nothing was done
- * @param result what it came to, without the value, or the problem
- * @param value what stood there then; null if nothing did
- * @param late if too few nodes have had it in time
+ * @param key null if nothing was done
+ * @param result the result without the value, or the problem
+ * @param value the value after the write; null if there is none
+ * @param late null unless the write missed its consistency level
  */
 record WriteDone(
     @Nullable String key,
@@ -43,7 +43,7 @@ record WriteDone(
     return new WriteDone(null, problem.json(), null, null);
   }
 
-  /** Waits again for what is late. */
+  /** Waits again for the consistency level, if the write missed it. */
   CompletionStage<WriteDone> again(Call call) {
     return late == null
         ? CompletableFuture.completedFuture(this)

@@ -40,7 +40,7 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * {@code GET /v1/stream}: a WebSocket, over which a client subscribes to many keys and entities. A
- * client that reads slowly gets of each subscription the newest state, not all of them.
+ * slow client gets only the newest state of each subscription.
  */
 final class StreamRoutes {
   private static final int MAX_MESSAGE = 16_384;
@@ -105,7 +105,7 @@ final class StreamRoutes {
             .mapAsync(1, message -> text(message, end))
             .takeWhile(Optional::isPresent)
             .mapAsync(1, text -> share.subscribe(() -> taken(session, text.orElseThrow(), end)))
-            .takeWhile(goesOn -> goesOn)
+            .takeWhile(continues -> continues)
             .toMat(Sink.ignore(), Keep.right())
             .mapMaterializedValue(
                 ended ->
@@ -138,7 +138,7 @@ final class StreamRoutes {
   }
 
   private static Message message(LazyJson document, UnsentData unsent, boolean numbersAsText) {
-    if (!document.fits(LargeResponses.WHOLE)) {
+    if (!document.fits(LargeResponses.MAX_STRICT_CHARS)) {
       return unsent.textMessage(document, numbersAsText);
     }
     String text = new String(Json.show(document.tree()), StandardCharsets.UTF_8);
@@ -147,14 +147,14 @@ final class StreamRoutes {
 
   private static CompletionStage<Boolean> taken(
       StreamSession session, String text, WebSocketEnd end) {
-    boolean goesOn = session.message(text);
-    if (!goesOn) {
+    boolean continues = session.message(text);
+    if (!continues) {
       end.because(WebSocketEnd.POLICY, "too many unread responses");
     }
-    return session.loaded().thenApply(done -> goesOn);
+    return session.loaded().thenApply(done -> continues);
   }
 
-  /** Returns the whole message; empty if it is none for this node, which is said at the end. */
+  /** Returns the complete message; empty if it is invalid, which the close frame reports. */
   private CompletionStage<Optional<String>> text(Message message, WebSocketEnd end) {
     if (!message.isText()) {
       end.because(WebSocketEnd.NOT_TEXT, "only text messages are supported");
@@ -164,7 +164,7 @@ final class StreamRoutes {
     if (text.isStrict()) {
       return CompletableFuture.completedFuture(checked(text.getStrictText(), end));
     }
-    // Giving up a message ends the connection at once, so the reason has to stand before.
+    // Abandoning a message closes the connection at once, so the reason is set beforehand.
     end.because(
         WebSocketEnd.POLICY,
         "a message must arrive completely within " + MESSAGE_TIME.toSeconds() + " seconds");

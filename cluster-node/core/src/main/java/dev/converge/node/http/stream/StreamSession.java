@@ -47,7 +47,7 @@ final class StreamSession {
   /** The most subscriptions of a connection. */
   static final int MAX_SUBSCRIPTIONS = 10_000;
 
-  /** The most answers that a client may leave unread while it sends more. */
+  /** The most responses that a client may leave unread while it sends more. */
   static final int MAX_WAITING = 1_000;
 
   private static final int MAX_NAME = 128;
@@ -67,7 +67,7 @@ final class StreamSession {
   private final EntityJson json;
   private final CallerQuota.Holding memory;
   private final Outbox<Subject, Message> outbox;
-  private final Map<String, Followed> subscriptions = new HashMap<>();
+  private final Map<String, ClientSubscription> subscriptions = new HashMap<>();
   private boolean over;
 
   /** Completes when the newest subscription has delivered what exists. */
@@ -76,12 +76,12 @@ final class StreamSession {
   /**
    * The unit by which the outbox coalesces messages.
    *
-   * @param of whose it is: a name alone would be that of another, later or with a slash in it
-   * @param key the key, of a subscription to many; else empty, as no key is
+   * @param of the subscription; its name alone could be confused with that of another one
+   * @param key the key, for a prefix subscription; otherwise empty, which no key is
    */
-  private record Subject(Followed of, String key) {}
+  private record Subject(ClientSubscription of, String key) {}
 
-  /** Becomes text when the client takes it: most of what waits is replaced. */
+  /** A message that is rendered only when it is sent, because most pending ones are replaced. */
   interface Message {
     /** Returns one document, or none if the client has it. */
     List<LazyJson> documents();
@@ -111,7 +111,7 @@ final class StreamSession {
   /**
    * Handles a client message, reporting errors in the reply.
    *
-   * @return false if the client leaves too many answers unread
+   * @return false if the client leaves too many responses unread
    */
   boolean message(String text) {
     String[] name = {null};
@@ -130,7 +130,7 @@ final class StreamSession {
         subscribe(name[0], fields);
       }
     } catch (RuntimeException e) {
-      answer(problem(name[0], Problem.of(e)));
+      reply(problem(name[0], Problem.of(e)));
     }
     return outbox.waiting() <= MAX_WAITING;
   }
@@ -150,19 +150,19 @@ final class StreamSession {
       fields.end();
       Call.checkKey("key", key);
       ScopeCheck.key(who, key);
-      begin(new Followed(name, last, KEY_BYTES), of -> key(of, key));
+      begin(new ClientSubscription(name, last, KEY_BYTES), of -> key(of, key));
     } else if (fields.has("prefix")) {
       String prefix = fields.text("prefix");
       fields.end();
       ScopeCheck.prefix(who, prefix);
-      begin(new Followed(name, null, KEY_BYTES), of -> prefix(of, prefix));
+      begin(new ClientSubscription(name, null, KEY_BYTES), of -> prefix(of, prefix));
     } else {
       HostedType<?, ?, ?> type = types.named(fields.nonEmptyText("type"));
       String id = fields.nonEmptyText("id");
       fields.end();
       Call.checkKey("id", id);
       ScopeCheck.entity(who, type.type().name(), id);
-      begin(new Followed(name, last, ENTITY_BYTES), of -> entity(of, type, id));
+      begin(new ClientSubscription(name, last, ENTITY_BYTES), of -> entity(of, type, id));
     }
   }
 
@@ -171,8 +171,8 @@ final class StreamSession {
    *
    * @param begin returns what ends it
    */
-  private void begin(Followed followed, Function<Followed, Runnable> begin) {
-    String name = followed.name;
+  private void begin(ClientSubscription subscribed, Function<ClientSubscription, Runnable> begin) {
+    String name = subscribed.name;
     synchronized (this) {
       if (over) {
         return;
@@ -187,24 +187,24 @@ final class StreamSession {
                 + MAX_SUBSCRIPTIONS
                 + " subscriptions; open another connection");
       }
-      if (!memory.tryAdd(followed.bytes)) {
+      if (!memory.tryAdd(subscribed.bytes)) {
         throw Problem.tooMany(
             "the memory limit for subscriptions is reached; use another node or"
                 + " increase the heap size");
       }
-      subscriptions.put(name, followed);
+      subscriptions.put(name, subscribed);
     }
     Runnable end;
     try {
-      end = begin.apply(followed);
+      end = begin.apply(subscribed);
     } catch (RuntimeException e) {
-      remove(followed);
+      remove(subscribed);
       throw e;
     }
     synchronized (this) {
-      if (subscriptions.get(name) == followed) {
-        followed.end = end;
-        loaded = followed.loaded;
+      if (subscriptions.get(name) == subscribed) {
+        subscribed.end = end;
+        loaded = subscribed.loaded;
         return;
       }
     }
@@ -212,42 +212,42 @@ final class StreamSession {
   }
 
   /** Returns false if the subscription had ended already. */
-  private synchronized boolean remove(Followed followed) {
-    boolean wasOpen = subscriptions.remove(followed.name, followed);
-    memory.add(wasOpen ? -followed.bytes : 0);
+  private synchronized boolean remove(ClientSubscription subscribed) {
+    boolean wasOpen = subscriptions.remove(subscribed.name, subscribed);
+    memory.add(wasOpen ? -subscribed.bytes : 0);
     return wasOpen;
   }
 
   private void unsubscribe(String name) {
-    Followed followed;
+    ClientSubscription subscribed;
     synchronized (this) {
-      followed = subscriptions.get(name);
-      if (followed == null) {
+      subscribed = subscriptions.get(name);
+      if (subscribed == null) {
         throw new BadInputException("subscription '" + name + "' not found", "unsubscribe");
       }
-      remove(followed);
-      outbox.drop(subject -> subject.of() == followed);
-      answer(Json.object().put("unsubscribed", name));
+      remove(subscribed);
+      outbox.drop(subject -> subject.of() == subscribed);
+      reply(Json.object().put("unsubscribed", name));
     }
-    followed.end.run();
+    subscribed.end.run();
   }
 
-  private Runnable key(Followed of, String key) {
+  private Runnable key(ClientSubscription of, String key) {
     of.loaded.complete(null);
     return follow(
         of,
         store.subscribe(
-            key, change -> tell(of, "", () -> EventStream.event(StoreChanges.shown(change)))));
+            key, change -> publish(of, "", () -> EventStream.event(StoreChanges.shown(change)))));
   }
 
   /** Subscribes to a prefix, with one subject per key so that each key's newest value is sent. */
-  private Runnable prefix(Followed of, String prefix) {
+  private Runnable prefix(ClientSubscription of, String prefix) {
     return follow(
         of,
         StoreChanges.subscribe(
             store,
             prefix,
-            change -> tell(of, change.key(), () -> EventStream.event(StoreChanges.shown(change))),
+            change -> publish(of, change.key(), () -> EventStream.event(StoreChanges.shown(change))),
             (data, keys) -> {
               put(of, "", () -> List.of(LazyJson.of(present(of, data.get(), keys))));
               of.loaded.complete(null);
@@ -255,20 +255,20 @@ final class StreamSession {
   }
 
   /** Tells the client if the store ends a subscription; returns the action that closes it. */
-  private Runnable follow(Followed of, DistributedData.Subscription subscription) {
+  private Runnable follow(ClientSubscription of, DistributedData.Subscription subscription) {
     subscription
         .ended()
         .thenRun(() -> ended(of, Problem.unavailable("the store is unavailable; subscribe again")));
     return subscription::close;
   }
 
-  private static ObjectNode present(Followed of, ObjectNode data, int keys) {
+  private static ObjectNode present(ClientSubscription of, ObjectNode data, int keys) {
     ObjectNode node = (ObjectNode) of.message(EventStream.event(data)).tree();
     node.putObject("present").put("keys", keys);
     return node;
   }
 
-  private void tell(Followed of, String key, Supplier<EventStream.Event> event) {
+  private void publish(ClientSubscription of, String key, Supplier<EventStream.Event> event) {
     put(
         of,
         key,
@@ -285,13 +285,13 @@ final class StreamSession {
   }
 
   /** Queues a message unless its subscription has ended. */
-  private synchronized void put(Followed of, String key, Message message) {
+  private synchronized void put(ClientSubscription of, String key, Message message) {
     if (subscriptions.get(of.name) == of) {
       outbox.put(new Subject(of, key), message);
     }
   }
 
-  private <C, E, S> Runnable entity(Followed of, HostedType<C, E, S> type, String id) {
+  private <C, E, S> Runnable entity(ClientSubscription of, HostedType<C, E, S> type, String id) {
     Upstream upstream = new Upstream();
     rules
         .changes(who, type.type(), entities.get(type.type(), id))
@@ -304,8 +304,8 @@ final class StreamSession {
               }
 
               @Override
-              public void onNext(EntityAnswer<S> answer) {
-                tell(of, "", () -> json.streamed(type, answer));
+              public void onNext(EntityAnswer<S> result) {
+                publish(of, "", () -> json.streamed(type, result));
                 of.loaded.complete(null);
               }
 
@@ -344,24 +344,24 @@ final class StreamSession {
   }
 
   /** Ends a subscription, queuing the reason after its last state. */
-  private synchronized void ended(Followed of, Problem problem) {
+  private synchronized void ended(ClientSubscription of, Problem problem) {
     if (remove(of)) {
       LazyJson document = LazyJson.of(problem(of.name, problem));
       outbox.addLast(subject -> subject.of() == of, () -> List.of(document));
     }
   }
 
-  /** A subscription. Another of the same name, later, is another one. */
-  private static final class Followed {
+  /** A subscription, compared by identity because its name can be reused later. */
+  private static final class ClientSubscription {
     private final String name;
     private final int bytes;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private Runnable end = () -> {};
 
-    /** The event that the client has; null if each is new to it. Of whoever reads the outbox. */
+    /** The id of the client's last event; null to send every event. Used by the outbox's reader. */
     private @Nullable String last;
 
-    Followed(String name, @Nullable String last, int bytes) {
+    ClientSubscription(String name, @Nullable String last, int bytes) {
       this.name = name;
       this.bytes = bytes;
       this.last = last;
@@ -390,13 +390,13 @@ final class StreamSession {
     return node.set("problem", problem.json());
   }
 
-  private void answer(JsonNode node) {
+  private void reply(JsonNode node) {
     outbox.add(() -> List.of(LazyJson.of(node)));
   }
 
   /** Ends all subscriptions when the connection closes. */
   void close() {
-    List<Followed> open;
+    List<ClientSubscription> open;
     synchronized (this) {
       if (over) {
         return;
@@ -406,7 +406,7 @@ final class StreamSession {
       subscriptions.clear();
       memory.close();
     }
-    open.forEach(followed -> followed.end.run());
+    open.forEach(subscribed -> subscribed.end.run());
     outbox.close();
   }
 

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * The close status of one WebSocket (RFC 6455, 7.4.1). Pekko's handler of messages can only say
- * that all is well or that the server has failed, so the frame that closes is replaced below it,
- * through the same door that the Play framework uses. Thread-safe.
+ * The close status of one WebSocket (RFC 6455, 7.4.1). Pekko's handler of messages can only report
+ * a normal closure or a server error, so the close frame is replaced through the low-level API that
+ * the Play framework uses. Thread-safe.
  */
 final class WebSocketEnd {
   static final int GOING_AWAY = 1001;
@@ -54,7 +54,7 @@ final class WebSocketEnd {
     close = null;
   }
 
-  /** Returns the answer that makes a WebSocket of a connection. */
+  /** Returns the response that upgrades a connection to a WebSocket. */
   @SuppressWarnings({"unchecked", "rawtypes"}) // a message of Scala is one of Java too
   HttpResponse accept(
       ActorSystem system, WebSocketUpgrade upgrade, Flow<Message, Message, NotUsed> messages) {

@@ -6,9 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Knows whose a token is. Asked with each request, and again and again while a stream is open: a
- * token that is known already should cost no more than a look into a map, and give a completed
- * stage. Thread-safe.
+ * Authenticates tokens. It is called for each request, and repeatedly while a stream is open, so a
+ * known token should cost only a map look-up and return a completed stage. Thread-safe.
  */
 public interface Credentials {
   /**

@@ -9,13 +9,13 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * Who asks, and what he may do. Immutable.
+ * A caller and its permissions. Immutable.
  *
- * @param name as the token or the certificate has it; empty for whoever shows neither. No two
- *     callers have the same, see {@link ProviderUsers}
- * @param role what he may do
- * @param scopes with which data
- * @param until when that ends; empty for never
+ * @param name from the token or the certificate; empty for an anonymous caller. It is unique among
+ *     callers; see {@link ProviderUsers}
+ * @param role the operations that it may perform
+ * @param scopes the data that it may access
+ * @param until when its access expires; empty for never
  * @param device the enrolled device whose own token this is; such a token is for syncing only
  * @param user present if the caller is subject to the {@link AccessRules}; a copy must keep it
  * @param isSubject whether the name is a JWT's subject, which outlives the token. The name of a

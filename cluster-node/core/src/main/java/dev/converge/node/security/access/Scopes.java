@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 /**
  * The data that a caller may read and change. Immutable.
  *
- * @param keys what the keys of the store begin with; {@code ""} for all of them
- * @param types types of entities: {@code cart}, {@code cart:eu-} for those whose ids begin so,
- *     {@code *:eu-} for those of every application type, {@code ""} for all of them
+ * @param keys prefixes of store keys; {@code ""} for all of them
+ * @param types types of entities: {@code cart}, {@code cart:eu-} for those whose ids have that
+ *     prefix, {@code *:eu-} for those of every application type, {@code ""} for all of them
  */
 public record Scopes(List<String> keys, List<String> types) {
   /** Everything. */

@@ -22,9 +22,9 @@ import java.util.TreeSet;
  * One line of a tokens file, in HOCON: {@code { name = shop, role = write, types = [cart], until =
  * "2027-12-31", hash = "sha256:..." }}. Immutable.
  *
- * @param principal whose it is
- * @param hash SHA-256 of the token in UTF-8, in hexadecimal digits; empty if there is none, and who
- *     it is shows a certificate of that name
+ * @param principal its owner
+ * @param hash SHA-256 of the token in UTF-8, in hexadecimal digits; empty if there is none, and the
+ *     caller presents a certificate of that name
  */
 public record Token(Principal principal, Optional<String> hash) {
   private static final String HASH = "sha256:";

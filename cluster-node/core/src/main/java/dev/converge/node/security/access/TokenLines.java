@@ -11,9 +11,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A tokens file for whoever edits it: other lines, such as comments, stay as they are. Immutable.
+ * An editable tokens file, which preserves other lines such as comments. Immutable.
  *
- * @param lines all of them, without their ends
+ * @param lines all lines, without line terminators
  */
 public record TokenLines(List<String> lines) {
   /** Says whose secret it is when one is found in a log or a repository. */

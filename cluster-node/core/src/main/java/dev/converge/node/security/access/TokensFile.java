@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tokens from a file that may change at any time: it is looked at again a second after it was, when
- * somebody asks. One that is not whole is said once, and the last good one goes on. Thread-safe.
+ * The tokens of a file that may change at any time. The file is reloaded on use, at most once a
+ * second. An invalid file is logged once, and the last valid one stays in use. Thread-safe.
  */
 public final class TokensFile implements Credentials {
   /** The longest that a token stays valid after its removal from the file. */

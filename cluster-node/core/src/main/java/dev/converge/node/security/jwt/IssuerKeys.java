@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the keys of an issuer, each time anew: from where its discovery document says (OpenID
- * Connect Discovery 1.0, 4), or the configuration. Blocks; whoever asks often keeps them.
+ * Fetches an issuer's keys from the address in its discovery document (OpenID Connect Discovery
+ * 1.0, 4) or in the configuration. It blocks and does not cache, so frequent callers must keep the
+ * keys.
  */
 final class IssuerKeys implements JWKSetSource<SecurityContext> {
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);

@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows whoever shows a JSON Web Token (RFC 7519) of one issuer for one audience, signed with one
- * of the issuer's present keys. These are fetched before they are old, twice in half a minute at
- * most, and kept while the issuer does not answer. Thread-safe.
+ * Authenticates JSON Web Tokens (RFC 7519) of one issuer for one audience, signed with one of the
+ * issuer's current keys. The keys are refreshed before they are stale, at most twice in half a
+ * minute, and are kept while the issuer is unreachable. Thread-safe.
  */
 public final class JwtCredentials implements Credentials {
   private static final Logger LOG = LoggerFactory.getLogger(JwtCredentials.class);
