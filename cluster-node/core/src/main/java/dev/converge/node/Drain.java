@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
  * @param http already reports that the node is not ready
  * @param writes the writes that peers have not confirmed
  */
-record Drain(Duration time, Optional<HttpApi> http, LastRows writes) {
+record Drain(Duration time, Optional<HttpApi> http, PendingWrites writes) {
   /**
    * Blocks until the node may stop.
    *

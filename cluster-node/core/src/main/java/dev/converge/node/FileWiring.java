@@ -7,7 +7,7 @@ import dev.converge.node.files.FilePlacement;
 import dev.converge.node.files.FileService;
 import dev.converge.node.lifecycle.StartupException;
 import dev.converge.node.storage.NodeStorage;
-import dev.converge.node.telemetry.ColdPlaces;
+import dev.converge.node.telemetry.ColdLocations;
 import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
@@ -29,11 +29,11 @@ final class FileWiring {
   static Optional<TelemetryService> startReadings(
       NodeSetup setup, Partitions partitions, List<HostedType<?, ?, ?>> hosted, Lifetime lifetime)
       throws StartupException {
-    ColdPlaces cold =
+    ColdLocations cold =
         partitions
             .region()
-            .map(region -> ColdPlaces.inRegion(setup.config(), region))
-            .orElseGet(() -> ColdPlaces.local(setup.config()));
+            .map(region -> ColdLocations.inRegion(setup.config(), region))
+            .orElseGet(() -> ColdLocations.local(setup.config()));
     Optional<TelemetryService> readings =
         TelemetryService.start(
             setup.config(), hosted, partitions, cold, setup.wallMillis(), lifetime.ended());

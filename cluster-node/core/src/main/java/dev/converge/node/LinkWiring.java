@@ -69,13 +69,13 @@ final class LinkWiring {
   }
 
   /** Returns the wait for unreplicated writes, which a worker leaves to a remaining one. */
-  static LastRows pendingWrites(NodeConfig config, Partitions partitions) {
-    return new LastRows(
+  static PendingWrites pendingWrites(NodeConfig config, Partitions partitions) {
+    return new PendingWrites(
         config.name(),
         () ->
             partitions.region().filter(LinkWiring::hasSuccessor).isPresent()
                 ? List.of()
-                : partitions.open().stream().map(LastRows.Log::of).toList());
+                : partitions.open().stream().map(PendingWrites.Log::of).toList());
   }
 
   private static boolean hasSuccessor(Region region) {

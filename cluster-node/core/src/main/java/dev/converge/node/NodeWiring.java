@@ -32,7 +32,8 @@ record NodeWiring(
     StartupWait startup) {
 
   /** Starts everything but the access for clients. */
-  static NodeWiring start(NodeSetup setup, RunState run, Lifetime lifetime) throws StartupException {
+  static NodeWiring start(NodeSetup setup, RunState run, Lifetime lifetime)
+      throws StartupException {
     NodeConfig config = setup.config();
     Config raw = setup.raw();
     OptionalLibrary.requireFor(config);
@@ -56,14 +57,16 @@ record NodeWiring(
             ? StorageWiring.ofWorker(setup, network, layout, telemetry.api(), lifetime)
             : StorageWiring.ofNode(setup, layout, telemetry.api(), lifetime);
     TypeWiring types = TypeWiring.start(setup, storage.documents(), storage.partitions(), lifetime);
-    ReplicationWiring replication = ReplicationWiring.start(setup, network, storage, types, lifetime);
+    ReplicationWiring replication =
+        ReplicationWiring.start(setup, network, storage, types, lifetime);
     ServiceWiring services = ServiceWiring.start(setup, storage, types, replication, run, lifetime);
     storage
         .system()
         .getWhenTerminated()
         .thenRun(
             () ->
-                lifetime.ended()
+                lifetime
+                    .ended()
                     .complete(new IllegalStateException("its actor system has terminated")));
     StartupWait startup =
         new StartupWait(
@@ -83,7 +86,7 @@ record NodeWiring(
    * @param leave begins an orderly stop
    */
   Drain serve(RunState run, Runnable leave) throws StartupException {
-    LastRows pendingWrites = LinkWiring.pendingWrites(setup.config(), storage.partitions());
+    PendingWrites pendingWrites = LinkWiring.pendingWrites(setup.config(), storage.partitions());
     lifetime.add(
         "replication of pending writes",
         () -> {

@@ -22,7 +22,7 @@ import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
 import dev.converge.node.config.TlsConfig;
 import dev.converge.node.json.Json;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
 import dev.converge.node.security.access.Principal;
@@ -140,7 +140,7 @@ class AccessOverHttpTest {
                 .access(new AccessConfig(Optional.of(tokens), WithoutToken.AUTO, Exposed.REFUSE))
                 .build(),
             ConfigFactory.parseMap(Map.of("converge.link.secret", SECRET + "all-nodes")));
-    anybody = client(Authorities.trusting(folder.resolve("ca.crt")));
+    anybody = client(CaCertificates.trusting(folder.resolve("ca.crt")));
     for (String name : List.of(MINE, THEIRS)) {
       String add = "{'type':'orset','op':'add','element':'" + name + "'}";
       assertThat(ask("operator", "POST", "/v1/data/" + name, add).statusCode()).isEqualTo(200);

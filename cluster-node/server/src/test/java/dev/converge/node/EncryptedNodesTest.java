@@ -16,7 +16,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.metrics.MonitoringFiles;
 import dev.converge.node.metrics.PrometheusText;
 import dev.converge.node.metrics.SyncMetrics;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -142,7 +142,7 @@ class EncryptedNodesTest {
 
   @Test
   void programsAskByHttpsAndNodesReplicate() throws Exception {
-    replicates(client(Authorities.trusting(folder.resolve("ca.crt"))), "first");
+    replicates(client(CaCertificates.trusting(folder.resolve("ca.crt"))), "first");
     HttpRequest plain = HttpRequest.newBuilder(URI.create("http://" + peers.get(0).http())).build();
     assertThatThrownBy(() -> HttpClient.newHttpClient().send(plain, BodyHandlers.ofString()))
         .isInstanceOf(IOException.class);
@@ -150,7 +150,7 @@ class EncryptedNodesTest {
 
   @Test
   void onlyNodesAskWhatNodesAskOfEachOther() throws Exception {
-    HttpClient nobody = client(Authorities.trusting(folder.resolve("ca.crt")));
+    HttpClient nobody = client(CaCertificates.trusting(folder.resolve("ca.crt")));
     HttpClient shop = client(NodeTls.of(files(folder, "shop")).clientContext());
     HttpClient node = client(NodeTls.of(files(folder, "node-2")).clientContext());
     for (HttpClient stranger : List.of(nobody, shop)) {
@@ -203,7 +203,7 @@ class EncryptedNodesTest {
 
   @Test
   void certificatesAreExchangedWhileTheNodesRun() throws Exception {
-    HttpClient before = client(Authorities.trusting(folder.resolve("ca.crt")));
+    HttpClient before = client(CaCertificates.trusting(folder.resolve("ca.crt")));
     replicates(before, "before");
     String old = serial();
     CertificateAuthority authority = CertificateAuthority.in(folder);
@@ -211,7 +211,7 @@ class EncryptedNodesTest {
       authority.issueNode(peer.name(), List.of("127.0.0.1"));
     }
     await().atMost(LIMIT).until(() -> !serial().equals(old));
-    replicates(client(Authorities.trusting(folder.resolve("ca.crt"))), "after");
+    replicates(client(CaCertificates.trusting(folder.resolve("ca.crt"))), "after");
     replicates(before, "on-a-connection-that-stood");
   }
 
@@ -244,7 +244,7 @@ class EncryptedNodesTest {
     ends.set(true);
 
     assertThat(load.join()).isPositive();
-    HttpClient client = client(Authorities.trusting(folder.resolve("ca.crt")));
+    HttpClient client = client(CaCertificates.trusting(folder.resolve("ca.crt")));
     for (int i = 0; i < 2; i++) {
       int node = i;
       await()
@@ -296,7 +296,7 @@ class EncryptedNodesTest {
     int count = 0;
     try {
       while (!ends.get()) {
-        HttpClient client = client(Authorities.trusting(authorities));
+        HttpClient client = client(CaCertificates.trusting(authorities));
         for (int i = 0; i < 40; i++) {
           String increment = "{\"type\": \"gcounter\", \"op\": \"increment\"}";
           assertThat(ask(client, i % 2, "/v1/data/exchange", increment).statusCode())
@@ -312,7 +312,7 @@ class EncryptedNodesTest {
 
   @Test
   void allThatTheAlertsAndTheDashboardAskForIsTold() throws Exception {
-    replicates(client(Authorities.trusting(folder.resolve("ca.crt"))), "measured");
+    replicates(client(CaCertificates.trusting(folder.resolve("ca.crt"))), "measured");
     PrometheusRegistry devices = new PrometheusRegistry();
     SyncMetrics sync = new SyncMetrics(devices);
     sync.verdict("applied");
@@ -325,7 +325,7 @@ class EncryptedNodesTest {
                 told.add(
                     family.getMetadata().getPrometheusName()
                         + (family instanceof CounterSnapshot ? "_total" : "")));
-    HttpClient client = client(Authorities.trusting(folder.resolve("ca.crt")));
+    HttpClient client = client(CaCertificates.trusting(folder.resolve("ca.crt")));
     await()
         .atMost(LIMIT)
         .untilAsserted(
@@ -341,7 +341,7 @@ class EncryptedNodesTest {
   @Test
   void aSyntheticDeviceSyncsOverTlsWithItsOwnToken() throws Exception {
     Path authority = folder.resolve("ca.crt");
-    HttpClient client = client(Authorities.trusting(authority));
+    HttpClient client = client(CaCertificates.trusting(authority));
     replicates(client, "probed");
     String enrolled =
         ask(
@@ -377,7 +377,7 @@ class EncryptedNodesTest {
   }
 
   private static X509Certificate presented() throws Exception {
-    SSLContext context = Authorities.trusting(folder.resolve("ca.crt"));
+    SSLContext context = CaCertificates.trusting(folder.resolve("ca.crt"));
     try (SSLSocket socket =
         (SSLSocket)
             context.getSocketFactory().createSocket("127.0.0.1", peers.get(0).http().port())) {

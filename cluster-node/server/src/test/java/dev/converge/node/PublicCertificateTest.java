@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
 import java.math.BigInteger;
@@ -132,7 +132,7 @@ class PublicCertificateTest {
       throws Exception {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
-        .sslContext(Authorities.trusting(folder.resolve(trusted)))
+        .sslContext(CaCertificates.trusting(folder.resolve(trusted)))
         .build()
         .send(
             HttpRequest.newBuilder(URI.create("https://" + host + ":" + PORT + path))

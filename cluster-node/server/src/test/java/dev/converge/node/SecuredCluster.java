@@ -12,7 +12,7 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.json.Json;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
@@ -71,7 +71,7 @@ final class SecuredCluster implements AutoCloseable {
             line("shop", Role.WRITE, Optional.empty()),
             line("ended", Role.WRITE, Optional.of(Instant.EPOCH)),
             "{ name = program, role = read }"));
-    trust = Authorities.trusting(authority);
+    trust = CaCertificates.trusting(authority);
     http = client(trust);
     broker = LocalBroker.start(port + 4);
     List<CompletableFuture<ConvergeNode>> starting = new ArrayList<>();

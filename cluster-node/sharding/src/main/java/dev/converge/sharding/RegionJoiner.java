@@ -56,10 +56,10 @@ final class RegionJoiner {
   private volatile boolean isLeaving;
 
   // Confined to the thread.
-  private final Lasting unjoined = new Lasting(JOIN_WARNING);
-  private final Lasting apart;
-  private final Lasting alone;
-  private final Lasting cutOff;
+  private final SustainedCondition unjoined = new SustainedCondition(JOIN_WARNING);
+  private final SustainedCondition apart;
+  private final SustainedCondition alone;
+  private final SustainedCondition cutOff;
   private final BooleanSupplier hasUnserved;
 
   /** The servers that this worker must reach before it joins again. */
@@ -80,9 +80,9 @@ final class RegionJoiner {
     this.clock = parts.scheduler();
     this.time = parts.time();
     this.lease = time.timeout(LeaseTable.DURATION);
-    this.apart = new Lasting(time.timeout(SECOND_CLUSTER));
-    this.alone = new Lasting(time.timeout(ALONE_WITHOUT_DATABASE));
-    this.cutOff = new Lasting(time.timeout(ALONE_WITHOUT_DATABASE));
+    this.apart = new SustainedCondition(time.timeout(SECOND_CLUSTER));
+    this.alone = new SustainedCondition(time.timeout(ALONE_WITHOUT_DATABASE));
+    this.cutOff = new SustainedCondition(time.timeout(ALONE_WITHOUT_DATABASE));
     this.seeds = new Seeds(time);
     this.worker = parts.settings().worker();
     this.newSystem = newSystem;

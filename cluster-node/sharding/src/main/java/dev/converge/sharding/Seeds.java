@@ -12,11 +12,11 @@ final class Seeds {
    */
   private static final Duration RECONNECTION = Duration.ofSeconds(6);
 
-  private final Lasting vacant;
+  private final SustainedCondition vacant;
   private List<String> contacted = List.of();
 
   Seeds(TimeFactor time) {
-    this.vacant = new Lasting(time.timeout(RECONNECTION));
+    this.vacant = new SustainedCondition(time.timeout(RECONNECTION));
   }
 
   /**

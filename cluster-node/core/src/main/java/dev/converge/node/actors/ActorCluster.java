@@ -185,10 +185,10 @@ public final class ActorCluster implements AutoCloseable {
     return Cluster.get(system.classicSystem());
   }
 
-  private Seat seat() {
+  private ActorSystemInfo seat() {
     TreeSet<String> names = new TreeSet<>(present);
     names.add(node);
-    return new Seat(node, cluster().selfAddress(), isMember(), names.first());
+    return new ActorSystemInfo(node, cluster().selfAddress(), isMember(), names.first());
   }
 
   private boolean isMember() {
@@ -211,7 +211,7 @@ public final class ActorCluster implements AutoCloseable {
           cluster().selfAddress());
     }
     if (!isMember() && !cluster().isTerminated()) {
-      List<Seat> others = others();
+      List<ActorSystemInfo> others = others();
       List<Address> members = seat().toJoin(others, nodes.getAsInt());
       if (!members.isEmpty()) {
         cluster().joinSeedNodes(members);
@@ -219,20 +219,20 @@ public final class ActorCluster implements AutoCloseable {
     }
   }
 
-  private List<Seat> others() {
+  private List<ActorSystemInfo> others() {
     List<CompletableFuture<byte[]>> answers = new ArrayList<>();
     for (String peer : peers.peers()) {
       answers.add(peers.ask(peer, TOPIC, new byte[0], ANSWER_LIMIT).toCompletableFuture());
     }
-    List<Seat> seats = new ArrayList<>();
+    List<ActorSystemInfo> seats = new ArrayList<>();
     for (CompletableFuture<byte[]> answer : answers) {
       try {
-        seats.add(Seat.of(answer.join()));
+        seats.add(ActorSystemInfo.of(answer.join()));
       } catch (CompletionException | IllegalArgumentException e) {
         LOG.debug("cannot get the address of a peer's actor system", e);
       }
     }
-    present = seats.stream().map(Seat::node).collect(Collectors.toUnmodifiableSet());
+    present = seats.stream().map(ActorSystemInfo::node).collect(Collectors.toUnmodifiableSet());
     return seats;
   }
 

@@ -18,11 +18,11 @@ import java.util.TreeMap;
  * rename, and two that have the same name have the same content.
  */
 public final class DirectoryStore implements FileStore {
-  private final EntityFolders folders;
+  private final EntityDirectories folders;
 
   /** Creates a store; the directory is created with the first file. */
   public DirectoryStore(Path directory) {
-    this.folders = new EntityFolders(directory);
+    this.folders = new EntityDirectories(directory);
   }
 
   /** Returns the default directory of a node, which is also where a backup is restored. */
@@ -62,13 +62,13 @@ public final class DirectoryStore implements FileStore {
     } catch (NoSuchFileException e) {
       temporary = moveIn(key.entity(), content); // another process removed the empty folder
     }
-    EntityFolders.publish(temporary, path(key));
+    EntityDirectories.publish(temporary, path(key));
     folders.flush(key.entity());
   }
 
   /** Moves a file under a temporary name, because a move between file systems is not atomic. */
   private Path moveIn(EntityKey entity, Path content) throws IOException {
-    return Files.move(content, EntityFolders.temporaryIn(folders.create(entity)));
+    return Files.move(content, EntityDirectories.temporaryIn(folders.create(entity)));
   }
 
   @Override
@@ -85,7 +85,7 @@ public final class DirectoryStore implements FileStore {
   @Override
   public Map<String, Long> list(EntityKey entity) throws IOException {
     Map<String, Long> sizes = new TreeMap<>();
-    for (EntityFolders.Entry entry : folders.entries(entity)) {
+    for (EntityDirectories.Entry entry : folders.entries(entity)) {
       if (FileKey.isHash(entry.name())) {
         sizes.put(entry.name(), entry.size());
       }
@@ -100,8 +100,9 @@ public final class DirectoryStore implements FileStore {
 
   @Override
   public void tidy(EntityKey entity, long beforeMillis) throws IOException {
-    for (EntityFolders.Entry entry : folders.entries(entity)) {
-      if (entry.name().endsWith(EntityFolders.TEMPORARY) && entry.modifiedMillis() < beforeMillis) {
+    for (EntityDirectories.Entry entry : folders.entries(entity)) {
+      if (entry.name().endsWith(EntityDirectories.TEMPORARY)
+          && entry.modifiedMillis() < beforeMillis) {
         Files.deleteIfExists(entry.path());
       }
     }

@@ -24,9 +24,9 @@ public sealed class FilePlacement {
     return new Shared(region, partitions);
   }
 
-  /** See {@link FilePlaces#prepare}. */
-  FilePlaces prepare(FileSettings settings, Path dataDir) {
-    return FilePlaces.prepare(dataDir, settings.directory(), dataDir);
+  /** See {@link FileDirectories#prepare}. */
+  FileDirectories prepare(FileSettings settings, Path dataDir) {
+    return FileDirectories.prepare(dataDir, settings.directory(), dataDir);
   }
 
   Custody custody() {
@@ -61,8 +61,8 @@ public sealed class FilePlacement {
     }
 
     @Override
-    FilePlaces prepare(FileSettings settings, Path dataDir) {
-      return FilePlaces.prepare(root, settings.directory().map(root::resolve), dataDir);
+    FileDirectories prepare(FileSettings settings, Path dataDir) {
+      return FileDirectories.prepare(root, settings.directory().map(root::resolve), dataDir);
     }
 
     @Override

@@ -83,7 +83,7 @@ public final class FileService implements AutoCloseable {
     if (!settings.isEnabled()) {
       return Optional.empty();
     }
-    FilePlaces places = placement.prepare(settings, dataDir);
+    FileDirectories places = placement.prepare(settings, dataDir);
     FileService service =
         new FileService(settings, placement, places, hosted, partitions, questions, node, members);
     service.begin(places.former(), partitions, questions, wallMillis);
@@ -93,7 +93,7 @@ public final class FileService implements AutoCloseable {
   private FileService(
       FileSettings settings,
       FilePlacement placement,
-      FilePlaces places,
+      FileDirectories places,
       List<HostedType<?, ?, ?>> hosted,
       Partitions partitions,
       PeerQuestions questions,

@@ -49,7 +49,7 @@ final class LocalFiles {
 
   /** Runs a change while no other one affects the entity, and accounts for the bytes. */
   <T> T change(EntityKey entity, Change<T> change) throws IOException {
-    int shard = EntityFolders.shardOf(entity);
+    int shard = EntityDirectories.shardOf(entity);
     synchronized (locks[shard]) {
       long before = usedBy(entity);
       try {

@@ -22,10 +22,10 @@ final class WorkDirectory {
   private static final String UNUSED = ".unused-";
   private static final String MARK = "[0-9a-f]{64}\\.unused-[0-9]{1,18}";
 
-  private final EntityFolders folders;
+  private final EntityDirectories folders;
 
   WorkDirectory(Path directory) {
-    this.folders = new EntityFolders(directory);
+    this.folders = new EntityDirectories(directory);
   }
 
   /** Returns the path of a partial file. Each sender has its own, and cannot spoil another's. */
@@ -51,12 +51,12 @@ final class WorkDirectory {
   }
 
   long partialBytes(EntityKey entity) throws IOException {
-    return folders.entries(entity).stream().mapToLong(EntityFolders.Entry::size).sum();
+    return folders.entries(entity).stream().mapToLong(EntityDirectories.Entry::size).sum();
   }
 
   /** Deletes the partial files of all senders, and the mark. */
   void forget(FileKey key) throws IOException {
-    for (EntityFolders.Entry entry : folders.entries(key.entity())) {
+    for (EntityDirectories.Entry entry : folders.entries(key.entity())) {
       if (entry.name().startsWith(key.hash())) {
         Files.deleteIfExists(entry.path());
       }
@@ -66,7 +66,7 @@ final class WorkDirectory {
 
   /** Deletes the partial files that have not grown since the given time. */
   void expire(EntityKey entity, long beforeMillis) throws IOException {
-    for (EntityFolders.Entry entry : folders.entries(entity)) {
+    for (EntityDirectories.Entry entry : folders.entries(entity)) {
       if (!entry.name().matches(MARK) && entry.modifiedMillis() < beforeMillis) {
         Files.deleteIfExists(entry.path());
       }
@@ -77,7 +77,7 @@ final class WorkDirectory {
   /** Returns, by hash, the times since which an entity's files are unused. */
   Map<String, Long> unusedSince(EntityKey entity) throws IOException {
     Map<String, Long> marks = new HashMap<>();
-    for (EntityFolders.Entry entry : folders.entries(entity)) {
+    for (EntityDirectories.Entry entry : folders.entries(entity)) {
       String name = entry.name();
       if (name.matches(MARK)) {
         int end = name.indexOf(UNUSED);

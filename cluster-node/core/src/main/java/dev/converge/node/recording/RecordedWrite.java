@@ -10,7 +10,7 @@ import dev.converge.pekko.wire.Keys;
 import java.util.List;
 
 /** A write of a recording with its verdict, and the message and batch that it came in. */
-record RecordedWrite(Exchanged message, Frame.Write batch, WriteItem item, Verdict verdict) {
+record RecordedWrite(RecordedExchange message, Frame.Write batch, WriteItem item, Verdict verdict) {
   String key() {
     return Keys.key(item.type(), item.id());
   }

@@ -55,7 +55,7 @@ public final class Recorder {
   }
 
   /** Passes a message to the recordings. Does not block. */
-  public void offer(Exchanged message) {
+  public void offer(RecordedExchange message) {
     taps.forEach(tap -> tap.offer(message));
   }
 

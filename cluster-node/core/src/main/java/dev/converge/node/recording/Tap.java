@@ -26,7 +26,7 @@ final class Tap {
     this.writesLeft = mostWrites;
   }
 
-  void offer(Exchanged message) {
+  void offer(RecordedExchange message) {
     if (message.device().startsWith(prefix)) {
       add(FrameCodec.bytes(message.json()), message.settled());
     }

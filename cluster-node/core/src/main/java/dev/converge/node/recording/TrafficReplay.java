@@ -100,7 +100,7 @@ public final class TrafficReplay {
       gateway = version == Recorder.VERSION ? replicaOf(line) : null;
       hasHeader = true;
     } else if (line.has("up")) {
-      message(Exchanged.of(line));
+      message(RecordedExchange.of(line));
     } else if (line.has("event")) {
       byte[] event = Base64.getDecoder().decode(line.get("event").asText());
       rows.add(new LoggedEvent(EventRecordCodec.decode(event), line.required("lsn").asLong()));
@@ -118,7 +118,7 @@ public final class TrafficReplay {
     return false;
   }
 
-  private void message(Exchanged message) {
+  private void message(RecordedExchange message) {
     findings.messages++;
     for (Frame frame : message.up()) {
       if (frame instanceof Frame.Piece piece

@@ -210,6 +210,6 @@ public final class CertificateAuthority {
       pem.writeObject(
           (org.bouncycastle.util.io.pem.PemObjectGenerator) new PemObject(type, content));
     }
-    WholeFiles.write(file, text.toString().getBytes(StandardCharsets.US_ASCII), isSecret);
+    AtomicFiles.write(file, text.toString().getBytes(StandardCharsets.US_ASCII), isSecret);
   }
 }

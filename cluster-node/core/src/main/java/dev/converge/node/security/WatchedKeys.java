@@ -82,7 +82,7 @@ final class WatchedKeys {
         new Keys(
             "keys-" + ALIASES.incrementAndGet(),
             read,
-            (X509TrustManager) Authorities.trust(read.authorities())[0]);
+            (X509TrustManager) CaCertificates.trust(read.authorities())[0]);
     lately.put(next.alias(), next);
     return next;
   }

@@ -1,8 +1,8 @@
 package dev.converge.node.storage;
 
 import dev.converge.node.backup.BackupContents;
+import dev.converge.node.backup.BackupRestorer;
 import dev.converge.node.backup.RestoredStore;
-import dev.converge.node.backup.Restoring;
 import dev.converge.node.backup.Split;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
@@ -102,7 +102,7 @@ public final class OfflineRestore {
    * @throws IOException if the backup cannot be read; a {@link
    *     dev.converge.node.backup.BackupException} if it has not what is asked for
    */
-  public static Restoring.Report run(
+  public static BackupRestorer.Report run(
       NodeConfig node, Path file, BackupContents backup, @Nullable Instant until)
       throws StartupException, IOException {
     return run(node, Optional.empty(), backup.header().layout(), file, backup, until);
@@ -113,7 +113,7 @@ public final class OfflineRestore {
    *
    * @param layout the backup's, or one with more partitions
    */
-  public static Restoring.Report run(
+  public static BackupRestorer.Report run(
       NodeConfig node,
       Optional<RegionSettings> region,
       PartitionLayout layout,
@@ -121,7 +121,7 @@ public final class OfflineRestore {
       BackupContents backup,
       @Nullable Instant until)
       throws StartupException, IOException {
-    Restoring restoring = Restoring.prepare(file, backup, until);
+    BackupRestorer restoring = BackupRestorer.prepare(file, backup, until);
     try (OfflineAccess access = OfflineAccess.begin(node)) {
       requireEmpty(node, layout);
       if (region.isPresent()) {
@@ -130,7 +130,7 @@ public final class OfflineRestore {
       RestoreMark.set(node, layout);
       Path files =
           Files.createDirectories(region.map(RegionSettings::sharedDir).orElse(node.dataDir()));
-      Restoring.Report report;
+      BackupRestorer.Report report;
       try (OfflineJournals journals =
               OfflineJournals.open(node, layout, NodeStorage::openUnfinished);
           RestoredStore store = region.isPresent() ? divided(node, layout) : whole(node)) {

@@ -51,7 +51,8 @@ final class PartitionTelemetry {
   void committed(LogRow row) {
     if (row.entry() instanceof LogEntry.Event event && event.key().startsWith(KEYS)) {
       String device = Keys.idOf(event.key());
-      if (arrivals.merge(device, 1, Integer::sum) >= ColdFolder.SEGMENTS || Erased.shows(event)) {
+      if (arrivals.merge(device, 1, Integer::sum) >= ColdDirectory.SEGMENTS
+          || Erased.shows(event)) {
         arrivals.remove(device);
         try {
           worker.execute(() -> maintain(device, row.position()));

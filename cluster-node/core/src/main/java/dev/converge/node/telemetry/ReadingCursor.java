@@ -21,7 +21,7 @@ public final class ReadingCursor implements Closeable {
   private static final int PAGE_CHARS = 256 << 10;
 
   private final TelemetryQuery query;
-  private final ColdFolder cold;
+  private final ColdDirectory cold;
   private final Iterator<Manifest.ColdFile> files;
   private final HotSegments hot;
   private final long forgottenBefore;
@@ -32,7 +32,7 @@ public final class ReadingCursor implements Closeable {
 
   ReadingCursor(
       TelemetryQuery query,
-      ColdFolder cold,
+      ColdDirectory cold,
       HotSegments.Journal journal,
       long forgottenBefore,
       ReadingMigrator migrator,

@@ -65,7 +65,7 @@ public final class TelemetryService implements AutoCloseable {
       NodeConfig node,
       List<HostedType<?, ?, ?>> served,
       Partitions partitions,
-      ColdPlaces cold,
+      ColdLocations cold,
       LongSupplier wallMillis,
       CompletableFuture<Throwable> ended)
       throws StartupException {
@@ -96,7 +96,7 @@ public final class TelemetryService implements AutoCloseable {
     return Optional.empty();
   }
 
-  private static HotSegments.Journal journalOf(ReplicaLog log, ColdPlaces cold) {
+  private static HotSegments.Journal journalOf(ReplicaLog log, ColdLocations cold) {
     return new HotSegments.Journal(
         log.self().toString(),
         (key, after, maxRows) -> {

@@ -52,7 +52,7 @@ final class TelemetryTiers {
     try {
       return new ReadingCursor(
           query,
-          new ColdFolder(root, query.device()),
+          new ColdDirectory(root, query.device()),
           journal,
           forgottenBefore(),
           migrator,
@@ -69,7 +69,7 @@ final class TelemetryTiers {
    * @return whether the journal may drop the rows up to the position
    */
   synchronized boolean archive(String device, long position) throws IOException {
-    ColdFolder cold = new ColdFolder(root, device);
+    ColdDirectory cold = new ColdDirectory(root, device);
     Manifest manifest = cold.manifest();
     cold.forget(manifest, forgottenBefore());
     HotSegments hot = new HotSegments(journal, device, manifest);
@@ -85,7 +85,7 @@ final class TelemetryTiers {
   }
 
   synchronized void erase(String device) throws IOException {
-    new ColdFolder(root, device).erase();
+    new ColdDirectory(root, device).erase();
   }
 
   private Stream<Pin> pinsOf(String device) {

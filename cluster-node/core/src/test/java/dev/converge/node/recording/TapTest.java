@@ -12,7 +12,7 @@ class TapTest {
     Tap tap = new Tap("", 1);
     Frame quarter = Frame.Problem.of("large", "x".repeat(Tap.BUFFER / 4));
     for (int i = 0; i < 6; i++) {
-      tap.offer(new Exchanged("phone", i, i, List.of(), List.of(quarter)));
+      tap.offer(new RecordedExchange("phone", i, i, List.of(), List.of(quarter)));
     }
     assertThat(tap.close()).isEqualTo("slow-reader");
     assertThat(tap.take(System.nanoTime()).size()).isEqualTo(4);

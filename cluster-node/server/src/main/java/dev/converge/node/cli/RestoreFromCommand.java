@@ -2,7 +2,7 @@ package dev.converge.node.cli;
 
 import dev.converge.node.backup.BackupContents;
 import dev.converge.node.backup.BackupException;
-import dev.converge.node.backup.Restoring;
+import dev.converge.node.backup.BackupRestorer;
 import dev.converge.node.backup.SplitPreview;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.cli.common.TerminalText;
@@ -111,7 +111,7 @@ final class RestoreFromCommand implements Callable<Integer> {
       }
       say(plan(node, moment));
       checkPeers(node);
-      Restoring.Report report =
+      BackupRestorer.Report report =
           OfflineRestore.run(
               node, RegionSettings.from(loaded.raw(), node), layout, file, backup, moment);
       say(

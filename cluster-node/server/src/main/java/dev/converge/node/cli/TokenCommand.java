@@ -2,7 +2,7 @@ package dev.converge.node.cli;
 
 import dev.converge.node.cli.common.Columns;
 import dev.converge.node.cli.common.CommandFailedException;
-import dev.converge.node.security.WholeFiles;
+import dev.converge.node.security.AtomicFiles;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
@@ -62,7 +62,7 @@ final class TokenCommand implements Runnable {
 
     void write(TokenLines lines) throws CommandFailedException {
       try {
-        WholeFiles.write(file, lines.bytes(), true);
+        AtomicFiles.write(file, lines.bytes(), true);
       } catch (IOException e) {
         throw new CommandFailedException(file + " cannot be written: " + e.getMessage());
       }

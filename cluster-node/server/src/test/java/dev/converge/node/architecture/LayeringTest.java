@@ -197,7 +197,7 @@ class LayeringTest {
             "Connections",
             "DrainCommand",
             "FeedCommand",
-            "LastRows",
+            "PendingWrites",
             "ProbeCommand",
             "RegionJoiner",
             "Retries",

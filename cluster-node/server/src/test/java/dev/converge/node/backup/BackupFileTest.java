@@ -217,7 +217,7 @@ class BackupFileTest {
         isServer ? address : new DatabaseFile(dialect, folder, "store").address(false);
     try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
         StoreDatabase store = StoreDatabase.at(ofStore)) {
-      Restoring cut = Restoring.prepare(damaged, contents, null);
+      BackupRestorer cut = BackupRestorer.prepare(damaged, contents, null);
       assertThatThrownBy(() -> cut.into(List.of(journal), store))
           .isInstanceOf(BackupException.class);
       assertThat(UnfinishedRestore.isIn(journal)).isTrue();
@@ -225,8 +225,8 @@ class BackupFileTest {
     assertThat(UnfinishedRestore.isPossibleAt(address)).isTrue();
     try (JournalDatabase journal = JournalDatabase.open(address, "it", "node-1", () -> 9);
         StoreDatabase store = StoreDatabase.at(ofStore)) {
-      Restoring.Report report =
-          Restoring.prepare(file, contents, until).into(List.of(journal), store);
+      BackupRestorer.Report report =
+          BackupRestorer.prepare(file, contents, until).into(List.of(journal), store);
       assertThat(report.events()).isEqualTo(200);
       assertThat(UnfinishedRestore.isIn(journal)).isFalse();
       for (ReplicaId origin : List.of(B, C)) {

@@ -105,7 +105,8 @@ class PartitionedBackupFileTest {
     assertComplete(contents);
     opened = open(folder, "other");
 
-    Restoring.Report report = Restoring.prepare(FIXTURE, contents, null).into(opened, null);
+    BackupRestorer.Report report =
+        BackupRestorer.prepare(FIXTURE, contents, null).into(opened, null);
 
     assertThat(report.events()).isEqualTo(160);
     assertRestored(EVENTS, time(90));
@@ -116,8 +117,9 @@ class PartitionedBackupFileTest {
     Path file = Files.write(folder.resolve("x.backup"), backup);
     opened = open(folder, "node-1");
 
-    Restoring.Report report =
-        Restoring.prepare(file, check(backup), Instant.ofEpochMilli(40_500)).into(opened, null);
+    BackupRestorer.Report report =
+        BackupRestorer.prepare(file, check(backup), Instant.ofEpochMilli(40_500))
+            .into(opened, null);
 
     assertThat(report.events()).isEqualTo(90);
     assertRestored(List.of(40L, 10L, 0L, 40L), time(40));

@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import java.io.IOException;
 import java.net.URI;
@@ -49,7 +49,7 @@ class EncryptedRegionTest {
     us = encrypted("us", authority);
     http =
         HttpClient.newBuilder()
-            .sslContext(Authorities.trusting(directory.resolve("ca.crt")))
+            .sslContext(CaCertificates.trusting(directory.resolve("ca.crt")))
             .build();
     TestRegion.connect(eu, us);
     TestRegion.found(eu, us);

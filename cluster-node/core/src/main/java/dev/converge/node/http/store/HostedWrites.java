@@ -59,27 +59,27 @@ final class HostedWrites {
   }
 
   /** Adds a write that runs on this worker, after the earlier ones and before the later ones. */
-  CompletionStage<WriteDone> inOrder(Supplier<CompletionStage<WriteDone>> write) {
+  CompletionStage<WriteResult> inOrder(Supplier<CompletionStage<WriteResult>> write) {
     CompletionStage<?> before = send();
-    CompletionStage<WriteDone> result = before.thenCompose(done -> write.get());
+    CompletionStage<WriteResult> result = before.thenCompose(done -> write.get());
     last = before.thenCompose(done -> result.handle((value, error) -> true));
     steps++;
     return result;
   }
 
   /** Adds a valid operation; its stage fails if nothing was done. */
-  CompletionStage<WriteDone> update(Key<?> key, JsonNode operation) {
+  CompletionStage<WriteResult> update(Key<?> key, JsonNode operation) {
     ObjectNode fields = operation.<ObjectNode>deepCopy().remove(List.of("key", "delete"));
     return add(new RegionStore.Operation(key.name(), fields))
         .handle(
             (applied, error) -> {
               QuorumNotReachedException late = StoreProblems.late(error);
               LazyJson value = result(applied, late).value().map(LazyJson::of).orElse(OMITTED);
-              return WriteDone.updated(key, value, late);
+              return WriteResult.updated(key, value, late);
             });
   }
 
-  CompletionStage<WriteDone> delete(String key) {
+  CompletionStage<WriteResult> delete(String key) {
     try {
       Key.check(key);
     } catch (StoreLimitException e) {
@@ -89,7 +89,7 @@ final class HostedWrites {
         .handle(
             (applied, error) -> {
               QuorumNotReachedException late = StoreProblems.late(error);
-              return WriteDone.deleted(key, result(applied, late).isChange(), late);
+              return WriteResult.deleted(key, result(applied, late).isChange(), late);
             });
   }
 

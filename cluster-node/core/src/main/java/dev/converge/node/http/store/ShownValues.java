@@ -26,9 +26,9 @@ final class ShownValues {
   private ShownValues() {}
 
   /** Returns each write's result, with the selected values. O({@link #MOST} + writes). */
-  static List<ObjectNode> results(Call call, List<WriteDone> all) {
+  static List<ObjectNode> results(Call call, List<WriteResult> all) {
     if (call.wantsMinimal()) {
-      return all.stream().map(WriteDone::result).toList();
+      return all.stream().map(WriteResult::result).toList();
     }
     Set<Integer> shown = shown(all);
     List<ObjectNode> results = new ArrayList<>(all.size());
@@ -46,7 +46,7 @@ final class ShownValues {
   }
 
   /** Returns the indexes of the writes whose values are shown. */
-  private static Set<Integer> shown(List<WriteDone> all) {
+  private static Set<Integer> shown(List<WriteResult> all) {
     Set<Integer> each = new HashSet<>(IntStream.range(0, all.size()).boxed().toList());
     if (areShort(all, each)) {
       return each;
@@ -62,7 +62,7 @@ final class ShownValues {
     return lasts.size() < all.size() && areShort(all, lasts) ? lasts : Set.of();
   }
 
-  private static boolean areShort(List<WriteDone> all, Iterable<Integer> indexes) {
+  private static boolean areShort(List<WriteResult> all, Iterable<Integer> indexes) {
     long left = MOST;
     for (int i : indexes) {
       LazyJson value = all.get(i).value();

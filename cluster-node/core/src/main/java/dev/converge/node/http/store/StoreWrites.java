@@ -99,7 +99,7 @@ final class StoreWrites {
     return hosted == null ? result : hosted.send().thenCompose(done -> result);
   }
 
-  private CompletionStage<WriteDone> update(
+  private CompletionStage<WriteResult> update(
       Operation<?> operation,
       JsonNode json,
       Consistency consistency,
@@ -112,7 +112,7 @@ final class StoreWrites {
         : hosted.update(operation.key(), json);
   }
 
-  private CompletionStage<WriteDone> remove(
+  private CompletionStage<WriteResult> remove(
       String key, Consistency consistency, @Nullable HostedWrites hosted) {
     if (hosted != null) {
       return hosted.delete(key);
@@ -122,19 +122,19 @@ final class StoreWrites {
         .handle(
             (wasThere, error) -> {
               QuorumNotReachedException late = StoreProblems.late(error);
-              return WriteDone.deleted(
+              return WriteResult.deleted(
                   key,
                   late == null ? wasThere : late.result().filter(TRUE::equals).isPresent(),
                   late);
             });
   }
 
-  private Outcome outcome(Call call, WriteDone done) {
+  private Outcome outcome(Call call, WriteResult done) {
     StoreSession seen = store.seen(String.valueOf(done.key()));
     ObjectNode result = ShownValues.results(call, List.of(done)).get(0);
     if (done.late() == null) {
       HttpResponse response =
-          result.has(WriteDone.DELETED)
+          result.has(WriteResult.DELETED)
               ? Responses.noContent()
               : Responses.afterWrite(call, result);
       return Outcome.done(Responses.seen(call, response, seen));
@@ -160,7 +160,7 @@ final class StoreWrites {
    */
   CompletionStage<Outcome> batch(Call call, @Nullable Name name) {
     Consistency consistency = consistencyLevel(call);
-    List<CompletableFuture<WriteDone>> results = new ArrayList<>();
+    List<CompletableFuture<WriteResult>> results = new ArrayList<>();
     CompletionStage<?> last = CompletableFuture.completedFuture(null);
     List<JsonNode> operations = Batches.of(call, "operations", MAX_BATCH);
     HostedWrites hosted = HostedWrites.of(store, call, name, consistency);
@@ -168,7 +168,7 @@ final class StoreWrites {
     for (int i = 0; i < operations.size(); i++) {
       String where = "operation " + i;
       JsonNode each = operations.get(i);
-      CompletableFuture<WriteDone> done =
+      CompletableFuture<WriteResult> done =
           last.thenCompose(before -> one(call.who(), where, each, consistency, hosted))
               .toCompletableFuture();
       results.add(done);
@@ -177,18 +177,19 @@ final class StoreWrites {
     return sent(hosted, all(results)).thenApply(done -> outcome(call, done));
   }
 
-  private static CompletionStage<List<WriteDone>> all(List<CompletableFuture<WriteDone>> results) {
+  private static CompletionStage<List<WriteResult>> all(
+      List<CompletableFuture<WriteResult>> results) {
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
   }
 
-  private CompletionStage<WriteDone> one(
+  private CompletionStage<WriteResult> one(
       Principal who,
       String where,
       JsonNode node,
       Consistency consistency,
       @Nullable HostedWrites hosted) {
-    CompletionStage<WriteDone> result;
+    CompletionStage<WriteResult> result;
     try {
       Fields fields = Fields.of(where, node);
       String key = fields.text("key");
@@ -202,14 +203,14 @@ final class StoreWrites {
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
     }
-    return result.exceptionally(error -> WriteDone.problem(StoreProblems.of(error)));
+    return result.exceptionally(error -> WriteResult.problem(StoreProblems.of(error)));
   }
 
   /**
    * Builds the batch response. If it contains a problem, the body is sent even to a client that
    * wants none.
    */
-  private Outcome outcome(Call call, List<WriteDone> results) {
+  private Outcome outcome(Call call, List<WriteResult> results) {
     ObjectNode body = Json.object();
     ArrayNode shown = body.putArray("results");
     StoreSession here = StoreSession.EMPTY;
@@ -217,7 +218,7 @@ final class StoreWrites {
     boolean allSucceeded = true;
     List<ObjectNode> withValues = ShownValues.results(call, results);
     for (int i = 0; i < results.size(); i++) {
-      WriteDone done = results.get(i);
+      WriteResult done = results.get(i);
       boolean isProblem =
           done.key() == null || (done.late() != null && !isAccepted(call, done.late()));
       isLate |= done.late() != null;
@@ -233,7 +234,7 @@ final class StoreWrites {
         isLate ? next -> again(next, results).thenApply(them -> outcome(next, them)) : null);
   }
 
-  private static JsonNode shown(WriteDone done, ObjectNode result, boolean isProblem) {
+  private static JsonNode shown(WriteResult done, ObjectNode result, boolean isProblem) {
     if (done.late() == null) {
       return result;
     }
@@ -241,20 +242,20 @@ final class StoreWrites {
   }
 
   /** Waits again for all writes in parallel, since their order is already fixed. */
-  private static CompletionStage<List<WriteDone>> again(Call call, List<WriteDone> results) {
+  private static CompletionStage<List<WriteResult>> again(Call call, List<WriteResult> results) {
     return all(results.stream().map(done -> done.again(call).toCompletableFuture()).toList());
   }
 
   private record Operation<V extends CausalCrdt<V>>(Key<V> key, Mutation<V> mutation) {
     /** Fails if nothing was done. */
-    CompletionStage<WriteDone> run(DistributedData store, Consistency consistency) {
+    CompletionStage<WriteResult> run(DistributedData store, Consistency consistency) {
       return store
           .update(key, mutation, consistency)
           .handle(
               (value, error) -> {
                 QuorumNotReachedException late = StoreProblems.late(error);
                 V written = late == null ? value : written(late);
-                return WriteDone.updated(key, key.type().lazyJson(written), late);
+                return WriteResult.updated(key, key.type().lazyJson(written), late);
               });
     }
 

@@ -13,7 +13,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.load.CallerQuota;
 import dev.converge.node.load.CallerScheduler;
 import dev.converge.node.metrics.SyncMetrics;
-import dev.converge.node.recording.Exchanged;
+import dev.converge.node.recording.RecordedExchange;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.sync.partition.ConflictFormat;
@@ -297,7 +297,8 @@ public final class Gateway implements AutoCloseable {
         .ifPresent(
             recorder ->
                 recorder.offer(
-                    new Exchanged(exchange.device, began, node.now(), message, exchange.answer)));
+                    new RecordedExchange(
+                        exchange.device, began, node.now(), message, exchange.answer)));
   }
 
   private static CompletionStage<List<Frame>> say(Frame... frames) {

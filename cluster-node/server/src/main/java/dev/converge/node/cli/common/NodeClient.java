@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.converge.client.ConvergeClient;
 import dev.converge.client.NoAnswerException;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +73,7 @@ public final class NodeClient {
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
     if (authorities.isPresent()) {
       try {
-        builder.sslContext(Authorities.trusting(authorities.get()));
+        builder.sslContext(CaCertificates.trusting(authorities.get()));
       } catch (IOException e) {
         throw new CommandFailedException("Cannot read the CA certificates: " + e.getMessage());
       }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.typesafe.config.ConfigUtil;
 import dev.converge.node.lifecycle.DataFolderLock;
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.security.WholeFiles;
+import dev.converge.node.security.AtomicFiles;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -89,7 +89,7 @@ final class LocalPostgres implements AutoCloseable {
         (FOLDER + ".url = " + ConfigUtil.quoteString(url) + "\n")
             + ("converge.database { kind = postgresql, user = " + USER)
             + (", password = " + ConfigUtil.quoteString(password) + " }\n");
-    WholeFiles.write(folder.resolve(SETTINGS), text.getBytes(UTF_8), true);
+    AtomicFiles.write(folder.resolve(SETTINGS), text.getBytes(UTF_8), true);
   }
 
   /** Returns a free port, other than those on which the workers are about to listen. */
@@ -105,7 +105,7 @@ final class LocalPostgres implements AutoCloseable {
   /** Returns the password in a file, which the first start generates. */
   private static String password(Path file) throws IOException {
     if (!Files.exists(file)) {
-      WholeFiles.write(file, (UUID.randomUUID() + "\n").getBytes(UTF_8), true);
+      AtomicFiles.write(file, (UUID.randomUUID() + "\n").getBytes(UTF_8), true);
     }
     return Files.readString(file).strip();
   }
@@ -115,7 +115,7 @@ final class LocalPostgres implements AutoCloseable {
     Path file = folder.resolve("postgresql.sh").toAbsolutePath();
     try (InputStream source =
         Objects.requireNonNull(LocalPostgres.class.getResourceAsStream("postgresql.sh"))) {
-      WholeFiles.write(file, source.readAllBytes(), false);
+      AtomicFiles.write(file, source.readAllBytes(), false);
     }
     Process script =
         new ProcessBuilder(

@@ -1,9 +1,9 @@
 package dev.converge.node.cli.local;
 
 import dev.converge.node.lifecycle.StartupException;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.AtomicFiles;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
-import dev.converge.node.security.WholeFiles;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
@@ -65,7 +65,7 @@ record LocalSecurity(String token, SSLContext trust) {
       for (String name : names) {
         authority.issueNode(name, List.of(LocalLayout.HOST, "localhost"));
       }
-      return new LocalSecurity(token(data), Authorities.trusting(authority(data)));
+      return new LocalSecurity(token(data), CaCertificates.trusting(authority(data)));
     } catch (IOException | IllegalArgumentException e) {
       throw new StartupException(
           "Cannot set up the cluster's certificates and token: " + e.getMessage(), e);
@@ -84,9 +84,9 @@ record LocalSecurity(String token, SSLContext trust) {
     }
     String token = TokenLines.secret();
     Principal operator = new Principal(NAME, Role.OPERATE, Scopes.ALL, Optional.empty());
-    WholeFiles.write(
+    AtomicFiles.write(
         tokensFile(data), known.without(NAME).with(Token.of(operator, token)).bytes(), true);
-    WholeFiles.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8), true);
+    AtomicFiles.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8), true);
     return token;
   }
 

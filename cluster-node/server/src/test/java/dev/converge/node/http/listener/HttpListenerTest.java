@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.TlsConfig;
-import dev.converge.node.security.Authorities;
+import dev.converge.node.security.CaCertificates;
 import dev.converge.node.security.CertificateAuthority;
 import dev.converge.node.security.NodeTls;
 import java.io.FilterOutputStream;
@@ -76,7 +76,7 @@ class HttpListenerTest {
                 authority,
                 Duration.ofHours(1),
                 Set.of()));
-    clients = Authorities.trusting(authority);
+    clients = CaCertificates.trusting(authority);
     system = ActorSystem.create("listener");
   }
 

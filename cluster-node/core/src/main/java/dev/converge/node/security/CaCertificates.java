@@ -11,8 +11,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Trusts CA certificates, for a client of nodes that has no certificate of its own. */
-public final class Authorities {
-  private Authorities() {}
+public final class CaCertificates {
+  private CaCertificates() {}
 
   /**
    * Trusts those in a PEM file, and no others.

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * Waits for peers to replicate a node's writes before it stops, because a write that no peer has
  * cannot be read until the node returns. Thread-safe.
  */
-final class LastRows {
-  private static final Logger LOG = LoggerFactory.getLogger(LastRows.class);
+final class PendingWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(PendingWrites.class);
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -76,7 +76,7 @@ final class LastRows {
    *
    * @param logs its logs in the open partitions, as they are at the time of the call
    */
-  LastRows(String self, Supplier<List<Log>> logs) {
+  PendingWrites(String self, Supplier<List<Log>> logs) {
     this.self = self;
     this.logs = logs;
   }

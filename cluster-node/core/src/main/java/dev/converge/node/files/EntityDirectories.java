@@ -25,7 +25,7 @@ import java.util.UUID;
  * {@code type/id}, since ids are not valid file names. The file {@code entity} in it has that
  * string. Other processes may change the directory at any time.
  */
-final class EntityFolders {
+final class EntityDirectories {
   static final String TEMPORARY = ".tmp";
 
   private static final String NAME_FILE = "entity";
@@ -35,7 +35,7 @@ final class EntityFolders {
   /** A file in an entity's folder. */
   record Entry(Path path, String name, long size, long modifiedMillis) {}
 
-  EntityFolders(Path directory) {
+  EntityDirectories(Path directory) {
     this.root = directory.resolve("v1");
   }
 

@@ -19,35 +19,37 @@ import org.jspecify.annotations.Nullable;
  * @param value the value after the write; null if there is none
  * @param late null unless the write missed its consistency level
  */
-record WriteDone(
+record WriteResult(
     @Nullable String key,
     ObjectNode result,
     @Nullable LazyJson value,
     @Nullable QuorumNotReachedException late) {
   static final String DELETED = "deleted";
 
-  static WriteDone updated(Key<?> key, LazyJson value, @Nullable QuorumNotReachedException late) {
+  static WriteResult updated(Key<?> key, LazyJson value, @Nullable QuorumNotReachedException late) {
     ObjectNode result = Json.object().put("key", key.name()).put("type", key.type().name());
-    return new WriteDone(key.name(), result, value, late);
+    return new WriteResult(key.name(), result, value, late);
   }
 
   /** Returns a deletion; throws a {@link Problem} 404 if the key was not there. */
-  static WriteDone deleted(String key, boolean wasThere, @Nullable QuorumNotReachedException late) {
+  static WriteResult deleted(
+      String key, boolean wasThere, @Nullable QuorumNotReachedException late) {
     if (!wasThere) {
       throw StoreProblems.noKey(key);
     }
-    return new WriteDone(key, Json.object().put("key", key).put(DELETED, true), null, late);
+    return new WriteResult(key, Json.object().put("key", key).put(DELETED, true), null, late);
   }
 
-  static WriteDone problem(Problem problem) {
-    return new WriteDone(null, problem.json(), null, null);
+  static WriteResult problem(Problem problem) {
+    return new WriteResult(null, problem.json(), null, null);
   }
 
   /** Waits again for the consistency level, if the write missed it. */
-  CompletionStage<WriteDone> again(Call call) {
+  CompletionStage<WriteResult> again(Call call) {
     return late == null
         ? CompletableFuture.completedFuture(this)
         : late.again(StoreRoutes.timeout(call))
-            .handle((done, error) -> new WriteDone(key, result, value, StoreProblems.late(error)));
+            .handle(
+                (done, error) -> new WriteResult(key, result, value, StoreProblems.late(error)));
   }
 }

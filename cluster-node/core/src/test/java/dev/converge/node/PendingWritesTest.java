@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Whom a node waits for that stops. Each of these would wait for seconds if it were wrong. */
 @Timeout(4)
-class LastRowsTest {
+class PendingWritesTest {
   private static final long WRITTEN = 7;
 
   private final Map<String, PeerStatus> peers = new ConcurrentHashMap<>();
@@ -27,14 +27,14 @@ class LastRowsTest {
         new PeerStatus(name, isUp, replica, VersionVector.empty(), has, 1, 0, false, 0, 0, 0, 0));
   }
 
-  private LastRows rows(String... members) {
+  private PendingWrites rows(String... members) {
     // The first partition has nothing to wait for, so the second one decides.
-    return new LastRows(
+    return new PendingWrites(
         "node-1",
         () ->
             List.of(
-                new LastRows.Log(0, () -> Set.of("node-1"), Map::of),
-                new LastRows.Log(WRITTEN, () -> Set.of(members), () -> peers)));
+                new PendingWrites.Log(0, () -> Set.of("node-1"), Map::of),
+                new PendingWrites.Log(WRITTEN, () -> Set.of(members), () -> peers)));
   }
 
   @Test

@@ -18,22 +18,22 @@ import java.util.stream.Stream;
  * Where the cold tier is. A node has a directory for each partition. A region has one for all
  * devices, so that neither a move nor a split of partitions has to copy a file.
  */
-public sealed class ColdPlaces {
+public sealed class ColdLocations {
   private static final String DEFAULT = "telemetry";
 
   private final NodeConfig node;
 
-  private ColdPlaces(NodeConfig node) {
+  private ColdLocations(NodeConfig node) {
     this.node = node;
   }
 
   /** Returns the directories of a node that hosts all its partitions. */
-  public static ColdPlaces local(NodeConfig node) {
-    return new ColdPlaces(node);
+  public static ColdLocations local(NodeConfig node) {
+    return new ColdLocations(node);
   }
 
   /** Returns the directory that the workers of a region share. */
-  public static ColdPlaces inRegion(NodeConfig node, Region region) {
+  public static ColdLocations inRegion(NodeConfig node, Region region) {
     return new Shared(node, region);
   }
 
@@ -56,7 +56,7 @@ public sealed class ColdPlaces {
         .orElseGet(() -> NodeStorage.localDir(node, partition).resolve(DEFAULT));
   }
 
-  private static final class Shared extends ColdPlaces {
+  private static final class Shared extends ColdLocations {
     private final Region region;
     private final Path shared;
 

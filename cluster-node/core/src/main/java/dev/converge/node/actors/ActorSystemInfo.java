@@ -16,7 +16,7 @@ import org.apache.pekko.actor.AddressFromURIString;
  * @param isMember whether it is in a cluster
  * @param founder the node that should found one: the lowest name that this node knows
  */
-record Seat(String node, Address address, boolean isMember, String founder) {
+record ActorSystemInfo(String node, Address address, boolean isMember, String founder) {
   byte[] toBytes() {
     return String.join("\n", node, address.toString(), Boolean.toString(isMember), founder)
         .getBytes(StandardCharsets.UTF_8);
@@ -27,12 +27,12 @@ record Seat(String node, Address address, boolean isMember, String founder) {
    *
    * @throws IllegalArgumentException if it is something else
    */
-  static Seat of(byte[] bytes) {
+  static ActorSystemInfo of(byte[] bytes) {
     String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n", -1);
     if (lines.length != 4) {
       throw new IllegalArgumentException("malformed actor system announcement from a peer");
     }
-    return new Seat(
+    return new ActorSystemInfo(
         lines[0], AddressFromURIString.parse(lines[1]), Boolean.parseBoolean(lines[2]), lines[3]);
   }
 
@@ -45,11 +45,11 @@ record Seat(String node, Address address, boolean isMember, String founder) {
    * @param nodes how many there are in all
    * @return empty to wait
    */
-  List<Address> toJoin(Collection<Seat> others, int nodes) {
+  List<Address> toJoin(Collection<ActorSystemInfo> others, int nodes) {
     List<Address> members = new ArrayList<>();
     others.stream()
-        .filter(Seat::isMember)
-        .sorted(Comparator.comparing(Seat::node))
+        .filter(ActorSystemInfo::isMember)
+        .sorted(Comparator.comparing(ActorSystemInfo::node))
         .forEach(seat -> members.add(seat.address()));
     long votes = others.stream().filter(seat -> seat.founder().equals(node)).count() + 1;
     boolean isFounder = founder.equals(node) && votes * 2 > nodes;

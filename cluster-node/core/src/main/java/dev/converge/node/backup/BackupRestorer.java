@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Restores a backup into empty databases, completely or up to a point in time. Not thread-safe. */
-public final class Restoring {
+public final class BackupRestorer {
   /** The most pages awaiting their commit. */
   private static final int UNDER_WAY = 8;
 
@@ -41,7 +41,7 @@ public final class Restoring {
 
   private final Path file;
   private final BackupContents backup;
-  private final Cut cut;
+  private final RestoreCutoff cut;
   private final @Nullable Instant until;
   private final Deque<CompletionStage<Void>> underWay = new ArrayDeque<>();
   private HybridTimestamp newest = HybridTimestamp.ZERO;
@@ -62,7 +62,8 @@ public final class Restoring {
    */
   private record Target(RestoredJournal journal, RestoredSet set, boolean isDone) {}
 
-  private Restoring(Path file, BackupContents backup, Cut cut, @Nullable Instant until) {
+  private BackupRestorer(
+      Path file, BackupContents backup, RestoreCutoff cut, @Nullable Instant until) {
     this.file = file;
     this.backup = backup;
     this.cut = cut;
@@ -75,10 +76,10 @@ public final class Restoring {
    * @param until the last moment that comes back; null for all
    * @throws BackupException if the backup has not what was there at that moment
    */
-  public static Restoring prepare(Path file, BackupContents backup, @Nullable Instant until)
+  public static BackupRestorer prepare(Path file, BackupContents backup, @Nullable Instant until)
       throws IOException {
     if (until == null) {
-      return new Restoring(file, backup, Cut.none(backup.end()), null);
+      return new BackupRestorer(file, backup, RestoreCutoff.none(backup.end()), null);
     }
     if (until.isAfter(backup.at())) {
       throw new BackupException(
@@ -88,7 +89,7 @@ public final class Restoring {
               + until
               + "; omit --until to restore all of it");
     }
-    return new Restoring(file, backup, Cut.at(file, backup.end(), until), until);
+    return new BackupRestorer(file, backup, RestoreCutoff.at(file, backup.end(), until), until);
   }
 
   /**

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random histories of three logs, whose events are committed some time after they are made. */
-class CutTest {
+class RestoreCutoffTest {
   private static final long SEED = Long.getLong("converge.seed", 20_261_220);
   private static final List<ReplicaId> NODES =
       List.of(new ReplicaId("a", 1), new ReplicaId("b", 1), new ReplicaId("c", 1));
@@ -143,7 +143,7 @@ class CutTest {
       }
       BackupEnd end = BackupContents.check(file).end();
       for (long until = 900; until < 2_600; until += 1 + random.nextInt(120)) {
-        VersionVector held = Cut.at(file, end, Instant.ofEpochMilli(until)).held();
+        VersionVector held = RestoreCutoff.at(file, end, Instant.ofEpochMilli(until)).held();
         assertThat(held)
             .as("run %s until %s, seed %s", run, until, SEED)
             .isEqualTo(expected(rows, until));
@@ -193,11 +193,12 @@ class CutTest {
       BackedUp.write(journal, BackedUp::noStore, 1, 200_000, out);
     }
     BackupEnd end = BackupContents.check(file).end();
-    assertThatThrownBy(() -> Cut.at(file, end, Instant.ofEpochMilli(59_500)))
+    assertThatThrownBy(() -> RestoreCutoff.at(file, end, Instant.ofEpochMilli(59_500)))
         .isInstanceOf(BackupException.class)
         .hasMessageContaining("state of 1 entities at that time, such as note/x")
         .hasMessageContaining("The earliest possible restore point is 1970-01-01T00:01:01Z");
-    assertThat(Cut.at(file, end, Instant.ofEpochMilli(61_000)).held().get(origin)).isEqualTo(61);
+    assertThat(RestoreCutoff.at(file, end, Instant.ofEpochMilli(61_000)).held().get(origin))
+        .isEqualTo(61);
   }
 
   private static VersionVector byTimeAlone(List<Made> rows, long until) {

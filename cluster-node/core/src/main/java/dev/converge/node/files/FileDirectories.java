@@ -17,14 +17,14 @@ import java.util.Optional;
  * @param work see {@link WorkDirectory}
  * @param former stores whose files must be moved into {@code files}
  */
-record FilePlaces(Path files, Path work, List<DirectoryStore> former) {
+record FileDirectories(Path files, Path work, List<DirectoryStore> former) {
   /**
    * Creates the directory of the files. Blocks.
    *
    * @param root the data directory, or the shared one of a region
    * @throws UncheckedIOException if that is not possible
    */
-  static FilePlaces prepare(Path root, Optional<Path> configured, Path dataDir) {
+  static FileDirectories prepare(Path root, Optional<Path> configured, Path dataDir) {
     Path files = configured.orElse(DirectoryStore.defaultDirectory(root));
     List<DirectoryStore> former = new ArrayList<>();
     try {
@@ -42,6 +42,6 @@ record FilePlaces(Path files, Path work, List<DirectoryStore> former) {
       throw new UncheckedIOException(
           "cannot create " + files + "; set converge.files.directory to a writable path", e);
     }
-    return new FilePlaces(files, root.resolve("files-work"), former);
+    return new FileDirectories(files, root.resolve("files-work"), former);
   }
 }

@@ -32,18 +32,18 @@ import org.slf4j.LoggerFactory;
  * The cold tier of one device: gzipped JSON lines by day of arrival, and their manifest. One thread
  * at a time may write.
  */
-final class ColdFolder {
+final class ColdDirectory {
   /** The most segments in a file. */
   static final int SEGMENTS = 500;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ColdFolder.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ColdDirectory.class);
   private static final String SUFFIX = ".jsonl.gz";
   private static final int BUFFER = 64 << 10;
 
   private final Path folder;
   private final Path manifestFile;
 
-  ColdFolder(Path root, String device) {
+  ColdDirectory(Path root, String device) {
     if (!TelemetryType.isDevice(device)) {
       throw new IllegalArgumentException(TelemetryType.DEVICE_RULE);
     }

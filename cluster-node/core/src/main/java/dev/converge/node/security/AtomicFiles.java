@@ -9,8 +9,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Replaces files atomically, so that a node reads either the old or the new content. */
-public final class WholeFiles {
-  private WholeFiles() {}
+public final class AtomicFiles {
+  private AtomicFiles() {}
 
   /**
    * Writes a file, through one beside it. Who may read one that is there already stays as it is.

@@ -25,11 +25,11 @@ import java.util.Map;
  * @param last events after it are left out
  * @param held {origin → LSN}: the rows that are kept
  */
-record Cut(HybridTimestamp last, VersionVector held) {
+record RestoreCutoff(HybridTimestamp last, VersionVector held) {
 
   /** Returns a cut that keeps the whole backup. */
-  static Cut none(BackupEnd end) {
-    return new Cut(
+  static RestoreCutoff none(BackupEnd end) {
+    return new RestoreCutoff(
         new HybridTimestamp(HybridTimestamp.MAX_MILLIS, HybridTimestamp.MAX_COUNTER), end.held());
   }
 
@@ -39,7 +39,7 @@ record Cut(HybridTimestamp last, VersionVector held) {
    *
    * @throws BackupException if an entity's history up to that moment is not in the backup any more
    */
-  static Cut at(Path file, BackupEnd end, Instant until) throws IOException {
+  static RestoreCutoff at(Path file, BackupEnd end, Instant until) throws IOException {
     HybridTimestamp last = new HybridTimestamp(until.toEpochMilli(), HybridTimestamp.MAX_COUNTER);
     Map<ReplicaId, Long> kept = new HashMap<>(end.held().entries());
     BackupContents.visit(
@@ -75,7 +75,7 @@ record Cut(HybridTimestamp last, VersionVector held) {
     } while (changed[0]);
     histories.end();
     kept.values().removeIf(lsn -> lsn < 1);
-    return new Cut(last, VersionVector.of(kept));
+    return new RestoreCutoff(last, VersionVector.of(kept));
   }
 
   private interface Look {

@@ -6,11 +6,11 @@ import java.util.OptionalLong;
 /**
  * Detects when a sampled condition has held for some time without interruption. Not thread-safe.
  */
-final class Lasting {
+final class SustainedCondition {
   private final long nanos;
   private OptionalLong since = OptionalLong.empty();
 
-  Lasting(Duration time) {
+  SustainedCondition(Duration time) {
     this.nanos = time.toNanos();
   }
 

@@ -23,12 +23,13 @@ import java.util.Map;
  * @param at the cluster's time when the message arrived, in milliseconds since 1970
  * @param answeredAt the time of the response, in the same unit
  */
-public record Exchanged(String device, long at, long answeredAt, List<Frame> up, List<Frame> down) {
+public record RecordedExchange(
+    String device, long at, long answeredAt, List<Frame> up, List<Frame> down) {
   private static final Limits ANY =
       new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   /** Copies the lists. */
-  public Exchanged {
+  public RecordedExchange {
     up = List.copyOf(up);
     down = List.copyOf(down);
   }
@@ -46,8 +47,8 @@ public record Exchanged(String device, long at, long answeredAt, List<Frame> up,
     return new RawValue(new String(FrameCodec.write(frames), UTF_8));
   }
 
-  static Exchanged of(JsonNode line) {
-    return new Exchanged(
+  static RecordedExchange of(JsonNode line) {
+    return new RecordedExchange(
         line.required("device").asText(),
         line.required("at").asLong(),
         line.required("answeredAt").asLong(),
