@@ -25,7 +25,12 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
     Optional<Region> region = partitions.region();
     UserGroups.Setup ofGroups =
         new UserGroups.Setup(
-            config, partitions, types.hosted(), types.rules(), storage.executor(), lifetime.ended());
+            config,
+            partitions,
+            types.hosted(),
+            types.rules(),
+            storage.executor(),
+            lifetime.ended());
     UserGroups groups =
         region
             .map(it -> UserGroups.inRegion(ofGroups, it))

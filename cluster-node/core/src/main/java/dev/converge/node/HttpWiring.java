@@ -77,12 +77,14 @@ record HttpWiring(HttpApi api, Optional<DeviceServices> edge) {
             metrics.http(),
             telemetry,
             routes);
-    lifetime.add("HTTP", () -> StartedParts.await(api.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
+    lifetime.add(
+        "HTTP", () -> StartedParts.await(api.stop(StartedParts.STEP_LIMIT.minusSeconds(1))));
     return new HttpWiring(api, devices.edge());
   }
 
   /** Connects the gateway to its MQTT broker, if it has one. */
-  void connectMqtt(NodeSetup setup, ActorSystem<Void> system, SyncMetrics metrics, Lifetime lifetime)
+  void connectMqtt(
+      NodeSetup setup, ActorSystem<Void> system, SyncMetrics metrics, Lifetime lifetime)
       throws StartupException {
     if (edge.isPresent() && setup.config().edge().mqtt().isPresent()) {
       MqttProvider.Connection mqtt =

@@ -67,7 +67,10 @@ record LeaseWiring(
 
   /** Creates the member, and makes it the region of the partitions. */
   RegionMember createMember(
-      RegionProvider provider, WorkerPartitions partitions, Scheduler scheduler, Lifetime lifetime) {
+      RegionProvider provider,
+      WorkerPartitions partitions,
+      Scheduler scheduler,
+      Lifetime lifetime) {
     DatabaseAddress first = RegionDatabases.first(config);
     RegionMember member =
         provider.create(

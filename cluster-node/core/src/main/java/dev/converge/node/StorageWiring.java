@@ -61,12 +61,14 @@ record StorageWiring(
     RestoreMark.requireAbsent(setup.config(), layout, shared.journals());
     Journals journals = new Journals(setup, shared.journals());
     LocalPartitions partitions =
-        new LocalPartitions(setup.name(), layout, journals::open, lifetime.over(), lifetime.ended());
+        new LocalPartitions(
+            setup.name(), layout, journals::open, lifetime.over(), lifetime.ended());
     lifetime.add("database", partitions::close);
     ActorSystem<Void> system =
         startSystem(setup, Entities.config(partitions.openJournals().get(0)));
     if (layout.isPartitioned()) {
-      RootJournal root = new RootJournal(setup, shared.journals(), lifetime.over(), lifetime.ended());
+      RootJournal root =
+          new RootJournal(setup, shared.journals(), lifetime.over(), lifetime.ended());
       lifetime.add("root journal", root::close);
       root.serve(JournalBinding.of(system.classicSystem()));
     }
@@ -95,12 +97,14 @@ record StorageWiring(
     SharedResources shared =
         startShared(setup, layout, Optional.of(leasing.leases()), telemetry, lifetime);
     Journals journals = new Journals(setup, shared.journals());
-    WorkerPartitions partitions = leasing.createPartitions(journals::open, shared.journals(), lifetime);
+    WorkerPartitions partitions =
+        leasing.createPartitions(journals::open, shared.journals(), lifetime);
     lifetime.add("database", partitions::close);
     ActorSystem<Void> system = startSystem(setup, journal);
     lifetime.add("node system", () -> terminate(system));
     RegionMember member =
-        leasing.createMember(provider, partitions, Scheduler.on(system.executionContext()), lifetime);
+        leasing.createMember(
+            provider, partitions, Scheduler.on(system.executionContext()), lifetime);
     boolean runsPlugins = setup.runsActorPlugins() && network.startsActors();
     WorkerWiring worker = new WorkerWiring(setup, member, remoting, journal, runsPlugins);
     return new StorageWiring(

@@ -79,10 +79,14 @@ final class Services {
   CompletionStage<Void> handOver(int partition) {
     Assignment assignment = withdraw(partition);
     // If the actor system ends meanwhile, the partition may have come back to the next one.
-    return assignment.drained
+    return assignment
+        .drained
         .completeOnTimeout(null, DRAIN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(
-            drained -> assignments.containsKey(partition) ? assignment.drained : hosting.revoke(partition));
+            drained ->
+                assignments.containsKey(partition)
+                    ? assignment.drained
+                    : hosting.revoke(partition));
   }
 
   /** Closes a partition at once. */
@@ -92,7 +96,8 @@ final class Services {
   }
 
   private Assignment withdraw(int partition) {
-    Assignment assignment = Objects.requireNonNullElseGet(assignments.remove(partition), Assignment::new);
+    Assignment assignment =
+        Objects.requireNonNullElseGet(assignments.remove(partition), Assignment::new);
     List<CompletableFuture<Result>> polls;
     boolean isIdle;
     synchronized (assignment) {

@@ -27,15 +27,15 @@ import java.util.Map;
  */
 record RestoreCutoff(HybridTimestamp last, VersionVector held) {
 
-  /** Returns a cut that keeps the whole backup. */
+  /** Returns a cut-off that keeps the whole backup. */
   static RestoreCutoff none(BackupEnd end) {
     return new RestoreCutoff(
         new HybridTimestamp(HybridTimestamp.MAX_MILLIS, HybridTimestamp.MAX_COUNTER), end.held());
   }
 
   /**
-   * Reads the backup at least three times: for the times, for what comes after what, and once more
-   * each time that something had to go.
+   * Reads the backup at least three times: for the timestamps, for the dependencies, and once more
+   * after each pass that omits a row.
    *
    * @throws BackupException if an entity's history up to that moment is not in the backup any more
    */

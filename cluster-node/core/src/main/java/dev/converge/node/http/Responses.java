@@ -53,14 +53,18 @@ public final class Responses {
    */
   public static HttpResponse seen(Call call, HttpResponse response, SessionToken token) {
     HttpResponse withContext = response.addHeader(context(token));
-    return ClientContext.of(call).map(before -> joined(withContext, before.with(token))).orElse(withContext);
+    return ClientContext.of(call)
+        .map(before -> joined(withContext, before.with(token)))
+        .orElse(withContext);
   }
 
   /** Adds the context tokens for keys of the store. */
   public static HttpResponse seen(Call call, HttpResponse response, StoreSession here) {
     HttpResponse withContext = response.addHeader(context(here));
     return ClientContext.of(call)
-        .map(seen -> joined(withContext, new ClientContext(seen.entities(), seen.store().merge(here))))
+        .map(
+            seen ->
+                joined(withContext, new ClientContext(seen.entities(), seen.store().merge(here))))
         .orElse(withContext);
   }
 
@@ -73,7 +77,8 @@ public final class Responses {
     return ClientContext.of(call)
         .map(
             seen ->
-                joined(withContext, new ClientContext(seen.entities(), seen.store().replacedBy(here))))
+                joined(
+                    withContext, new ClientContext(seen.entities(), seen.store().replacedBy(here))))
         .orElse(withContext);
   }
 

@@ -68,10 +68,7 @@ final class RecordingRoutes {
                 })
             .via(
                 watch.whileAllowed(
-                    Flow.<ByteString>create(),
-                    call.request(),
-                    call.who(),
-                    ignoredReason -> {}));
+                    Flow.<ByteString>create(), call.request(), call.who(), ignoredReason -> {}));
     return completedFuture(
         HttpResponse.create().withEntity(HttpEntities.createChunked(Responses.NDJSON, lines)));
   }

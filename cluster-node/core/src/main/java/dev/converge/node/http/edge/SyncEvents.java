@@ -140,7 +140,8 @@ final class SyncEvents {
                 from.isEmpty()
                     ? completedFuture(Optional.empty())
                     : link.answer(new Frame.Got(0, from.get(), List.of(), DELAY))
-                        .thenApply(response -> Optional.of(Pair.create(cursor(response), response))));
+                        .thenApply(
+                            response -> Optional.of(Pair.create(cursor(response), response))));
     return Source.single(first)
         .concat(later)
         .merge(SyncSocket.pushes(link), true)

@@ -124,7 +124,8 @@ final class SyncSocket {
                   StreamEnd.then(ended, link::close);
                   return none;
                 })
-            .mapAsyncUnordered(AT_ONCE - 1, response -> response) // one more waits in the stage before
+            .mapAsyncUnordered(
+                AT_ONCE - 1, response -> response) // one more waits in the stage before
             .merge(pushed, true)
             .map(outgoing -> outgoing.message(sent))
             .watchTermination(

@@ -73,7 +73,8 @@ final class EntityWrites {
   record Done(Supplier<? extends JsonNode> shown, @Nullable SessionToken token, boolean late) {}
 
   /** The options for running a request's commands. */
-  private record Execution(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
+  private record Execution(
+      RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
     /** Runs a command with either the full local context or only its author's. */
     <S> CompletionStage<EntityAnswer<S>> run(
         EntityRef<?, ?, S> ref,
@@ -117,7 +118,10 @@ final class EntityWrites {
             conditions.holdFor(
                 json.answer(type, now), !now.version().isEmpty() || now.parked() > 0);
     return respond(
-            call, type, id, ref -> execution.run(ref, given -> ref.runIf(holds, command, given), options))
+            call,
+            type,
+            id,
+            ref -> execution.run(ref, given -> ref.runIf(holds, command, given), options))
         .thenApply(Preconditions::tagged);
   }
 
@@ -194,7 +198,14 @@ final class EntityWrites {
                 split.run(
                     call,
                     commands,
-                    i -> one(call, type, execution, new PageBudget(), "command " + i, commands.get(i))))
+                    i ->
+                        one(
+                            call,
+                            type,
+                            execution,
+                            new PageBudget(),
+                            "command " + i,
+                            commands.get(i))))
             : runAll(call, type, execution, commands);
     return results.thenApply(done -> batchResponse(call, done));
   }
@@ -208,7 +219,8 @@ final class EntityWrites {
   private <C, E, S> CompletionStage<List<Done>> runAll(
       Call call, HostedType<C, E, S> type, Execution execution, List<JsonNode> commands) {
     boolean isPart = call.partition().isPresent();
-    boolean isLocal = execution.options().level() instanceof WriteLevel.Local && execution.session().isEmpty();
+    boolean isLocal =
+        execution.options().level() instanceof WriteLevel.Local && execution.session().isEmpty();
     // Others wait for rows or replicas before they reach the entity, and could be reordered.
     boolean isPipelined = isLocal && !guarded.mayWait(call, type) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
@@ -268,7 +280,8 @@ final class EntityWrites {
       RunOptions options =
           EntityLevels.named(type.type(), execution.options(), key, body, hasOwnKeys(call));
       written =
-          guarded.run(call, type, id, ref -> execution.run(ref, running(ref, command, outcome), options));
+          guarded.run(
+              call, type, id, ref -> execution.run(ref, running(ref, command, outcome), options));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }

@@ -195,7 +195,9 @@ final class FeedRoutes {
         Source.unfoldAsync(
                 new Position(from, READY, false, null),
                 position ->
-                    position.more().thenCompose(more -> call.share().scan(() -> next(position, pages))))
+                    position
+                        .more()
+                        .thenCompose(more -> call.share().scan(() -> next(position, pages))))
             .mapConcat(page -> page)
             .map(event -> () -> event);
     // Otherwise a client that reconnects before the first event would resume at a later end.

@@ -140,7 +140,9 @@ public final class HttpServer {
               .admit(request, match, who -> state.who = who)
               .handle(
                   (who, error) ->
-                      error == null ? respond(request, match, who, ticket) : refused(request, error))
+                      error == null
+                          ? respond(request, match, who, ticket)
+                          : refused(request, error))
               .thenCompose(Function.identity());
     } catch (RuntimeException e) {
       pending = refused(request, e);

@@ -247,7 +247,8 @@ final class StreamSession {
         StoreChanges.subscribe(
             store,
             prefix,
-            change -> publish(of, change.key(), () -> EventStream.event(StoreChanges.shown(change))),
+            change ->
+                publish(of, change.key(), () -> EventStream.event(StoreChanges.shown(change))),
             (data, keys) -> {
               put(of, "", () -> List.of(LazyJson.of(present(of, data.get(), keys))));
               of.loaded.complete(null);
