@@ -27,7 +27,9 @@ final class GroupFile implements AutoCloseable {
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */
   static final String BUILT = "*";
 
-  /** So many of the latest steps are kept; of older ones, ever fewer. */
+  /**
+   * The number of recent steps that are all kept; older ones are progressively thinned out.
+   */
   private static final long DENSE_STEPS = 10_000;
 
   private static final List<String> TABLES =

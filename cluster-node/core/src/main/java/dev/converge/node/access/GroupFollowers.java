@@ -61,7 +61,9 @@ final class GroupFollowers implements AutoCloseable {
     }
   }
 
-  /** Indexes a partition until it closes, and reports its changes to {@code news}. */
+  /**
+   * Indexes a partition until it closes, and reports its changes to {@code news}.
+   */
   void attach(Partition partition, GroupNotifier news) {
     DerivedFile file = GroupFile.in(NodeStorage.localDir(config, partition.id()));
     int number = partition.id().number();

@@ -19,8 +19,7 @@ final class GroupLog {
   private static final int MOST_NAMES = 5_000;
 
   /**
-   * A place in a log.
-   *
+   * A position in a log.
    * @param index differs for each file of each opening; 0 for none
    */
   record Token(long index, long number) {
@@ -84,7 +83,7 @@ final class GroupLog {
     waiting.clear();
   }
 
-  /** Completes when there are changes behind a token. The caller may complete it earlier. */
+  /** Completes when there are changes after a token. The caller may complete it earlier. */
   synchronized CompletableFuture<Boolean> next(Token token) {
     var unused = news.version(); // makes the index follow commits at once
     if (!token.equals(new Token(index(), number))) {

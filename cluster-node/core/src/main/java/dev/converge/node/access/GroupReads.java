@@ -100,7 +100,7 @@ final class GroupReads {
       }
       outer = prefix;
       for (String group : groups) {
-        // No UTF-8 has the byte FF, so a prefix with it is behind all keys that begin so.
+        // UTF-8 never contains the byte FF, so prefix + FF sorts after all keys with that prefix.
         sql.texts(
                 "SELECT entity FROM entry WHERE grp = ?1 AND entity >= max(?2, ?3) AND entity <> ?3"
                     + " AND entity <= ?2 || x'FF' AND left_at = 0 ORDER BY entity LIMIT ?4",

@@ -246,7 +246,7 @@ final class GroupUpdater implements Updater {
     if (rules.grantingTypes().contains(type)) {
       writes.grant(entity.key(), entity.grants());
     }
-    // The former readers of an unreadable entity are told of its problem.
+    // The former readers of an unreadable entity are notified of its problem.
     Set<String> judged = entity.readers();
     Set<String> readers = judged == null ? writes.readers(entity.key()) : judged;
     boolean hasChanged = writes.place(entity.key(), readers);

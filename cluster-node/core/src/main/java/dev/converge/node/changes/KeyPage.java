@@ -17,7 +17,7 @@ public record KeyPage(List<String> keys, @Nullable String end) {
 
   private static final Comparator<String> ORDER = IdOrder.BY_CODE_POINT;
 
-  /** Takes the first {@code limit} keys behind {@code after}. */
+  /** Takes the first {@code limit} keys after {@code after}. */
   public static KeyPage first(Collection<String> keys, String after, int limit) {
     List<String> page =
         keys.stream()

@@ -15,9 +15,8 @@ import java.util.stream.IntStream;
 
 /**
  * The journal keys and prefixes that filters select.
- *
- * @param keys entities that are named one by one
- * @param prefixes what the keys of all others begin with
+ * @param keys the keys of individually named entities
+ * @param prefixes the key prefixes of all other selected entities
  */
 public record KeySelection(SortedSet<String> keys, SortedSet<String> prefixes) {
   public static final KeySelection NOTHING = of(List.of());

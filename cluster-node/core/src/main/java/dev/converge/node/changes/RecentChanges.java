@@ -24,15 +24,13 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entities that changed last, in memory, and the devices that wait for the next change. A
- * device that syncs often costs no look at the database. Thread-safe; a commit costs O(rows · log
- * capacity).
+ * An in-memory index of the most recently changed entities, and the devices that wait for the next change. A device that syncs often causes no database query. Thread-safe; a commit costs O(rows · log capacity).
  */
 public final class RecentChanges implements RowListener {
   /**
    * The changes between two positions, for a worker that follows the partition.
    *
-   * @param newest the places of each changed entity's newest events; null if they are unknown
+   * @param newest the positions of each changed entity's newest events; null if they are unknown
    */
   public record Delta(VersionVector upTo, @Nullable Map<String, VersionVector> newest) {}
 
@@ -45,7 +43,7 @@ public final class RecentChanges implements RowListener {
   /** The keys of {@link #newest}, sorted. */
   private final NavigableSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
 
-  /** The same keys by the places of their newest events. */
+  /** The same keys by the positions of their newest events. */
   private final Map<ReplicaId, NavigableMap<Long, String>> byPlace = new HashMap<>();
 
   private final Map<String, Set<CompletableFuture<Void>>> waitingForKey = new HashMap<>();
@@ -57,7 +55,9 @@ public final class RecentChanges implements RowListener {
   /** All changes that this does not cover are in {@link #newest}. */
   private VersionVector since;
 
-  /** All that has been taken in. */
+  /**
+   * The positions up to which commits have been applied.
+   */
   private VersionVector upTo;
 
   /**
@@ -91,7 +91,7 @@ public final class RecentChanges implements RowListener {
   }
 
   /**
-   * Accounts for rows of which no listener was told, as when a joining replica imports a journal.
+   * Accounts for rows of which no listener was notified, as when a joining replica imports a journal.
    */
   public void skipTo(VersionVector held) {
     List<CompletableFuture<Void>> woken = new ArrayList<>();
@@ -118,7 +118,7 @@ public final class RecentChanges implements RowListener {
     }
   }
 
-  /** Completes when there are rows behind {@code place}. The caller may complete it earlier. */
+  /** Completes when there are rows after {@code place}. The caller may complete it earlier. */
   public synchronized CompletableFuture<Void> nextRow(VersionVector place) {
     if (!place.covers(upTo)) {
       return CompletableFuture.allOf();
@@ -130,7 +130,7 @@ public final class RecentChanges implements RowListener {
   }
 
   /**
-   * Returns the changes behind {@code place}, unless they are too old or more than {@code most}.
+   * Returns the changes after {@code place}, unless they are too old or more than {@code most}.
    */
   public synchronized Delta after(VersionVector place, int most) {
     if (!place.covers(since)) {
@@ -211,7 +211,7 @@ public final class RecentChanges implements RowListener {
   }
 
   /**
-   * Lists the first {@code limit} wanted keys behind {@code after} that changed since {@code
+   * Lists the first {@code limit} wanted keys after {@code after} that changed since {@code
    * place}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever are
    * fewer.
    */
@@ -231,7 +231,7 @@ public final class RecentChanges implements RowListener {
     return Optional.of(KeyPage.first(changed, after, limit));
   }
 
-  /** Gives up, returning false, after as many steps as there are rows behind {@code place}. */
+  /** Gives up, returning false, after as many steps as there are rows after {@code place}. */
   private boolean walkWanted(
       VersionVector place, KeySelection want, String after, int limit, List<String> changed) {
     long steps = LogPositions.rowsBetween(place, upTo) - want.keys().size();
@@ -262,13 +262,13 @@ public final class RecentChanges implements RowListener {
     return last != null && !place.covers(last);
   }
 
-  /** Returns true only if an entity is known to have no event behind {@code place}. */
+  /** Returns true only if an entity is known to have no event after {@code place}. */
   public synchronized boolean isUnchanged(String key, VersionVector place) {
     return place.covers(since) && !hasChanged(key, place);
   }
 
   /**
-   * Completes when something that is wanted changes behind {@code place}; at once if it has. The
+   * Completes when something that is wanted changes after {@code place}; at once if it has. The
    * caller has to {@link #forget} it afterwards.
    */
   public synchronized CompletableFuture<Void> next(VersionVector place, KeySelection want) {

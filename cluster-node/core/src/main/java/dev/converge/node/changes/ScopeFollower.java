@@ -16,9 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The upkeep and the queries of one partition's {@link ScopeIndex}, on the thread of {@link
- * ScopeIndexes}. While the index fails or lags, the answer is "unknown" and the gateway reads the
- * entities themselves. {@link #open} and {@link #since} may be called by any thread.
+ * Maintains and queries one partition's {@link ScopeIndex}, on the thread of {@link ScopeIndexes}. While the index fails or lags, queries return "unknown" and the gateway reads the entities themselves. {@link #open} and {@link #since} may be called by any thread.
  */
 public final class ScopeFollower {
   private static final ManagedFile.Description DESCRIPTION =
@@ -35,7 +33,7 @@ public final class ScopeFollower {
   private final ThreadScheduler worker;
   private final Runnable onLag;
 
-  // Of the worker's thread alone.
+  // Confined to the worker's thread.
   private @Nullable ManagedFile<ScopeIndex> file;
   private long completeAt;
   private long lag;
@@ -101,7 +99,9 @@ public final class ScopeFollower {
     return null;
   }
 
-  /** Answers as {@link RecentChanges#since}. */
+  /**
+   * Works like {@link RecentChanges#since}.
+   */
   public CompletionStage<Optional<KeyPage>> since(
       VersionVector place, KeySelection want, String after, int limit) {
     CompletionStage<Optional<KeyPage>> all = completedFuture(Optional.of(KeyPage.EMPTY));

@@ -23,12 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The place of each entity's newest event in each log, sorted by key, in an SQLite file of its own.
- * A device that was away for long learns from one range scan which entities of its scope have
- * changed, also after their rows were compacted out of the journal.
+ * An SQLite file with the position of each entity's newest event in each log, sorted by key. For a device that was offline for a long time, one range scan finds the changed entities of its scope, even after their rows were compacted out of the journal.
  *
- * <p>The index follows the journal in batches, apart from its commits, and can be deleted at the
- * price of slower catching up. Not thread-safe; every method blocks.
+ * <p>The index follows the journal in batches, outside its commits. It can be deleted, at the price of slower catching up. Not thread-safe; every method blocks.
  */
 final class ScopeIndex implements ManagedFile.Open {
   private static final int BATCH = 5_000;
@@ -39,7 +36,7 @@ final class ScopeIndex implements ManagedFile.Open {
     List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes);
   }
 
-  /** All events behind {@code since}, up to {@code upTo}, are in the index. */
+  /** All events after {@code since}, up to {@code upTo}, are in the index. */
   private record Progress(VersionVector since, VersionVector upTo) {}
 
   private final Tables tables;
@@ -136,7 +133,9 @@ final class ScopeIndex implements ManagedFile.Open {
             });
   }
 
-  /** Answers as {@link RecentChanges#since}, of the rows followed so far. */
+  /**
+   * Works like {@link RecentChanges#since}, for the rows followed so far.
+   */
   Optional<KeyPage> since(VersionVector place, KeySelection want, String after, int limit)
       throws SQLException {
     if (!place.covers(progress.since())) {
@@ -145,7 +144,7 @@ final class ScopeIndex implements ManagedFile.Open {
     return tables.read(
         connection -> {
           List<String> changed = new ArrayList<>();
-          // No UTF-8 has the byte FF, so a prefix with it is behind all keys that begin so.
+          // UTF-8 never contains the byte FF, so prefix + FF sorts after all keys with that prefix.
           try (PreparedStatement range =
               connection.prepareStatement(
                   "SELECT entity FROM latest WHERE origin = ?1 AND lsn > ?2 AND entity >= max(?3, ?5) AND entity <> ?3 AND entity <= ?5 || iif(?6, x'FF', '') ORDER BY entity LIMIT ?4")) {

@@ -10,11 +10,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The SQLite file {@code name.db} in a folder. Its methods block. */
+/** The SQLite file {@code name.db} in a directory. Its methods block. */
 public record DerivedFile(Path folder, String name) {
   private static final Logger LOG = LoggerFactory.getLogger(DerivedFile.class);
 
-  /** Creates the folder and returns the file's address. Commits are not flushed. */
+  /** Creates the directory and returns the file's address. Commits are not flushed. */
   public DatabaseAddress address() {
     return database().address(false);
   }

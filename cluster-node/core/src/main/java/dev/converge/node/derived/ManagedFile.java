@@ -33,8 +33,7 @@ public final class ManagedFile<F extends ManagedFile.Open> {
   }
 
   /**
-   * The words for a file in the node's log.
-   *
+   * The description of a file in log messages.
    * @param contents what it holds
    * @param consequence what happens while it cannot be updated
    */

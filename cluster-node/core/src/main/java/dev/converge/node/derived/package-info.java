@@ -3,7 +3,7 @@
  * deleted at any time: the secondary indexes, the index of access groups, and the scope index.
  *
  * <pre>
- * DerivedFile      the name and place of a file; DerivedTables are its connections
+ * DerivedFile      the name and path of a file; DerivedTables are its connections
  * ManagedFile      opens it, reports its failures, and replaces it when outdated or damaged
  * LogPage          the entities that a page of a log has changed
  * JournalFollower  keeps a file of entity states up to date, and lets requests wait for that

@@ -23,8 +23,7 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The side of the {@link StoreSync} that answers a peer that lacks something. No answer depends on
- * an earlier one, so nothing is kept of the peer. Not thread-safe.
+ * The responding side of {@link StoreSync}, which serves the requests of a peer that lacks data. No response depends on an earlier one, so it keeps no state for the peer. Not thread-safe.
  */
 final class Answers {
   private static final int RUNS_A_MESSAGE = 20_000;
@@ -55,7 +54,9 @@ final class Answers {
     return root;
   }
 
-  /** Answers that all is equal, or with the digests of all buckets. */
+  /**
+   * Responds that the stores are equal, or else with the digests of all buckets.
+   */
   Body to(Compare compare) {
     BitSet partial = partial();
     return root() == compare.root()
@@ -74,7 +75,7 @@ final class Answers {
   }
 
   /**
-   * Closes what an earlier process of the sender wrote; returns the buckets that have all of it.
+   * Closes the gap before the sender's process run; returns the buckets in which it is closed.
    */
   List<Integer> closed(Sender sender, Close close) {
     List<Integer> closed = new ArrayList<>();
@@ -87,7 +88,9 @@ final class Answers {
     return closed;
   }
 
-  /** Answers with what was seen and what is alive, of as many buckets as one message holds. */
+  /**
+   * Responds with the observed and the live dots of as many buckets as fit into one message.
+   */
   Pages to(Ask ask) {
     List<Page> pages = new ArrayList<>();
     int runs = 0;
@@ -103,7 +106,9 @@ final class Answers {
     return new Pages(ask.pull(), pages);
   }
 
-  /** Answers with deltas, in pieces, of as many dots as one answer may have bytes for. */
+  /**
+   * Responds with the requested deltas, in pieces, up to the size limit of one response.
+   */
   List<Given> to(Want want) {
     List<Given> answers = new ArrayList<>();
     List<Part> parts = new ArrayList<>();

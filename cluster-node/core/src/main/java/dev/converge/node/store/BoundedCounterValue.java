@@ -107,13 +107,17 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return ledger.capAfterTakeover(replica, rights).max(BigInteger.ZERO);
   }
 
-  /** Returns whether {@code replica} can have done nothing here that has not been seen. */
+  /**
+   * Returns whether every update that {@code replica} can have made has been observed.
+   */
   boolean knowsItself(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     return causal.context().containsRange(replica, 1, next - 1);
   }
 
-  /** Returns the rows of {@code replica} after which it can have done nothing unseen. */
+  /**
+   * Returns the rows of {@code replica} after which all of its updates have been observed.
+   */
   private List<Map.Entry<Dot, RightsRow>> own(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     List<Map.Entry<Dot, RightsRow>> own = new ArrayList<>(1);

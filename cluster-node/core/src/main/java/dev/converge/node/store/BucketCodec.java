@@ -23,15 +23,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The bytes of a bucket's state or delta: the {@link StoreForm}, the replicas in order, each with
- * the least sequence number there is of it, what was seen as runs, and the store as {@link
- * StoreCodec} writes it. Equal states give equal bytes. Reading takes the input as hostile:
- * anything unexpected is a {@link WireFormatException}. Thread-safe; O(bytes · log bytes).
+ * Encodes a bucket's state or delta. The encoding consists of the {@link StoreForm} header, the sorted replicas with the lowest sequence number of each, the causal context as runs, and the dot store as {@link StoreCodec} writes it. Equal states have equal encodings. Decoding treats its input as untrusted, and throws a {@link WireFormatException} for anything unexpected. Thread-safe; O(bytes · log bytes).
  */
 final class BucketCodec {
   private static final int MAX_DEPTH = 32;
 
-  /** A run that does not begin at 1 is not longer than this. */
+  /**
+   * The maximum length of a run that does not begin at 1.
+   */
   private static final long MAX_RUN = 10_000_000;
 
   private static final DecodingLimits LIMITS = DecodingLimits.DEFAULT.withMaxDepth(MAX_DEPTH);
@@ -58,7 +57,9 @@ final class BucketCodec {
     return out.toByteArray();
   }
 
-  /** Returns the bytes of what a state has seen, without the state. */
+  /**
+   * Encodes a state's causal context without its values.
+   */
   public static byte[] encodeSeen(ORMap<String, Variant> state) {
     return encode(
         Buckets.TYPE.restoreUnchecked(

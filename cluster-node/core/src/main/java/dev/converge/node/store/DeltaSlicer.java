@@ -18,14 +18,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts what another node or the database lacks out of a bucket, as deltas that fit into a message
- * or a row. What belongs to one key stays together, as long as that fits; a larger value comes in
- * several pieces. Not thread-safe.
- *
- * @param <E> what whoever takes the pieces may fail with
+ * Extracts the dots that a peer or the database lacks from a bucket, as deltas that fit into a message or a row. A key's data stays in one piece if it fits; a larger value is split. Not thread-safe.
+ * @param <E> the exception that the receiver of the pieces may throw
  */
 final class DeltaSlicer<E extends Exception> {
-  /** Takes something, and may fail. */
+  /**
+   * A consumer that may throw a checked exception.
+   */
   public interface Taker<T, E extends Exception> {
     void take(T part) throws E;
   }
@@ -43,8 +42,7 @@ final class DeltaSlicer<E extends Exception> {
   }
 
   /**
-   * Returns the dots of {@code wanted}, or as many as go into {@code mostBytes}. Those that are not
-   * alive any more are in what the first piece has seen.
+   * Returns deltas for the dots of {@code wanted}, or for as many as fit into {@code mostBytes}. Dots that are no longer live appear only in a piece's causal context.
    */
   public static List<ORMap<String, Variant>> of(
       ORMap<String, Variant> state, DotRuns wanted, int pieceBytes, long mostBytes) {

@@ -31,7 +31,7 @@ public sealed interface Element extends Comparable<Element> {
       }
     }
 
-    // As a record has them, but by name: sets spend much of their time here.
+    // Equivalent to the generated method, but written out because sets call it very often.
 
     @Override
     public boolean equals(@Nullable Object o) {

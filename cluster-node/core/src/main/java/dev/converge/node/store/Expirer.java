@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the keys that nobody writes. Every node does; which is first differs from key to key, by
- * rendezvous hashing (Thaler, Ravishankar 1996), and the others leave it some time, so that mostly
- * one removes, and another if that one does not.
+ * Deletes the keys that have not been written for their expiry time. Every node runs one. For each key, rendezvous hashing (Thaler, Ravishankar 1996) ranks the nodes, and each node waits longer than those ahead of it. Usually only the first node deletes the key, and the next one steps in if it does not.
  */
 final class Expirer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
@@ -46,9 +44,8 @@ final class Expirer implements AutoCloseable {
 
   /**
    * Creates an expirer for a store that has been loaded.
-   *
-   * @param database where it is kept; null for memory alone
-   * @param millis steady milliseconds
+   * @param database the store's database; null for an in-memory store
+   * @param millis a monotonic clock
    */
   public Expirer(
       LocalStore store, Writer writer, @Nullable StoreDatabase database, LongSupplier millis) {
@@ -71,19 +68,25 @@ final class Expirer implements AutoCloseable {
     this.storedAt = lookedAt;
   }
 
-  /** Begins to look by itself. */
+  /**
+   * Starts the periodic checks.
+   */
   public void start() {
     Duration tick =
         Duration.ofMillis(Math.max(50, Math.min(1_000, store.idle().time(Math::min) / 20)));
     timer.repeat(tick, tick, this::tick);
   }
 
-  /** Completes if its thread met an {@link Error}. */
+  /**
+   * Completes if the expirer's thread fails with an {@link Error}.
+   */
   public CompletionStage<Throwable> ended() {
     return ended;
   }
 
-  /** Counts, removes what is idle, and stores what has changed. */
+  /**
+   * Advances the expiry clock, deletes the expired keys, and periodically saves the write times.
+   */
   synchronized void tick() {
     long now = millis.getAsLong();
     long passed = now - lookedAt;
@@ -138,7 +141,9 @@ final class Expirer implements AutoCloseable {
     return Digest.mix(name.hashCode() * 0x9E3779B97F4A7C15L + key.hashCode());
   }
 
-  /** Removes nothing any more. */
+  /**
+   * Stops deleting keys.
+   */
   public void stop() {
     timer.close();
     if (!timer.awaitIdle(Duration.ofSeconds(10))) {
@@ -146,7 +151,9 @@ final class Expirer implements AutoCloseable {
     }
   }
 
-  /** Stops, and stores what has changed: to be called when all else is stored. */
+  /**
+   * Stops, and saves the write times. Call it after everything else has been saved.
+   */
   @Override
   public void close() {
     stop();

@@ -22,8 +22,7 @@ final class Generations {
   private Generations() {}
 
   /**
-   * Returns the delta that removes what is under {@code key}, and the roots of what is there and
-   * has come without them: a part of a text would be left otherwise.
+   * Returns the delta that removes the value of {@code key}. It also removes the roots that have not arrived yet, since a fragment of a text would otherwise remain.
    */
   static ORMap<String, Variant> removal(ORMap<String, Variant> state, String key) {
     List<Dot> missing =
@@ -32,7 +31,9 @@ final class Generations {
     return missing.isEmpty() ? removal : removal.merge(Buckets.removal(missing));
   }
 
-  /** Returns the parts of generations that were removed, in what stands under a key. */
+  /**
+   * Returns the dots of a key's sequence parts whose generation was removed.
+   */
   static List<Dot> garbage(@Nullable DotStore variant, CausalContext context) {
     return in(variant, context, SequenceValue::garbage);
   }

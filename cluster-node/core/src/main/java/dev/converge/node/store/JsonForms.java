@@ -19,9 +19,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 
-/** The JSON forms of what types are made of. */
+/**
+ * Converts the building blocks of store values, such as numbers and set elements, to and from JSON.
+ */
 final class JsonForms {
-  /** Whole numbers are written out up to this length. */
+  /**
+   * Integers with up to this many trailing zeros are written without an exponent.
+   */
   private static final int MAX_DIGITS = 1_000;
 
   private JsonForms() {}

@@ -23,30 +23,27 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copy of one bucket: what everything is read from and every write is made on. It
- * belongs to the process, not to the cluster's ActorSystem, so a new ActorSystem finds it unharmed
- * and no dot is ever minted twice.
+ * This node's copy of one bucket, which serves all its reads and writes. It belongs to the process rather than to the cluster's ActorSystem, so it survives a new ActorSystem and never uses a dot twice.
  *
- * <p>Where the store is durable, other nodes are shown what is {@linkplain #shared saved}, which
- * lags behind what is read here.
+ * <p>In a durable store, peers see only the {@linkplain #shared saved} state, which lags behind the state that local reads see.
  *
- * <p>Thread-safe: reads take no lock, writes one per bucket.
+ * <p>Thread-safe: reads take no lock, and writes take the bucket's lock.
  */
 public final class LocalBucket {
-  /** A run of dots that does not continue what was seen is not taken in if it is longer. */
+  /**
+   * The maximum length of a received run of dots that does not continue the causal context.
+   */
   private static final long MAX_LOOSE_RUN = 10_000_000;
 
   /**
-   * A step from one state to the next.
-   *
-   * @param delta what was joined; of an awaited write, with all that was written before and not
-   *     told of
-   * @param base how far the writer had counted before that
-   * @param after the state then
-   * @param changed the keys that may show something else
-   * @param came those of them that were not there before
-   * @param gone those of them that are not there any more
-   * @param isChange whether anything is different
+   * A transition from one state to the next.
+   * @param delta the delta that was joined; for an awaited write, it includes all earlier unsent writes
+   * @param base the writer's sequence number before that delta
+   * @param after the resulting state
+   * @param changed the keys whose value may have changed
+   * @param came the changed keys that did not exist before
+   * @param gone the changed keys that no longer exist
+   * @param isChange whether the state has changed
    */
   public record Step(
       ORMap<String, Variant> delta,
@@ -71,31 +68,28 @@ public final class LocalBucket {
 
   /**
    * The delta sent to peers for an awaited write.
-   *
-   * @param delta what to join
-   * @param base how far the writer had counted before that
+   * @param delta the delta to join
+   * @param base the writer's sequence number before that delta
    */
   public record Told(ORMap<String, Variant> delta, long base) {}
 
   /**
    * The state that peers may see.
-   *
-   * @param state values and what was seen
-   * @param hash of the values
-   * @param isAll whether that is all that is here
+   * @param state the values and their causal context
+   * @param hash the hash of the values
+   * @param isAll whether it is the entire local state
    */
   public record Shared(ORMap<String, Variant> state, long hash, boolean isAll) {}
 
   /**
    * The changes to send and save since the last call.
-   *
-   * @param own writes made here that others are to be told of; null if there are none
-   * @param base how far the writer had counted before those
-   * @param other whatever else is to be saved; null if there is nothing
-   * @param isWidened whether more was seen than the deltas say
-   * @param state all of the bucket, with these in it
-   * @param hash its hash
-   * @param saved to complete when it is saved; null if nobody has asked
+   * @param own the local writes to send to peers; null if there are none
+   * @param base the writer's sequence number before those writes
+   * @param other the other changes to save; null if there are none
+   * @param isWidened whether the causal context has grown by more than these deltas
+   * @param state the entire bucket, including these changes
+   * @param hash the hash of that state
+   * @param saved completed once the state is saved; null if nothing waits for that
    */
   public record Unsaved(
       @Nullable ORMap<String, Variant> own,
@@ -122,14 +116,18 @@ public final class LocalBucket {
 
   private UnsentDeltas untold = new UnsentDeltas();
 
-  /** Awaited writes that nobody has been told of, in their order. */
+  /**
+   * The awaited writes that have not been sent yet, in order.
+   */
   private final Deque<Told> awaited = new ArrayDeque<>(0);
 
   private @Nullable ORMap<String, Variant> unsavedOther;
   private boolean isWidened;
   private @Nullable CompletableFuture<Void> whenSaved;
 
-  /** No write of an earlier life of this node can be unknown to all; see {@link #seal}. */
+  /**
+   * True once no write of an earlier process run can still be missing; see {@link #seal}.
+   */
   private boolean isSealed;
 
   private @Nullable CausalContext digested;
@@ -151,7 +149,9 @@ public final class LocalBucket {
         : new Shared(state, hash, true);
   }
 
-  /** Returns whether others may be shown all that is here. */
+  /**
+   * Returns whether peers may see the entire local state.
+   */
   public boolean isAllShown() {
     return !isDurable || state == Buckets.EMPTY || shared().isAll();
   }
@@ -174,18 +174,19 @@ public final class LocalBucket {
     return Digest.mix(shared.hash()) + contextDigest;
   }
 
-  /** Makes a write, with room in memory. */
+  /**
+   * Applies a write that may use more memory.
+   */
   public <V extends CausalCrdt<V>> Step update(
       Key<V> key, Mutation<V> mutation, Writer writer, boolean isAwaited) {
     return update(key, mutation, writer, isAwaited, true);
   }
 
   /**
-   * Makes a write.
-   *
-   * @param isAwaited whether its writer tells others itself
-   * @param mayGrow whether it may take more memory
-   * @throws KeyTypeMismatchException if the key shows another type
+   * Applies a write.
+   * @param isAwaited whether the caller sends the delta to the peers itself
+   * @param mayGrow whether the write may use more memory
+   * @throws KeyTypeMismatchException if the key's visible value has another type
    * @throws StoreLimitException if the value would become too large, or may not grow
    */
   public <V extends CausalCrdt<V>> Step update(
@@ -224,14 +225,16 @@ public final class LocalBucket {
       isWidened |= before != state;
       Step step = own(before, delta, after, key.name(), writer, isAwaited);
       if (isOpening) {
-        // Others learn with it that there is nothing before, so their contexts have no gap.
+        // The delta shows peers that no earlier dots exist, so their contexts have no gap.
         untold.widen(writer.replica(), writer.life());
       }
       return step;
     }
   }
 
-  /** Removes all that is seen under {@code key}. */
+  /**
+   * Removes all observed values of {@code key}.
+   */
   public Step remove(String key, Writer writer, boolean isAwaited) {
     synchronized (this) {
       ORMap<String, Variant> before = state;
@@ -253,7 +256,7 @@ public final class LocalBucket {
       boolean isAwaited) {
     DotStore store = Buckets.store(delta);
     CausalContext seen = Buckets.context(before);
-    // What the delta of a write has seen is alive here, or new: no need to look each up.
+    // Each dot in a local delta's context is either live here or new, so no lookup is needed.
     Buckets.context(delta)
         .forEach(
             dot -> {
@@ -269,7 +272,7 @@ public final class LocalBucket {
     long base = untold.base();
     ORMap<String, Variant> told = delta;
     if (isAwaited) {
-      // Whoever waits tells of all, so that nothing is told of before it.
+      // The caller sends all unsent deltas with this one, so that they arrive in order.
       told = untold.joined();
       untold = new UnsentDeltas();
       unsavedOther = isDurable ? joined(unsavedOther, told) : null;
@@ -288,7 +291,7 @@ public final class LocalBucket {
    */
   public synchronized Told tell(Step step) {
     if (awaited.stream().noneMatch(told -> told.delta() == step.delta())) {
-      return new Told(step.delta(), step.base()); // a later one has told of it already
+      return new Told(step.delta(), step.base()); // a later write has already sent it
     }
     Told first = awaited.remove();
     ORMap<String, Variant> all = first.delta();
@@ -304,12 +307,10 @@ public final class LocalBucket {
     return pending == null ? delta : pending.merge(delta);
   }
 
-  // The lives of a writer: see Lives
+  // Gaps between process runs: see WriterRuns
 
   /**
-   * Closes the gap between the lives of {@code writer}, making their numbers contiguous in the
-   * context. Every node must have reported that it knows no further dot of an earlier life, so that
-   * the numbers in between were never minted or are lost for ever.
+   * Closes the gap between the process runs of {@code writer}, making their sequence numbers contiguous in the context. Every node must have reported that it knows no further dot of an earlier run, so that the numbers in between were never used or are permanently lost.
    */
   public synchronized boolean seal(Writer writer) {
     isSealed = true;
@@ -323,7 +324,7 @@ public final class LocalBucket {
     return isSealed;
   }
 
-  /** Returns whether dots of an earlier life are here, and the gap after them is open. */
+  /** Returns whether dots of an earlier process run are here, and the gap after them is open. */
   public boolean hasGap(Writer writer) {
     ORMap<String, Variant> present = state;
     return present != Buckets.EMPTY
@@ -331,8 +332,7 @@ public final class LocalBucket {
   }
 
   /**
-   * Removes what a gap that was closed has left of sequences: their roots may have been in it.
-   * O(keys).
+   * Removes the sequence parts whose roots were in a gap that has been closed. O(keys).
    */
   synchronized Step sweep() {
     List<Dot> garbage = new ArrayList<>(0);
@@ -348,8 +348,7 @@ public final class LocalBucket {
   }
 
   /**
-   * Takes for seen all of {@code replica} up to {@code last}, which its present life has minted
-   * first, if what was seen of that here is just {@code known}; whether it is so now.
+   * Marks all dots of {@code replica} up to {@code last}, the first of its current process run, as observed, provided that exactly {@code known} was observed of them. Returns whether the gap is closed now.
    */
   synchronized boolean close(ReplicaId replica, long last, DotRuns known) {
     CausalContext closed = WriterRuns.closed(Buckets.context(state), replica, last, known);
@@ -366,14 +365,11 @@ public final class LocalBucket {
     }
   }
 
-  // What other nodes say
+  // Changes from peers
 
   /**
-   * Joins a delta that came from elsewhere. O(delta · log n). What it leaves of sequences that were
-   * removed goes with it.
-   *
-   * @throws dev.converge.crdt.causal.DotConflictException if a dot stands for two things; nothing
-   *     has changed then
+   * Joins a peer's delta, and removes the parts of deleted sequences that it leaves. O(delta · log n).
+   * @throws dev.converge.crdt.causal.DotConflictException if a dot identifies two different writes; nothing has changed then
    */
   public synchronized Step join(ORMap<String, Variant> delta) {
     ORMap<String, Variant> before = state;
@@ -418,12 +414,8 @@ public final class LocalBucket {
   }
 
   /**
-   * Joins what was missing of {@code page}, takes away what is dead by it, and takes over what was
-   * seen there: in one step, so nobody sees a value without the write that takes another's place,
-   * and no dot is here without the knowledge of which others are dead. The gap before this life of
-   * {@code own} is not closed by it, which is for {@link #seal} to do.
-   *
-   * @param given all that was missing
+   * Joins the missing dots of {@code page}, removes those that it reports as dead, and adopts its causal context. This is one atomic step, so that no value is removed before its replacement arrives, and no dot arrives without the removals that it implies. It does not close the gap before the current process run of {@code own}; only {@link #seal} does.
+   * @param given the delta with all missing dots
    */
   public synchronized Step finish(Page page, ORMap<String, Variant> given, Writer own) {
     List<Dot> dead = new ArrayList<>();
@@ -450,7 +442,7 @@ public final class LocalBucket {
             });
     CausalContext old = Buckets.context(state);
     widen(context[0]);
-    Step swept = sweep(); // a root may be among what was seen there
+    Step swept = sweep(); // the adopted context may include a root
     return new Step(
         step.delta(),
         0,
@@ -479,7 +471,7 @@ public final class LocalBucket {
         });
   }
 
-  // What is to be told and saved
+  // Changes to send and save
 
   /** Returns the changes since the last call; null if there are none. For one thread. */
   public @Nullable Unsaved takeUnsaved() {
@@ -506,7 +498,7 @@ public final class LocalBucket {
       savedState = taken.state();
       savedHash = taken.hash();
       if (savedState == state) {
-        asked = whenSaved; // by somebody who came after the taking
+        asked = whenSaved; // by a caller that arrived after takeUnsaved
         whenSaved = null;
       }
     }
@@ -533,13 +525,17 @@ public final class LocalBucket {
     }
   }
 
-  /** Has all that is here saved once more; false if there is nothing. */
+  /**
+   * Marks the entire bucket as unsaved; returns false if it is empty.
+   */
   synchronized boolean saveAgain() {
     isWidened |= state != Buckets.EMPTY;
     return isWidened;
   }
 
-  /** Completes when all that is here now is saved; at once where nothing is. */
+  /**
+   * Completes when the current state is saved; immediately if the store is not durable.
+   */
   synchronized CompletableFuture<Void> whenSaved() {
     if (!isDurable || savedState == state) {
       return CompletableFuture.completedFuture(null);

@@ -33,8 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All buckets of this node, an index of their keys in order, and who wants to know of changes.
- * Knows nothing of other nodes. Thread-safe.
+ * This node's copy of the store: all buckets, a sorted index of their keys, and the subscribers to changes. It does no replication. Thread-safe.
  */
 public final class LocalStore {
   private static final Logger LOG = LoggerFactory.getLogger(LocalStore.class);
@@ -48,10 +47,14 @@ public final class LocalStore {
   private final Contact contact;
   private final BooleanSupplier isFull;
 
-  /** The keys that are there. Changed under the lock of the key's bucket. */
+  /**
+   * The existing keys. Changed under the lock of the key's bucket.
+   */
   private final KeyIndex keys;
 
-  /** Buckets with something to tell or to save, each once; marked by 1 while they are in here. */
+  /**
+   * The buckets with changes to send or save, each once; {@link #isChanged} is 1 for these.
+   */
   private final ConcurrentLinkedQueue<Integer> changed = new ConcurrentLinkedQueue<>();
 
   private final AtomicIntegerArray isChanged = new AtomicIntegerArray(Buckets.COUNT);
@@ -64,14 +67,15 @@ public final class LocalStore {
 
   /**
    * Creates an empty store.
-   *
-   * @param isDurable whether what is here is saved, and others are shown only what is
+   * @param isDurable whether the store is saved, in which case peers see only saved changes
    */
   public LocalStore(StoreLimits limits, boolean isDurable, Subscriptions subscriptions) {
     this(limits, isDurable, subscriptions, StoreExpiry.NONE);
   }
 
-  /** Creates an empty store, of which keys may expire. */
+  /**
+   * Creates an empty store with key expiry.
+   */
   public LocalStore(
       StoreLimits limits, boolean isDurable, Subscriptions subscriptions, StoreExpiry expiry) {
     this(limits, isDurable, subscriptions, expiry, null);
@@ -79,8 +83,7 @@ public final class LocalStore {
 
   /**
    * Creates an empty store with key expiry and a custom check for a full heap.
-   *
-   * @param isFull whether there is no room in memory for more; null to ask the JVM
+   * @param isFull returns whether the heap is too full for the store to grow; null to check the JVM's
    */
   public LocalStore(
       StoreLimits limits,
@@ -187,7 +190,7 @@ public final class LocalStore {
   }
 
   /**
-   * Removes a key if that still holds of it which its removal rests on: no write comes in between.
+   * Removes a key if the condition for its expiry still holds, atomically with respect to writes.
    */
   public void expire(String key, Writer writer, BooleanSupplier stillHolds) {
     change(
@@ -198,7 +201,9 @@ public final class LocalStore {
                 : LocalBucket.Step.none(Buckets.EMPTY, bucket.state()));
   }
 
-  /** Joins a delta that came from elsewhere. */
+  /**
+   * Joins a peer's delta.
+   */
   public void join(int index, ORMap<String, Variant> delta) {
     changeByOther(index, bucket -> bucket.join(delta));
   }
@@ -295,7 +300,9 @@ public final class LocalStore {
     }
   }
 
-  /** A bucket taken, and what was new in it. */
+  /**
+   * The pending changes of one bucket.
+   */
   public record Taken(int bucket, LocalBucket.Unsaved unsaved) {}
 
   /** Returns the changes since the last call, each bucket once. */
@@ -304,7 +311,7 @@ public final class LocalStore {
     for (Integer index = changed.poll(); index != null; index = changed.poll()) {
       indices.add(index);
     }
-    // Only now may they come in again: a bucket twice in one list would be saved twice at once.
+    // Buckets may be queued again only now: one that occurs twice would be saved twice at once.
     List<Taken> taken = new ArrayList<>(indices.size());
     for (int index : indices) {
       isChanged.set(index, 0);
@@ -340,7 +347,9 @@ public final class LocalStore {
     return buckets.get(index).whenSaved();
   }
 
-  /** Puts what was saved into an empty store. */
+  /**
+   * Loads a bucket's saved state into an empty store.
+   */
   public void load(int index, ORMap<String, Variant> state) {
     if (!range.contains(index)) {
       throw new StoreDatabaseException(
@@ -363,8 +372,7 @@ public final class LocalStore {
   }
 
   /**
-   * Returns the first {@code limit} keys after {@code after} that start with {@code prefix}. O(log
-   * keys + limit), after the first such question.
+   * Returns the first {@code limit} keys after {@code after} that start with {@code prefix}. O(log keys + limit), except for the first call, which builds the index.
    */
   public List<Entry> keys(String prefix, String after, int limit) {
     List<Entry> page = new ArrayList<>();

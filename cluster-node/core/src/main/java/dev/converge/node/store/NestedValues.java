@@ -16,17 +16,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Values under the fields of an {@code ormap}: each of a type that whoever wrote it first chose.
+ * Operations on the values in the fields of an {@code ormap}. A field has the type that its first writer chose.
  */
 public final class NestedValues {
-  /** Maps in maps; deeper ones could not travel. */
+  /**
+   * The maximum nesting of maps; deeper values could not be sent to peers.
+   */
   static final int MAX_DEPTH = 8;
 
   private static final int MAX_NAME_BYTES = 512;
 
   private NestedValues() {}
 
-  /** Returns the name of a field of the map, from what an operation says. */
+  /**
+   * Returns the name of the map's field that an operation addresses.
+   */
   public static String name(Fields fields) {
     String name = fields.text("field");
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
@@ -46,10 +50,8 @@ public final class NestedValues {
   }
 
   /**
-   * Reads an operation on the value under a name: {@code update} is an operation as on a key, with
-   * its type.
-   *
-   * @throws BadInputException if it is none, or is in too many maps
+   * Parses an operation on a map's field. {@code update} has the format of an operation on a key, including its type.
+   * @throws BadInputException if the operation is invalid or nested too deeply
    */
   public static Mutation<ORMap<String, Variant>> update(Fields fields) {
     String name = name(fields);
@@ -93,7 +95,9 @@ public final class NestedValues {
     };
   }
 
-  /** Renders each field with the value of the type that it shows. */
+  /**
+   * Renders each field with its visible value.
+   */
   public static LazyJson json(ORMap<String, Variant> map) {
     return LazyJson.object(
         () -> map.stream().filter(field -> shown(field.getValue()).isPresent()).iterator(),
@@ -109,7 +113,9 @@ public final class NestedValues {
     return type.lazyJson(variant.get(type.causal()).orElseGet(type.causal()::empty));
   }
 
-  /** Checks what came from another node. */
+  /**
+   * Validates a map that was received from a peer.
+   */
   public static void check(DotMap<?, ?> map) {
     for (Map.Entry<?, ? extends DotStore> field : map) {
       if (!(field.getKey() instanceof String)) {
@@ -120,9 +126,8 @@ public final class NestedValues {
   }
 
   /**
-   * Checks the type that a key shows.
-   *
-   * @throws KeyTypeMismatchException if that is another type
+   * Checks the type of a key's visible value.
+   * @throws KeyTypeMismatchException if it is not {@code type}
    */
   public static void requireType(Optional<Variant> present, String key, StoreType<?> type) {
     if (present.isEmpty() || present.get().isOnly(type.causal())) {

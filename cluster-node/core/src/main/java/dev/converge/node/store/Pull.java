@@ -18,15 +18,15 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One turn of bringing some buckets up to what a peer has: ask for pages, then for the dots that
- * are missing, until none is. A page is joined when it is complete, and stays, however the turn
- * ends. Not thread-safe.
+ * One round of fetching buckets from a peer. It requests pages, and then the missing dots until none remain. Each page is joined once it is complete, and is kept even if the round fails later. Not thread-safe.
  */
 final class Pull {
   /** The silence after which a pull is abandoned. */
   static final long PATIENCE_MILLIS = 3_000;
 
-  /** A message asks for so many dots at most. */
+  /**
+   * The maximum number of dots in one request.
+   */
   private static final long MAX_DOTS = 50_000;
 
   final long number;
@@ -40,8 +40,7 @@ final class Pull {
   private @Nullable Place next;
 
   /**
-   * A page of which something is missing here, and what has come of that. It is joined as a whole:
-   * a part of it would be dots without the knowledge of which others they have replaced.
+   * A page with missing dots, and the deltas received for them so far. It is joined atomically, since a part of it would add dots without removing those that they have replaced.
    */
   private static final class Incoming {
     final Page page;
@@ -67,7 +66,9 @@ final class Pull {
     this.lastMillis = nowMillis;
   }
 
-  /** Takes what the peer has of a bucket; where to ask on if there is more. */
+  /**
+   * Handles a page from the peer; returns the position to continue from, or null at the end.
+   */
   @Nullable Place page(Page page, long nowMillis) {
     lastMillis = nowMillis;
     Incoming incoming = new Incoming(page);
@@ -77,14 +78,18 @@ final class Pull {
     return next;
   }
 
-  /** Returns the place to read on from, once all up to there is here; null if there is none. */
+  /**
+   * Returns the position to continue from once all earlier pages are complete; otherwise null.
+   */
   @Nullable Place takeNext() {
     Place place = open.isEmpty() ? next : null;
     next = place == null ? next : null;
     return place;
   }
 
-  /** Takes a delta that was asked for. */
+  /**
+   * Handles a requested delta.
+   */
   void given(int bucket, ByteString delta, long nowMillis) {
     lastMillis = nowMillis;
     Incoming incoming = open.get(bucket);
@@ -131,7 +136,9 @@ final class Pull {
     return wanted;
   }
 
-  /** Returns whether all that was asked for is here. */
+  /**
+   * Returns whether all requested data has arrived.
+   */
   boolean isComplete() {
     return open.isEmpty() && next == null;
   }

@@ -23,9 +23,8 @@ public final class QuorumNotReachedException extends StoreException {
   private final transient @Nullable Standing write;
 
   /**
-   * A write that stands at this node.
-   *
-   * @param result what it would have been answered with
+   * A write that was applied on this node.
+   * @param result the result that it would have returned
    * @param again waits for the nodes that it needs
    */
   record Standing(Object result, Function<Duration, CompletionStage<Void>> again) {}

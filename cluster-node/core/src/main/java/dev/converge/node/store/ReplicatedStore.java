@@ -337,7 +337,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
         });
   }
 
-  /** Makes an update in memory; see {@link LocalBucket#update}. */
+  /**
+   * Applies an update in memory; see {@link LocalBucket#update}.
+   */
   <V extends CausalCrdt<V>> LocalBucket.Step apply(
       Key<V> key, Mutation<V> mutation, boolean isAwaited) {
     if (!Key.isForNew(key.name()) && local.entry(key.name()).isEmpty()) {
@@ -347,7 +349,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return local.update(key, mutation, writer, isAwaited);
   }
 
-  /** Makes a deletion in memory. */
+  /**
+   * Applies a deletion in memory.
+   */
   LocalBucket.Step remove(String key, boolean isAwaited) {
     Key.check(key);
     condition.checkRemoval();
@@ -410,7 +414,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
         });
   }
 
-  /** Waits until a write is saved, and until as many others have it as asked. */
+  /**
+   * Waits until a write is saved, and the required number of nodes have it.
+   */
   private <T> CompletionStage<T> spread(
       int bucket, LocalBucket.Step step, int required, Consistency consistency, T result) {
     CompletableFuture<Void> saved = local.whenSaved(bucket);
@@ -456,7 +462,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
             });
   }
 
-  /** Waits for others; who comes again after a failure waits for the same once more. */
+  /**
+   * Waits for a write's quorum. After a timeout, the exception lets the caller resume the wait.
+   */
   private CompletionStage<Void> confirmed(Supplier<Quorum> write, Duration timeout, Object result) {
     var standing = new Standing(result, longer -> confirmed(write, longer, result));
     return await(

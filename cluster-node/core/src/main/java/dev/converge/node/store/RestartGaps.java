@@ -13,21 +13,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Closes the gaps between the lives of this node's writer, bucket by bucket.
+ * Closes the gap that a restart leaves in this node's sequence numbers, bucket by bucket; see {@code WriterRuns}.
  *
  * <ol>
- *   <li>Each other node has been seen to have the same as this one, in this life. So nothing of
- *       earlier lives is unknown here.
- *   <li>Each other node is asked to {@linkplain LocalBucket#close close} the gap, and does so if it
- *       knows the same of this writer as this one does.
- *   <li>When all have, it is {@linkplain LocalBucket#seal closed} here.
+ * <li>During this process run, each peer's copy of the bucket is found equal to the local one. This node therefore knows every surviving dot of its earlier runs.
+ * <li>Each peer is requested to {@linkplain LocalBucket#close close} the gap, and does so if it has observed the same dots of this writer.
+ * <li>When all peers have done so, the gap is {@linkplain LocalBucket#seal closed} locally.
  * </ol>
  *
- * <p>SUBTLE: here last, because from then on a counter takes over its earlier sum. If this node did
- * so first, and died, a later sum of the earlier life could come to light that has it in it too.
+ * <p>SUBTLE: the local step is last, because from then on a counter absorbs its earlier sum. If this node closed the gap first and then crashed, a later sum of the earlier run could appear that also includes that sum.
  *
- * <p>Retired nodes are not waited for, so what only they hold of an earlier life is lost. Not
- * thread-safe.
+ * <p>Retired nodes are not waited for, so dots of an earlier run that only they hold are lost. Not thread-safe.
  */
 final class RestartGaps {
   private static final int MOST_AT_ONCE = 512;
@@ -42,7 +38,9 @@ final class RestartGaps {
   /** The buckets in which each node has closed the gap. */
   private final Map<String, BitSet> closed = new HashMap<>();
 
-  /** Buckets that were the same everywhere. */
+  /**
+   * The buckets that were found equal on all nodes.
+   */
   private final BitSet known = new BitSet();
 
   /** The nodes that must be among those that agree. */

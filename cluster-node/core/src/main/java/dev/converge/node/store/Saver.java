@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves what changes in a store: all that has come during one transaction goes into the next. What
- * cannot be saved stays in memory, is tried again, and leaves the node only then.
+ * Saves the store's changes to its database with group commit: all changes that arrive during one transaction go into the next. Changes that cannot be saved stay in memory and are retried, and are not replicated until they are saved.
  */
 final class Saver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Saver.class);
@@ -51,7 +50,7 @@ final class Saver implements AutoCloseable {
   private volatile CompletableFuture<Void> told = CompletableFuture.allOf();
   private volatile boolean isClosing;
 
-  // From here on the lane's own.
+  // The following fields are confined to the executor.
 
   private @Nullable Purger purger;
   private boolean isFine = true;
@@ -60,10 +59,9 @@ final class Saver implements AutoCloseable {
   private long checkedAt;
 
   /**
-   * Starts.
-   *
-   * @param name of the node
-   * @param tell is told of writes of this node when they are saved
+   * Starts saving.
+   * @param name the node's name
+   * @param tell receives this node's writes once they are saved, to send them to peers
    */
   public Saver(LocalStore store, StoreDatabase database, String name, Consumer<List<Part>> tell) {
     this(store, database, name, tell, StoreResources.OWN);
@@ -94,8 +92,7 @@ final class Saver implements AutoCloseable {
   }
 
   /**
-   * Completes when nothing is saved any more: by an {@link Error}, or a {@link FencedException} if
-   * another process has the database now.
+   * Completes when saving has stopped permanently: with an {@link Error}, or with a {@link FencedException} if another process has opened the database.
    */
   public CompletionStage<Throwable> ended() {
     return ended;
@@ -180,7 +177,7 @@ final class Saver implements AutoCloseable {
         recovered();
       }
     } catch (SQLException e) {
-      failed(e); // the next write or look tries again
+      failed(e); // the next write or check retries
     }
   }
 
@@ -213,7 +210,7 @@ final class Saver implements AutoCloseable {
       throw e;
     } catch (SQLException | RuntimeException e) {
       store.notSaved(taken);
-      // A dead connection has been replaced by now, so callers need not hear of it.
+      // A dead connection has been replaced by now, so callers need not see the failure.
       if (!isFirstAttempt || e instanceof SQLTransientException) {
         failed(e);
         pause();
@@ -233,14 +230,14 @@ final class Saver implements AutoCloseable {
   }
 
   /**
-   * @param own gets what others are to be told
+   * Encodes a bucket's changes, and adds the deltas to send to {@code own}.
    */
   private static StoreDatabase.Change change(LocalStore.Taken each, List<Part> own) {
     List<byte[]> deltas = new ArrayList<>(2);
     List<ORMap<String, Variant>> large = new ArrayList<>(0);
     ORMap<String, Variant> mine = each.unsaved().own();
     if (mine != null && StoreDatabase.isLarge(mine)) {
-      large.add(mine); // others find it by comparison
+      large.add(mine); // peers get it through anti-entropy
     } else if (mine != null) {
       byte[] bytes = BucketCodec.encode(mine);
       deltas.add(bytes);
@@ -265,7 +262,9 @@ final class Saver implements AutoCloseable {
         });
   }
 
-  /** Saves what is left, once, and ends. */
+  /**
+   * Makes one last attempt to save the remaining changes, and stops.
+   */
   public void stop() {
     isClosing = true;
     lane.execute(() -> run(this::lastRound));

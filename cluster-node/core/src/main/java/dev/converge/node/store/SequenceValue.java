@@ -48,7 +48,9 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the content: a {@code String}, or a {@code List} of JSON values
  */
 public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<SequenceValue<S, C>> {
-  /** Parts are rewritten together up to this. */
+  /**
+   * The maximum size up to which parts are merged.
+   */
   private static final int MAX_JOINED_BYTES = 32 << 10;
 
   static final int PART = 8 << 10;
@@ -121,7 +123,9 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
 
   // Reading
 
-  /** Returns whether the root was removed. One that has not come yet was not. */
+  /**
+   * Returns whether the root was removed; false for a root that has not arrived yet.
+   */
   private boolean isRemoved(Dot root) {
     return isRemoved(root, causal.store(), causal.context());
   }
@@ -148,8 +152,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * Returns the join of the parts. SUBTLE: while its root is there a generation only grows, as
-   * parts go only where others have what they had; so whatever was once joined stays right.
+   * Returns the join of the parts. SUBTLE: while its root exists a generation only grows, because a part is removed only when another includes it. A cached join therefore stays valid.
    */
   private S joined(@Nullable SequencePart<S> root, List<Map.Entry<Dot, SequencePart<S>>> parts) {
     SequencePart.Memory<S> known = root == null ? null : root.memory();
@@ -162,7 +165,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
         more.add(part);
       }
     }
-    // Near to the order in which they were made, so that few elements have to wait for others.
+    // Approximates the order of creation, so that few elements have to wait for others.
     more.sort(Comparator.comparingLong(part -> part.getKey().sequence()));
     S value = known == null ? kind.empty : known.value();
     for (Map.Entry<Dot, SequencePart<S>> part : more) {
@@ -293,9 +296,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * Returns the part, with the last ones of its writer in it as far as they are no heavier than
-   * what it is by then. Joins count nothing twice, so it matters not whether a gap of lives lies
-   * between.
+   * Merges the writer's most recent parts into a new one, as long as each is no heavier than the result so far. Joins are idempotent, so a gap between process runs does not matter.
    */
   private SequencePart<S> withEarlier(
       ReplicaId replica, Generation<S> change, SequencePart<S> part, List<Dot> replaced) {
@@ -326,7 +327,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
     return count == 0 ? part : SequencePart.joined(kind, change.root(), joined, weight);
   }
 
-  // What removals leave
+  // Garbage after removals
 
   /** Returns the dots of the parts whose generation was deleted. */
   public static List<Dot> garbage(DotFun<?> store, CausalContext context) {

@@ -15,14 +15,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses writes that could not travel, and those by which a value becomes too large. One that is
- * too large already may still be made smaller, or stay as large.
+ * Rejects writes that are too large to replicate, or that make a value too large. A value that already exceeds the limit may still shrink or keep its size.
  *
- * <p>Sizes are estimates of the encoded form. That of a value of many dots is measured once, in
- * O(n), and then kept, in O(what has changed). Not thread-safe: guarded by its bucket's lock.
+ * <p>Sizes are estimates of the encoding. A value with many dots is measured once in O(n), and its size is then maintained in O(change). Not thread-safe: guarded by its bucket's lock.
  */
 public final class SizeGuard {
-  /** Values of fewer dots, each by a small write, are surely small. */
+  /**
+   * A value with at most this many dots, each from a small write, needs no measuring.
+   */
   private static final int SMALL_DOTS = 64;
 
   private static final int SMALL_WRITE = 1 << 10;
@@ -46,11 +46,9 @@ public final class SizeGuard {
   }
 
   /**
-   * Judges a write to {@code key} before it is taken.
-   *
-   * @param isDeletion whether it only deletes, of a list or a text: that is possible at any size,
-   *     though it takes some bytes
-   * @throws StoreLimitException if a limit would be passed; nothing has changed then
+   * Checks a write to {@code key} before it is applied.
+   * @param isDeletion whether it only deletes from a list or a text, which is allowed at any size although it adds a few bytes
+   * @throws StoreLimitException if a limit would be exceeded; nothing has changed then
    */
   void check(
       String key,
@@ -91,9 +89,8 @@ public final class SizeGuard {
   }
 
   /**
-   * Judges a write where there is no room in memory.
-   *
-   * @throws StoreLimitException if it needs more than a number that becomes longer
+   * Checks a write while the heap is full.
+   * @throws StoreLimitException if the value would grow by more than the lengthening of a number
    */
   static void checkNoGrowth(
       String key, ORMap<String, Variant> before, ORMap<String, Variant> after) {
@@ -110,8 +107,7 @@ public final class SizeGuard {
   }
 
   /**
-   * Returns the growth in estimated size between two states of a value. O(what they differ in), of
-   * values with all in one {@link DotFun} O(n).
+   * Returns the growth in estimated size between two states of a value. O(difference), or O(n) for a value that is a single {@link DotFun}.
    */
   @SuppressWarnings("unchecked") // Both are of one key, and so of one kind.
   public static long growth(@Nullable DotStore was, @Nullable DotStore is) {

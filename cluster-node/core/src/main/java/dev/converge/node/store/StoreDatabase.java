@@ -36,17 +36,11 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The persistent storage of a store. Small changes of all buckets stand in one log, in the order of
- * their coming, so that a transaction writes little more than they have; large ones stand with
- * their bucket. A bucket is written whole when its changes have grown well beyond what it holds,
- * when it holds much less than it did, or when the log has become long and its oldest rows are the
- * bucket's. So what is written is a small multiple of what has changed, however large a value is,
- * and what was removed does not stay.
+ * The persistent storage of a store. Small changes of all buckets are appended to one log, so that a transaction writes little more than their size; large changes are stored with their bucket. A bucket is rewritten when its changes far exceed its size, when it has shrunk considerably, or when the log is long and the bucket owns its oldest rows. Write amplification therefore stays small regardless of the size of a value, and removed data does not accumulate.
  *
- * <p>On H2 and PostgreSQL there is no log, and small changes stand with their bucket, too: so the
- * first release can still open them.
+ * <p>On H2 and PostgreSQL there is no log, and small changes are also stored with their bucket, so that the first release can still open these databases.
  *
- * <p>Not thread-safe, but for {@link #close} and {@link #nextNumber}.
+ * <p>Not thread-safe, except for {@link #close} and {@link #nextNumber}.
  */
 public final class StoreDatabase implements AutoCloseable {
   private static final int PIECE_BYTES = 1 << 20;
@@ -60,10 +54,14 @@ public final class StoreDatabase implements AutoCloseable {
    */
   private static final int BYTES_A_ROW = 2 << 10;
 
-  /** A bucket with fewer bytes takes no less room without them; more fill pages of their own. */
+  /**
+   * Rewriting a bucket below this size frees no space; larger ones fill their own pages.
+   */
   private static final int PAGE_BYTES = 4 << 10;
 
-  /** The log may be as long as all states are, within these. */
+  /**
+   * The log may grow to the total size of all states, within these bounds.
+   */
   private static final long MIN_LOG_BYTES = 16 << 20;
 
   private static final long MAX_LOG_BYTES = 128 << 20;
@@ -74,10 +72,14 @@ public final class StoreDatabase implements AutoCloseable {
    */
   private static final int LEAST_OLDEST = 8;
 
-  /** The beginning of the log is deleted in pieces of this. */
+  /**
+   * The obsolete start of the log is deleted in chunks of this size.
+   */
   private static final long DELETED_BYTES = 1 << 20;
 
-  /** All that is in it is in memory anyway. */
+  /**
+   * The page cache is small, because the entire store is in memory anyway.
+   */
   private static final int CACHE_KIB = 4_096;
 
   private final TableAccess tables;
@@ -116,7 +118,9 @@ public final class StoreDatabase implements AutoCloseable {
     return idle;
   }
 
-  /** Opens the database in the SQLite file {@code store} of {@code folder}; as below. */
+  /**
+   * Works like {@link #open(Path, Dialect, boolean)} with SQLite.
+   */
   public static StoreDatabase open(Path folder, boolean isFlushed) {
     return open(folder, Dialect.SQLITE, isFlushed);
   }
@@ -133,8 +137,7 @@ public final class StoreDatabase implements AutoCloseable {
   }
 
   /**
-   * Opens the tables in the database at {@code address}; if that is a file, in one of their own.
-   *
+   * Opens the tables in the database at {@code address}. A file-based store has its own file.
    * @throws StoreDatabaseException if it cannot be opened
    */
   public static StoreDatabase at(DatabaseAddress address) {
@@ -185,8 +188,7 @@ public final class StoreDatabase implements AutoCloseable {
   // Reading
 
   /**
-   * Puts all that is kept into an empty store.
-   *
+   * Loads the stored data into an empty store.
    * @throws StoreDatabaseException if it cannot be read
    */
   public void load(LocalStore store) {
@@ -247,9 +249,11 @@ public final class StoreDatabase implements AutoCloseable {
     store.idle().load(changed);
   }
 
-  // Beginning with a backup
+  // Restoring a backup
 
-  /** Deletes all that is kept. */
+  /**
+   * Deletes all stored data.
+   */
   public void clear() throws SQLException {
     tables.write(StoreRows::clear);
   }
@@ -271,10 +275,8 @@ public final class StoreDatabase implements AutoCloseable {
   // Writing
 
   /**
-   * Returns whether the database has lost what it had confirmed, so that all buckets are to be
-   * written; each is then written whole.
-   *
-   * @param isAsked whether to ask the server now, if it is at one
+   * Returns whether the database has lost committed data. All buckets must then be saved again, and each is rewritten in full.
+   * @param isAsked whether to query the database server now, if there is one
    */
   public boolean takeLost(boolean isAsked) throws SQLException {
     boolean isLost = tables.takeLost(isAsked);
@@ -286,10 +288,9 @@ public final class StoreDatabase implements AutoCloseable {
 
   /**
    * The pending writes of one bucket.
-   *
-   * @param taken what is new
-   * @param deltas its deltas, encoded
-   * @param large those that are written in pieces
+   * @param taken the bucket's changes
+   * @param deltas its encoded deltas
+   * @param large the deltas that are written in pieces
    */
   public record Change(
       LocalStore.Taken taken, List<byte[]> deltas, List<ORMap<String, Variant>> large) {}
@@ -300,10 +301,8 @@ public final class StoreDatabase implements AutoCloseable {
   }
 
   /**
-   * Writes all of it in one transaction, or throws.
-   *
-   * @param changes no bucket twice: the rows of an earlier change must not stand beside the state
-   *     that takes their place
+   * Writes all changes in one transaction, or throws.
+   * @param changes at most one for each bucket, since the rows of an earlier change must not remain beside the state that replaces them
    */
   public void write(List<Change> changes) throws SQLException {
     write(changes, oldest(changes.size()));
@@ -373,13 +372,17 @@ public final class StoreDatabase implements AutoCloseable {
     accounts.forEach(Runnable::run);
   }
 
-  /** Returns the buckets to be written whole so that the log becomes no longer. */
+  /**
+   * Returns the buckets to rewrite so that the log stops growing.
+   */
   private List<Integer> oldest(int changes) {
     long limit = Math.max(MIN_LOG_BYTES, Math.min(partBytes, MAX_LOG_BYTES));
     return log.bytes() > limit ? log.oldest(Math.max(LEAST_OLDEST, changes)) : List.of();
   }
 
-  /** Returns what is to be noted once the transaction is done; so do those below. */
+  /**
+   * Returns the bookkeeping to run after the commit, as do the methods below.
+   */
   private Runnable write(Change change, boolean isOldest, long first, StoreRows.Batch batch)
       throws SQLException {
     int bucket = change.taken().bucket();

@@ -10,20 +10,24 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A store as it was at one moment, to be read once: as rows that {@link StoreDatabase#add} takes.
- * Costs memory for what is written meanwhile. In a region, each bucket has its own moment. Not
- * thread-safe.
+ * A point-in-time snapshot of a store, which can be read once as rows for {@link StoreDatabase#add}. It retains memory for data that is overwritten in the meantime. In a region, each bucket is captured at its own time. Not thread-safe.
  */
 public final class StoreExport {
   private static final int PIECE_BYTES = 1 << 20;
 
-  /** Takes rows as they are made. */
+  /**
+   * A receiver of rows as they are produced.
+   */
   public interface Taker {
-    /** Takes one. */
+    /**
+     * Receives one row.
+     */
     void take(StoreRow row) throws IOException;
   }
 
-  /** Gives all rows to a taker. */
+  /**
+   * A producer of rows.
+   */
   public interface Source {
     void each(Taker taker) throws IOException;
   }
@@ -48,7 +52,9 @@ public final class StoreExport {
         });
   }
 
-  /** Gives all rows, those of a bucket one after the other; one is in memory at a time. */
+  /**
+   * Passes on all rows, bucket by bucket, with only one in memory at a time.
+   */
   public void each(Taker taker) throws IOException {
     source.each(taker);
   }

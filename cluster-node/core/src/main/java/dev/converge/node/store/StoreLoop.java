@@ -27,15 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link StoreSync} on a lane of its own, with its messages and timers. Whenever a peer's
- * connection changes, the peer is treated as new, so that messages in flight are repeated.
- * Thread-safe.
+ * Runs the {@link StoreSync} on its own serial executor, and delivers its messages and timers. Whenever a peer's connection changes, the peer is treated as new, so that messages in flight are sent again. Thread-safe.
  */
 public final class StoreLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** Writes that follow each other closer than this are told of together. */
+  /**
+   * Writes within this interval are sent together.
+   */
   private static final Duration COALESCING = Duration.ofMillis(10);
 
   private static final StoreSerializer SERIALIZER = new StoreSerializer();
@@ -53,7 +53,7 @@ public final class StoreLoop implements AutoCloseable {
   private volatile boolean hasMetPeers;
   private final List<PeerTransport> transports = new CopyOnWriteArrayList<>();
 
-  // From here on the thread's own.
+  // The following fields are confined to the thread.
 
   /** The number by which the exchange identifies each peer that is up. */
   private final Map<String, Long> lives = new HashMap<>();
@@ -63,10 +63,9 @@ public final class StoreLoop implements AutoCloseable {
   private boolean isCoalescing;
 
   /**
-   * Creates an exchange that talks to nobody yet.
-   *
-   * @param nodes how many nodes are configured
-   * @param ended gets the first {@link Error}
+   * Creates a loop without transports.
+   * @param nodes the number of configured nodes
+   * @param ended receives the first {@link Error}
    */
   public StoreLoop(
       LocalStore store,
@@ -113,7 +112,9 @@ public final class StoreLoop implements AutoCloseable {
     }
   }
 
-  /** Writes that are saved, to be told of. */
+  /**
+   * Pushes saved writes to the peers.
+   */
   public void tell(List<Part> parts) {
     if (isStarted.get()) {
       execute(() -> step(new StoreSync.Written(parts)));

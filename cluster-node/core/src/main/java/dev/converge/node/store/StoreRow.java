@@ -1,18 +1,16 @@
 package dev.converge.node.store;
 
 /**
- * A part of a bucket, as a {@link StoreExport} gives it and {@link StoreDatabase#add} takes it.
- *
- * @param bucket whose it is
- * @param kind 0 for a part of the state, 1 for what the bucket has seen
- * @param body its bytes
+ * A part of a bucket, which {@link StoreExport} produces and {@link StoreDatabase#add} restores.
+ * @param bucket the bucket's number
+ * @param kind 0 for a part of the state, 1 for the causal context
+ * @param body the encoded part
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record StoreRow(int bucket, int kind, byte[] body) {
   /**
-   * Returns the keys in it; a value may be in several parts.
-   *
-   * @throws IllegalArgumentException if the bytes are no part of a bucket
+   * Returns the keys in this row; a value may span several rows.
+   * @throws IllegalArgumentException if the body is malformed
    */
   public Iterable<String> keys() {
     return BucketCodec.decode(body).keys();

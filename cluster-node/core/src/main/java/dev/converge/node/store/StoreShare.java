@@ -34,8 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a region's store that one opening of a partition holds. It reads only what is
- * committed, and only under the partition's lease. Thread-safe.
+ * One partition's share of a region's store, from the opening of the partition on this worker to its closing. It serves only committed data, and only under the partition's lease. Thread-safe.
  */
 public final class StoreShare {
   /**
@@ -129,7 +128,9 @@ public final class StoreShare {
     return partition.replicas().olderMembers();
   }
 
-  /** The writer's life can continue, so the requests of its earlier hosts need other numbers. */
+  /**
+   * A process run can span several hosts, so each host numbers its requests from a new base.
+   */
   private record Resources(
       BucketRange buckets, WorkerThreads threads, BooleanSupplier heap, long firstRequest)
       implements StoreResources {

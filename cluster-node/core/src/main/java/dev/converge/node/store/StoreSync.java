@@ -34,24 +34,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol by which the nodes' stores converge: writes are pushed at once, and anti-entropy
- * brings whatever a push has missed.
+ * The protocol by which the nodes' stores converge. Writes are pushed immediately, and anti-entropy repairs whatever a push has missed.
  *
  * <table>
- * <caption>Anti-entropy, from the one who lacks something</caption>
- * <tr><th>asks</th><th>is answered</th></tr>
- * <tr><td>{@link Compare} all that I have</td><td>{@link Equal}, or {@link Digests} of all buckets</td></tr>
- * <tr><td>{@link Ask} for the buckets that differ</td><td>{@link Pages}: what was seen, what is alive</td></tr>
- * <tr><td>{@link Want} those dots</td><td>{@link Given}: deltas, in pieces</td></tr>
+ * <caption>Anti-entropy, driven by the node that lacks data</caption>
+ * <tr><th>Request</th><th>Response</th></tr>
+ * <tr><td>{@link Compare} the entire store</td>
+ *     <td>{@link Equal}, or the {@link Digests} of all buckets</td></tr>
+ * <tr><td>{@link Ask} for differing buckets</td>
+ *     <td>{@link Pages} with their observed and live dots</td></tr>
+ * <tr><td>{@link Want} for missing dots</td>
+ *     <td>{@link Given} with deltas, in pieces</td></tr>
  * </table>
  *
- * <p>The one who lacks something sets the pace: one turn of limited size a peer is under way.
- * {@link Answers} has the other side. What has been joined stays. A bucket is only asked for if it
- * differs several times in a row, as what is being pushed just now differs too, or if it is empty
- * here.
+ * <p>The requesting node sets the pace, with one pull of limited size in flight for each peer. {@link Answers} implements the responding side. Joined data is kept even if a pull fails. A bucket is requested only if it is empty locally or differs in several consecutive comparisons, because pushes in flight also cause differences.
  *
- * <p>A state machine: inputs and time in, messages out; it changes the {@link LocalStore}. Not
- * thread-safe.
+ * <p>This is a state machine: it takes inputs and the time, updates the {@link LocalStore}, and returns the messages to send. Not thread-safe.
  */
 final class StoreSync {
   /** Time between two comparisons with a peer. */
@@ -60,13 +58,13 @@ final class StoreSync {
   /** The comparison interval for a silent peer, which only probes whether it is back. */
   private static final long SILENT_COMPARE_MILLIS = 2_000;
 
-  /** Time after which a read asks again. */
+  /**
+   * The interval at which a read repeats its request.
+   */
   private static final long RETRY_MILLIS = 1_000;
 
   /**
-   * A bucket is asked for after two comparisons. If its peer goes on pushing to it, all that this
-   * peer wrote is here, and others push what is theirs: then after 32, or after eight while some
-   * other node says nothing.
+   * A differing bucket is requested after two comparisons. If the peer keeps pushing to it, that peer's writes are all here and the other nodes push their own. It is then requested after 32 comparisons, or after eight while another node is silent.
    */
   private static final int STRIKES = 32;
 
@@ -80,23 +78,30 @@ final class StoreSync {
   public sealed interface Input {}
 
   /**
-   * A peer can be spoken to, or what was said to it lately may be lost.
-   *
+   * A peer is reachable, or its connection has changed so that recent messages may be lost.
    * @param peer its name
-   * @param system another number each time
+   * @param system a number that differs for each connection
    */
   public record Up(String peer, long system) implements Input {}
 
-  /** A peer is gone, unless it is up anew already. */
+  /**
+   * A peer is unreachable. Ignored if it has reconnected since.
+   */
   record Down(String peer, long system) implements Input {}
 
-  /** A message has come. */
+  /**
+   * A message has arrived.
+   */
   public record Received(String peer, StoreMessage message) implements Input {}
 
-  /** Writes were made here, and others may be told. */
+  /**
+   * Local writes are ready to be pushed.
+   */
   public record Written(List<Part> parts) implements Input {}
 
-  /** A write or a read waits for others. */
+  /**
+   * A write or a read waits for its quorum.
+   */
   record Await(Quorum quorum) implements Input {}
 
   /** Time has passed. */
@@ -107,10 +112,9 @@ final class StoreSync {
 
   /**
    * A message to send.
-   *
-   * @param peer to whom
-   * @param body what it says
-   * @param whenSaved not before what these buckets hold now is saved
+   * @param peer the receiver
+   * @param body the content
+   * @param whenSaved the buckets whose current state must be saved before it is sent
    */
   public record Outgoing(String peer, Body body, List<Integer> whenSaved) {}
 
@@ -144,13 +148,19 @@ final class StoreSync {
     /** The start of the current round of pulls. */
     long roundSince;
 
-    /** Buckets to ask for, each from where on. */
+    /**
+     * The buckets to request, each with the position to start from.
+     */
     final TreeMap<Integer, Place> todo = new TreeMap<>();
 
-    /** The turn under way. */
+    /**
+     * The anti-entropy pull in flight.
+     */
     @Nullable Pull pull;
 
-    /** Turns for reads, by number. */
+    /**
+     * The pulls of quorum reads, by number.
+     */
     final Map<Long, Pull> reads = new HashMap<>();
 
     Peer(String at, long system, PeerQueue queue, long nowMillis) {
@@ -159,7 +169,7 @@ final class StoreSync {
       this.system = system;
       this.compareAt = nowMillis;
       this.heardAt = nowMillis;
-      // What differs at first was missed, not pushed just now.
+      // Differences at the first comparison are missed writes, not pushes in flight.
       Arrays.fill(strikes, STRIKES - PUSHED_STRIKE);
     }
   }
@@ -171,7 +181,9 @@ final class StoreSync {
   private final Answers answers;
   private final Map<String, Peer> peers = new TreeMap<>();
 
-  /** The latest process of each name; what an earlier one sent may not count any more. */
+  /**
+   * The latest process run of each node. Messages from earlier runs are ignored.
+   */
   private final Map<String, Long> processes = new HashMap<>();
 
   private final Map<Long, Quorum> open = new TreeMap<>();
@@ -180,9 +192,8 @@ final class StoreSync {
   private List<Outgoing> out = new ArrayList<>();
 
   /**
-   * Creates the state machine for one life of the ActorSystem.
-   *
-   * @param nodes how many nodes are configured
+   * Creates the state machine.
+   * @param nodes the number of configured nodes
    */
   public StoreSync(LocalStore store, Writer writer, int nodes) {
     this(store, writer, nodes, 0);
@@ -210,15 +221,16 @@ final class StoreSync {
   }
 
   /**
-   * Returns whether writes should be taken now: not while each peer has a batch under way, so that
-   * they come together meanwhile.
+   * Returns whether new writes should be taken now. While every peer has a batch in flight, they are left to accumulate.
    */
   boolean wantsWrites() {
     List<Peer> there = peers.values().stream().filter(peer -> !peer.isSilent).toList();
     return there.isEmpty() || there.stream().anyMatch(peer -> peer.queue.isIdle());
   }
 
-  /** Takes one input; what to send. */
+  /**
+   * Processes one input, and returns the messages to send.
+   */
   public List<Outgoing> step(Input input, long nowMillis) {
     out = new ArrayList<>();
     if (input instanceof Received received) {
@@ -356,7 +368,7 @@ final class StoreSync {
     }
   }
 
-  // What peers say
+  // Messages from peers
 
   private void received(String from, StoreMessage message, long now) {
     Peer peer = peers.get(from);
@@ -409,9 +421,7 @@ final class StoreSync {
   }
 
   /**
-   * Joins what continues what is here of the sender (the causal delta-merging condition of Almeida,
-   * Shoker, Baquero 2018). Else a sum could be here without the knowledge of which earlier ones are
-   * dead, as the delta that said so was lost; anti-entropy brings all of it.
+   * Joins the deltas that continue the sender's dots without a gap (the causal delta-merging condition of Almeida, Shoker, Baquero 2018). Otherwise a counter's sum could arrive without the lost delta that removed an earlier sum. Anti-entropy delivers the skipped deltas.
    */
   private void pushed(Peer peer, Sender sender, Push push) {
     List<Integer> buckets = new ArrayList<>();
@@ -527,7 +537,7 @@ final class StoreSync {
     if (pull.reading == null) {
       nextTurn(peer, now);
       if (peer.pull == null) {
-        // See what is left, but leave time to others if there was much.
+        // Compare again, but pause for longer after a long round to leave time for other peers.
         peer.compareAt = now + Math.max(COMPARE_MILLIS / 2, 2 * (now - peer.roundSince));
       }
       return;

@@ -200,7 +200,9 @@ public final class StoreType<V extends CausalCrdt<V>> {
               })
           .with("delete", StoreType::deleteText);
 
-  /** Reads one operation: takes its fields, and returns what it does. */
+  /**
+   * Parses the fields of one operation into its mutation.
+   */
   interface Reader<V> {
     /** Throws a {@link BadInputException} for fields that are not the operation's. */
     Mutation<V> read(Fields fields);
@@ -473,9 +475,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
   }
 
   /**
-   * Checks a store that came from another node. O(n).
-   *
-   * @throws IllegalArgumentException if it cannot be one of this type; says why
+   * Validates a dot store that was received from a peer. O(n).
+   * @throws IllegalArgumentException if it is invalid for this type; the message gives the reason
    */
   void check(DotStore store) {
     causal.check(store);

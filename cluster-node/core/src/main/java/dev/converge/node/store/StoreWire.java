@@ -91,7 +91,9 @@ public final class StoreWire {
     return Variant.type().at(BucketCodec.decode(bucket).causal(), key);
   }
 
-  /** Fails as a write does of which it is unknown whether it was committed. */
+  /**
+   * Returns the failure of a write whose outcome is unknown.
+   */
   public static CompletionStage<Void> unknownOutcome(Object result) {
     return CompletableFuture.failedFuture(
         QuorumNotReachedException.ofUnknown(

@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscribers to changes. A change only marks the key; the value is read when its listener's
- * turn comes, so a slow listener sees fewer changes and always the last one, and what waits for it
- * is bounded by the number of keys. Thread-safe.
+ * The subscriptions to changes. A change only marks its key, and the value is read when the listener runs. A slow listener therefore sees fewer changes but always the last one, and its backlog is bounded by the number of keys. Thread-safe.
  */
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
@@ -34,13 +32,15 @@ public final class Subscriptions {
     this.executor = executor;
   }
 
-  /** Subscribes to one key and tells what it holds now. */
+  /**
+   * Subscribes to one key, and reports its current content.
+   */
   public DistributedData.Subscription toKey(
       String key,
       Function<String, Optional<Entry>> read,
       Consumer<DistributedData.Change> listener) {
     Subscriber subscriber = new Subscriber(read, listener, one -> leave(key, one));
-    // Within one step: the set leaves the map with the last one in it.
+    // Atomic, because the set is removed from the map with its last subscriber.
     byKey.compute(
         key,
         (k, others) -> {
@@ -70,9 +70,8 @@ public final class Subscriptions {
   }
 
   /**
-   * Subscribes to all keys with a prefix, and tells what {@code present} ones hold now.
-   *
-   * @param told called when that is done, with how many there were
+   * Subscribes to all keys with a prefix, and reports the current content of those in {@code present}.
+   * @param told called afterwards with their number
    */
   public DistributedData.Subscription toPrefix(
       String prefix,
@@ -111,7 +110,9 @@ public final class Subscriptions {
     private final Consumer<Subscriber> leave;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** Keys to tell of. Guarded by this. */
+    /**
+     * The keys to report. Guarded by this.
+     */
     private Set<String> marked = new LinkedHashSet<>();
 
     /** The action to run once the pending keys are delivered. Guarded by this. */

@@ -42,7 +42,9 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** All that a node runs for devices, wired together. Thread-safe. */
+/**
+ * Creates and connects all services that a node runs for devices. Thread-safe.
+ */
 public final class DeviceServices implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(5);
 
@@ -182,7 +184,7 @@ public final class DeviceServices implements AutoCloseable {
   public static DeviceServices inRegion(Setup setup, Region region, LongSupplier wallMillis) {
     Recorder recorder = Recorder.inRegion(setup.partitions(), setup.types(), region);
     // A worker keeps the recent changes twice: as a host, and for its sessions. It keeps no scope
-    // index, because another host may erase entities or find the database put back.
+    // index, because another host may erase entities or find the database restored.
     Host host = setup.host(recorder, new GatewayMemory(setup.budget()).recentChanges() / 2, false);
     LocalNode local = host.node();
     new PartitionServices(region, local, new DeviceTypes(setup.types()))
@@ -212,7 +214,9 @@ public final class DeviceServices implements AutoCloseable {
     return new DeviceServices(setup, host, gateway, placement);
   }
 
-  /** Returns the way in for messages of devices. */
+  /**
+   * Returns the entry point for the messages of devices.
+   */
   public Gateway gateway() {
     return gateway;
   }

@@ -18,7 +18,9 @@ public final class Buckets {
   /** The type of a bucket's state. */
   public static final CausalType<ORMap<String, Variant>> TYPE = ORMap.type(Variant.type());
 
-  /** A bucket to which nothing has happened. */
+  /**
+   * The empty bucket.
+   */
   public static final ORMap<String, Variant> EMPTY = TYPE.empty();
 
   private Buckets() {}

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A tracker of whether this node is up to date with all peers. That holds for a bucket if each peer
- * has been heard continuously since the two copies were last equal. The peers are the other members
- * of the replica set, and the configured nodes that are not retired. Thread-safe.
+ * Tracks whether this node is up to date with all peers. It is up to date in a bucket if it has been in continuous contact with each peer since their two copies were last equal. The peers are the other members of the replica set, and the configured nodes that are not retired. Thread-safe.
  */
 public final class Contact {
-  /** Nodes compare twice a second; who is silent for longer than this is away. */
+  /**
+   * Nodes compare twice a second, so a peer that is silent for longer is unreachable.
+   */
   public static final long SILENCE_MILLIS = 5_000;
 
   /** After a longer silence, pushed writes may be missing until the copies are equal again. */
@@ -27,7 +27,9 @@ public final class Contact {
     long heardAt;
     boolean isHere;
 
-    /** Buckets that were the same since it is here. */
+    /**
+     * The buckets that were found equal since the last gap in contact.
+     */
     final BitSet same = new BitSet();
   }
 

@@ -6,9 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes by which nodes compare what they have. A dot names a write and what it says, so the sum of
- * the hashes of the dots that are alive stands for the contents; being a sum, it follows each
- * change in O(change). Part of the wire format.
+ * The hashes by which nodes compare their buckets. A dot identifies a write and its content, so the sum of the hashes of the live dots represents a bucket's content. Being a sum, it can be updated in O(change). Part of the wire format.
  */
 public final class Digest {
   /**
@@ -43,11 +41,9 @@ public final class Digest {
   }
 
   /**
-   * Returns by how much the sum changes if {@code before}, which has seen {@code seen}, becomes
-   * {@code after} by a delta.
-   *
-   * @param delta what the delta has in that place; null if nothing
-   * @param deltaContext what it has seen
+   * Returns the change of the digest when a delta turns {@code before}, whose causal context is {@code seen}, into {@code after}.
+   * @param delta the delta's entry for the same key; null if it has none
+   * @param deltaContext the delta's causal context
    */
   public static long change(
       @Nullable DotStore before,

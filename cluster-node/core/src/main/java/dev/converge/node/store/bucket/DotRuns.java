@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of dots as runs of sequence numbers, by replica: what a bucket has seen, and what is alive
- * of that, in few bytes. Immutable.
+ * A compact set of dots, stored as runs of sequence numbers for each replica. It describes the observed or the live dots of a bucket. Immutable.
  */
 public final class DotRuns {
   public static final DotRuns EMPTY = new DotRuns(new TreeMap<>());
@@ -193,7 +192,7 @@ public final class DotRuns {
   }
 
   /**
-   * Returns the last dot of the first {@code mostRuns} runs behind {@code after}, or of the first
+   * Returns the last dot of the first {@code mostRuns} runs after {@code after}, or of the first
    * {@code mostDots} dots if that is less; null if there are no more than that.
    */
   @Nullable Dot endOf(@Nullable Dot after, int mostRuns, long mostDots) {
@@ -274,7 +273,9 @@ public final class DotRuns {
         });
   }
 
-  /** Reads what {@link #write} wrote; takes the input as hostile. */
+  /**
+   * Reads what {@link #write} wrote; treats the input as untrusted.
+   */
   public static DotRuns read(BinaryReader in) {
     TreeMap<ReplicaId, long[]> runs = new TreeMap<>();
     int replicas = in.readCount(4);

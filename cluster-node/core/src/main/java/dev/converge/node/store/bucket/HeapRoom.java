@@ -8,12 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A check for whether the heap is too full for the in-memory store to grow. A node without room
- * only collects garbage, dies, and cannot reload its data, so it refuses to grow before that.
+ * Checks whether the heap is too full for the in-memory store to grow. A node that runs out of heap spends its time in garbage collection, crashes, and cannot reload its data, so it rejects growth before that.
  *
- * <p>The JVM knows what is in use after a collection of the old generation, but only from the last
- * one, and something may have been deleted since. So where it says that there is no room, one is
- * made to find out, though rarely. Thread-safe.
+ * <p>The JVM reports the usage after the last collection of the old generation, and data may have been deleted since. If that figure indicates a full heap, this class forces a collection to confirm it, at a limited rate. Thread-safe.
  */
 public final class HeapRoom implements BooleanSupplier {
   /** The part of the old generation that may be in use. */
@@ -26,7 +23,9 @@ public final class HeapRoom implements BooleanSupplier {
 
   private static final int COLLECT_TIMES = 20;
 
-  /** The part of the heap from which on dropped caches were worth a collection. */
+  /**
+   * The fraction of the heap above which dropped caches count as large.
+   */
   private static final double MUCH = 0.02;
 
   private final BooleanSupplier isFull;
@@ -66,7 +65,9 @@ public final class HeapRoom implements BooleanSupplier {
     this.nextCollect = nextLook;
   }
 
-  /** Returns whether there is no room. */
+  /**
+   * Returns whether the heap is full.
+   */
   @Override
   public boolean getAsBoolean() {
     return nanos.getAsLong() - nextLook < 0 ? isKnownFull : look();

@@ -14,10 +14,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last observed change of each key that may expire, in milliseconds of a clock that runs only
- * while expiry is possible. Some 48 bytes a key that a rule fits, beside the key itself; nothing
- * for others. A change costs O(rules), whatever the number of keys; a look for what is idle O(what
- * is). Thread-safe.
+ * The last observed change of each key that may expire, in milliseconds of a clock that runs only while expiry is possible. It uses about 48 bytes for each key that matches a rule, in addition to the key itself, and none for other keys. A change costs O(rules), and finding the idle keys O(idle keys). Thread-safe.
  */
 public final class IdleKeys {
   /** Keys of one rule, the one that changed longest ago first. Guarded by itself. */
@@ -26,7 +23,9 @@ public final class IdleKeys {
     final Duration after;
     final LinkedHashMap<String, Long> changed = new LinkedHashMap<>();
 
-    /** Changed since they were last taken to be stored. */
+    /**
+     * The keys that changed since the last {@link #takeFresh}.
+     */
     Set<String> fresh = new HashSet<>();
 
     Keys(String prefix, Duration after) {
@@ -38,7 +37,9 @@ public final class IdleKeys {
   private final List<Keys> rules = new ArrayList<>();
   private final boolean isStored;
 
-  /** One object for all changes of a tick. */
+  /**
+   * The expiry clock. It is boxed so that all changes of a tick share one object.
+   */
   private volatile Long count = 0L;
 
   /**
@@ -60,7 +61,9 @@ public final class IdleKeys {
     return count;
   }
 
-  /** Goes on counting. */
+  /**
+   * Advances the expiry clock.
+   */
   public void countTo(long millis) {
     count = millis;
   }
@@ -76,9 +79,7 @@ public final class IdleKeys {
 
   /**
    * Records that a key has changed.
-   *
-   * @param known gives the object that stands for a key elsewhere already, so that none is kept
-   *     twice
+   * @param known returns the existing instance of a key, so that no string is kept twice
    */
   public void changed(String seen, UnaryOperator<String> known) {
     Keys keys = of(seen);
@@ -135,14 +136,15 @@ public final class IdleKeys {
     }
   }
 
-  /** A key that is idle, and for how long it is to be left to others. */
+  /**
+   * An idle key, and the grace period in which other nodes may delete it first.
+   */
   public record Idle(String key, long grace) {}
 
   /**
-   * Returns the keys that did not change for their time, and whose grace is over too.
-   *
-   * @param grace by the hash of a key and its time, how long it is left to others
-   * @param limit at most so many
+   * Returns the keys whose expiry time and grace period have both passed.
+   * @param grace returns a key's grace period
+   * @param limit the maximum number of keys
    */
   public List<Idle> idle(GraceOf grace, int limit) {
     List<Idle> idle = new ArrayList<>();

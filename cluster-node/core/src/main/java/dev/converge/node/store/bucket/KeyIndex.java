@@ -9,9 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of all buckets: their number always, their order from when somebody first asks for it.
- * To find a key's place among a million costs as much as to write it, and many a node is never
- * asked for a list. Thread-safe.
+ * The keys of all buckets. It always counts them, but sorts them only from the first request for a list on: inserting into a million sorted keys costs as much as the write itself, and many nodes never list keys. Thread-safe.
  */
 public final class KeyIndex {
   private final AtomicInteger count = new AtomicInteger();
@@ -60,7 +58,7 @@ public final class KeyIndex {
     NavigableSet<String> keys = order;
     if (keys == null) {
       keys = new ConcurrentSkipListSet<>(IdOrder.BY_CODE_POINT);
-      // Whoever changes a bucket from now on sees it; what came before stands in the bucket.
+      // Later changes see the set, and earlier ones are copied from the buckets.
       order = keys;
       addAll.accept(keys);
       isWhole = true;

@@ -8,23 +8,24 @@ import dev.converge.crdt.clock.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The seen and the live dots that a node has in one range of one bucket. A range of dots is a range
- * of the causal context too, so each page stands for itself: whatever is in {@code seen} and not in
- * {@code alive} is dead for ever.
- *
- * @param bucket which bucket
- * @param seen of the range
- * @param alive of the range; all of it is in {@code seen}
- * @param end the last dot of the range; null if it goes to the end
+ * The observed and the live dots that a node has in one range of one bucket. A range of dots is also a range of the causal context, so each page is self-contained: a dot in {@code seen} but not in {@code alive} is permanently removed.
+ * @param bucket the bucket's number
+ * @param seen the observed dots in the range
+ * @param alive the live dots in the range; a subset of {@code seen}
+ * @param end the last dot of the range; null if the range extends to the end
  */
 public record Page(int bucket, DotRuns seen, DotRuns alive, @Nullable Dot end) {
-  /** A page has at most so many runs of dots that are alive. */
+  /**
+   * The maximum number of runs of live dots in a page.
+   */
   static final int MAX_RUNS = 10_000;
 
-  /** And so many dots, as it is joined as a whole. */
+  /**
+   * The maximum number of live dots in a page, which is joined atomically.
+   */
   public static final int MAX_DOTS = 20_000;
 
-  /** Returns the page of {@code state} behind {@code after}. O(dots of the bucket · log). */
+  /** Returns the page of {@code state} after {@code after}. O(dots of the bucket · log). */
   public static Page of(int bucket, ORMap<String, Variant> state, @Nullable Dot after) {
     DotRuns alive = DotRuns.of(Buckets.store(state));
     DotRuns seen = DotRuns.of(Buckets.context(state));

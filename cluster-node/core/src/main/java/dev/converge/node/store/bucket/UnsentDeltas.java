@@ -11,9 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deltas of this node's own writes that others have not been told of. They are joined by whoever
- * takes them, which is not the one who writes. Not thread-safe: guarded by its bucket's lock until
- * it is taken.
+ * The deltas of local writes that have not been sent to peers yet. They are joined by the thread that takes them, not by the writer. Not thread-safe: guarded by its bucket's lock until it is taken.
  */
 public final class UnsentDeltas {
   /** The most deltas kept unjoined, since they may go untaken for a long time. */
@@ -38,10 +36,8 @@ public final class UnsentDeltas {
   }
 
   /**
-   * Adds the latest. A busy counter or register replaces its last write each time, and then only
-   * contexts need joining.
-   *
-   * @param next the dot that the writer was to use next before it
+   * Adds the latest delta. Each write to a busy counter or register replaces the previous one, in which case only their contexts need to be joined.
+   * @param next the writer's next dot before this delta
    */
   public void add(ORMap<String, Variant> delta, Dot next) {
     if (deltas.isEmpty()) {
@@ -59,7 +55,9 @@ public final class UnsentDeltas {
     }
   }
 
-  /** Adds what was taken before all of these, and could not be told of. */
+  /**
+   * Puts back an earlier delta that could not be sent.
+   */
   public void addFirst(ORMap<String, Variant> delta, long counted) {
     deltas.add(0, delta);
     base = counted;

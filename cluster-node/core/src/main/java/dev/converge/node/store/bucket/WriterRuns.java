@@ -6,10 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lives of a writer, as recorded in a bucket's context. Each process mints dots above all that
- * an earlier one can have minted, so it uses none twice though it remembers none; between the lives
- * is a gap of numbers, until it is known that none of them is used. {@code RestartGaps} says how
- * that comes to be known.
+ * Operations on a writer's process runs, as recorded in a bucket's causal context. Each run starts its sequence numbers above any that an earlier run can have used, so it never reuses a dot even if it has lost its state. This leaves a gap between runs, which stays open until its numbers are known to be unused; see {@code RestartGaps}.
  */
 public final class WriterRuns {
   private WriterRuns() {}
@@ -29,7 +26,7 @@ public final class WriterRuns {
   }
 
   /**
-   * Closes the gap before this life; returns {@code context} itself if there is no gap, or nothing
+   * Closes the gap before this process run; returns {@code context} itself if there is no gap, or nothing
    * before it.
    */
   public static CausalContext sealed(CausalContext context, ReplicaId own, long life) {
@@ -39,7 +36,7 @@ public final class WriterRuns {
         : context.withRange(own, seen + 1, life);
   }
 
-  /** Returns whether dots of an earlier life were seen, and the gap after them is open. */
+  /** Returns whether dots of an earlier process run were seen, and the gap after them is open. */
   public static boolean hasGap(CausalContext context, ReplicaId own, long life) {
     return context.vector().get(own) < life && context.next(own).sequence() > 1;
   }
@@ -59,7 +56,7 @@ public final class WriterRuns {
   }
 
   /**
-   * Adds all dots of {@code replica} up to {@code last}, the first of its current life; returns
+   * Adds all dots of {@code replica} up to {@code last}, the first of its current process run; returns
    * null unless exactly {@code known} was seen of them.
    */
   public static @Nullable CausalContext closed(
@@ -74,7 +71,7 @@ public final class WriterRuns {
         : null;
   }
 
-  /** Removes the dot that starts a life, which only nodes that have seen more of that life know. */
+  /** Removes the dot that starts a process run, which only nodes that have seen more of that process run know. */
   private static DotRuns withoutLast(DotRuns runs, ReplicaId replica, long last) {
     return runs.between(null, new Dot(replica, last - 1));
   }

@@ -14,12 +14,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The change times of keys, kept across restarts: append-only rows, each with the keys that changed
- * since the row before, as a count of {@code IdleKeys}; a key's last row counts. So what is written
- * is some bytes more than the keys that have changed, each once in each interval.
+ * The table that keeps the write times of expiring keys across restarts. Rows are only appended. Each lists the keys that changed since the previous row, with a time on the clock of {@code IdleKeys}, and a key's last row wins. Each interval therefore writes little more than the changed keys, once each.
  *
- * <p>A row also says up to which row of {@code store_part} it knows: what came after that was not
- * told of before a crash, and counts as changed at the start. Not thread-safe.
+ * <p>A row also records the row of {@code store_part} up to which it is complete. After a crash, later changes are treated as made at startup. Not thread-safe.
  */
 public final class IdleTable {
   private static final int ROW_BYTES = 256 << 10;
@@ -42,10 +39,9 @@ public final class IdleTable {
 
   /**
    * The table's stored content.
-   *
-   * @param counted up to where was counted
+   * @param counted the time on the expiry clock
    * @param knownTo the first row of the store that is not accounted for
-   * @param keys by key, when it changed last
+   * @param keys the time of each key's last change
    */
   public record Stored(long counted, long knownTo, Map<String, Long> keys) {}
 

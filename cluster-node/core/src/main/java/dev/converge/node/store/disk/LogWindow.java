@@ -6,9 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the store's log that still counts: from the oldest row that stands for something
- * which no saved state of its bucket has. Once the buckets with the oldest rows are saved whole,
- * the log's beginning can go. Not thread-safe; O(1) a row.
+ * Tracks the live part of the store's log, which begins at the oldest row that its bucket's saved state does not include. Once the buckets with the oldest rows are rewritten, the start of the log can be deleted. Not thread-safe; O(1) for each row.
  */
 public final class LogWindow {
   /** The position of a bucket's first row: its number, and how many bytes were logged before it. */
@@ -53,9 +51,8 @@ public final class LogWindow {
   }
 
   /**
-   * Returns the number of the oldest row that counts.
-   *
-   * @param next the number of the next row, if none does
+   * Returns the number of the oldest live row.
+   * @param next the number of the next row, which is returned if none is live
    */
   public long start(long next) {
     Map.Entry<Integer, Start> oldest = oldest();

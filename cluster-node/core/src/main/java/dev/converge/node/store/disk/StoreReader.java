@@ -67,10 +67,9 @@ public final class StoreReader {
   }
 
   /**
-   * Prepares.
-   *
-   * @param knownTo rows from this one on are late
-   * @param hasLog whether some stand in a log
+   * Creates a reader.
+   * @param knownTo the first row whose write times were not stored
+   * @param hasLog whether the database has a log table
    */
   public StoreReader(
       long knownTo, boolean hasLog, Function<byte[], ORMap<String, Variant>> decoder) {
@@ -79,7 +78,9 @@ public final class StoreReader {
     this.hasLog = hasLog;
   }
 
-  /** Reads all rows, and tells {@code counted} of those that count and whether each is logged. */
+  /**
+   * Reads all rows, and passes each live one to {@code counted}, with whether it is in the log.
+   */
   public void read(Connection connection, BiConsumer<StoreRows.Row, Boolean> counted)
       throws SQLException {
     List<CompletableFuture<Void>> joining = new ArrayList<>();
@@ -167,7 +168,9 @@ public final class StoreReader {
     }
   }
 
-  /** Returns the buckets that have late rows. */
+  /**
+   * Returns the buckets that have rows whose write times were not stored.
+   */
   public BitSet changedLately() {
     return changedLately;
   }

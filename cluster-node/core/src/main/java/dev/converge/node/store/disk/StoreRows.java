@@ -9,10 +9,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of the store. {@code store_log} has small deltas of all buckets, in the order of their
- * coming, so that a transaction fills one page rather than one for each bucket. {@code store_part}
- * has states and large deltas, by bucket. Rows of both are numbered in one row of numbers; a state
- * begins with a row of its own kind, and all rows of its bucket with lower numbers are in it.
+ * The store's tables. {@code store_log} holds the small deltas of all buckets in arrival order, so that a transaction fills one page rather than one for each bucket. {@code store_part} holds states and large deltas, by bucket. Both tables share one sequence of row numbers. A state begins with a row of the kind {@link #STATE}, and includes all rows of its bucket with lower numbers.
  */
 public final class StoreRows {
   /** A delta, to be joined. */
@@ -27,7 +24,9 @@ public final class StoreRows {
   /** The format version of the tables, and the first that has a log. */
   public static final int FORM = 3;
 
-  /** Stands before all rows. Versions that know no log read it as a bucket, and refuse. */
+  /**
+   * Precedes all rows. Releases without a log read it as a bucket, and refuse the database.
+   */
   private static final byte[] MARK = {FORM, FORM};
 
   /** Rows that a server sends at once. */

@@ -15,9 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A worker's subscriptions in one partition, and the version of each key that they were last told.
- * It has one entry for each key that exists and is subscribed to, however many subscribers there
- * are. Not thread-safe.
+ * A worker's subscriptions in one partition, and the version of each key that was last reported to them. It has one entry for each key that exists and is subscribed to, however many subscribers there are. Not thread-safe.
  */
 final class Audience {
   private final Map<String, Set<Watch>> byKey = new HashMap<>();
@@ -75,7 +73,9 @@ final class Audience {
     return Stream.concat(byKey.keySet().stream(), told.keySet().stream()).toList();
   }
 
-  /** Tells all subscribers of a key if it has changed, and otherwise only the new ones. */
+  /**
+   * Notifies all subscribers of a key if it has changed, and otherwise only the new ones.
+   */
   void tell(DistributedData.Change change, Collection<Watch> newcomers) {
     String key = change.key();
     if (!wants(key)) {

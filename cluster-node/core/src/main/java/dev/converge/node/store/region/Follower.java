@@ -23,10 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds a worker's subscriptions from one partition. One long poll brings the names of the changed
- * keys, and the values of those with subscribers are then read, one request at a time so that none
- * goes back. If the poll cannot resume, as after a move, all subscribed keys are read again, and
- * the {@link Audience} reports those that differ. Thread-safe; the state belongs to the lane.
+ * Feeds a worker's subscriptions from one partition. A long poll returns the names of the changed keys. The values of those with subscribers are then read, one request at a time so that no subscriber sees an older value after a newer one. If the poll cannot resume, as after a move, all subscribed keys are read again, and the {@link Audience} reports those that differ. Thread-safe; the state is confined to the executor.
  */
 final class Follower implements Subscription.Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
@@ -86,7 +83,7 @@ final class Follower implements Subscription.Subscriber {
   private ChangeLog.Token token = ChangeLog.Token.NONE;
   private boolean isReading;
 
-  /** When the reads last succeeded or began, in the lane's milliseconds. */
+  /** When the reads last succeeded or began, in the executor's milliseconds. */
   private long readAt;
 
   Follower(

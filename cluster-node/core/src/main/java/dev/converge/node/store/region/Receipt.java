@@ -11,12 +11,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a host reports of a write that it has applied. With it, any later host of the partition can
- * wait until other regions have the write. The components define a message format.
- *
+ * What a host reports of a write that it has applied. With it, any later host of the partition can wait until other regions have the write. The components define a message format.
  * @param isSaved false if it is unknown whether the write was committed
  * @param regions the size of the replica set; 1 if the write waits for no other region
- * @param base how far the writer had counted in the bucket before the write
+ * @param base the writer's sequence number in the bucket before the write
  */
 record Receipt(boolean isSaved, int regions, int bucket, long base, ByteString delta) {
   static final Wire<Receipt> WIRE =

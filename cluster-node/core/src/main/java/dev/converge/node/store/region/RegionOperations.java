@@ -37,11 +37,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that are data, and so can run at their hosts: deletions, and operations in the JSON of the
- * HTTP API. Each partition gets its operations in one call, and runs them in order.
+ * Runs serializable writes at their hosts: deletions, and operations in the JSON of the HTTP API. Each partition gets its operations in one call, and runs them in order.
  *
- * <p>A host remembers its responses to named requests, so that a retry through any worker gets the
- * same results and receipts. The memory stays behind when a partition moves. Thread-safe.
+ * <p>A host caches its responses to requests with an idempotency key, so that a retry through any worker gets the same results and receipts. The cache does not move with a partition. Thread-safe.
  */
 final class RegionOperations {
   /** How long a partition without a host can delay the rest of a named batch. */

@@ -8,7 +8,9 @@ import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A subscription on a worker, to a key or a prefix. The followers of its partitions feed it. */
+/**
+ * A subscription on a worker to a key or a prefix. The {@link Follower} of each of its partitions feeds it.
+ */
 final class Watch implements DistributedData.Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 

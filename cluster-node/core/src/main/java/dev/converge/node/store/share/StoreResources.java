@@ -21,12 +21,12 @@ public interface StoreResources {
     return null;
   }
 
-  /** Returns a lane for tasks that do not block. */
+  /** Returns a serial executor for tasks that do not block. */
   default SerialExecutor exchange(String name, CompletableFuture<Throwable> ended) {
     return SerialExecutor.withOwnThread(name, ended);
   }
 
-  /** Returns a lane for tasks that block on the database. */
+  /** Returns a serial executor for tasks that block on the database. */
   default SerialExecutor database(String name, CompletableFuture<Throwable> ended) {
     return SerialExecutor.withOwnThread(name, ended);
   }

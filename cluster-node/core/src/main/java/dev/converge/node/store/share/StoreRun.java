@@ -8,30 +8,20 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * The life of a partition's writer (see {@code WriterRuns}), which outlasts its hosts. It is the
- * one row of the table {@code store_run}.
+ * The process run of a partition's writer (see {@code WriterRuns}), which can span several hosts. It is the only row of the table {@code store_run}.
  *
- * <p>A node begins a new life at each start, because it may have lost writes that its peers hold.
- * Until all of them have answered, it cannot use its earlier rights to bounded counters. A move
- * need not do that. A dot leaves a host, to a peer or in an acknowledgement, only after it was
- * committed, and the new host's claim fences the old one before the rows are read. So the rows
- * contain every dot that anyone else can know, and the new host continues the same life as if it
- * were the same process. It may mint a dot again that the old host never committed, which is
- * harmless because no copy of it remains.
+ * <p>A node begins a new run at each start, because it may have lost writes that its peers hold. Until all of them have responded, it cannot use its earlier rights to bounded counters. A move does not need a new run. A dot leaves a host, to a peer or in an acknowledgement, only after it was committed, and the new host's claim fences the old one before the rows are read. The rows therefore contain every dot that anyone else can know, and the new host continues the run as if it were the same process. It may reuse a dot that the old host never committed, which is harmless because no copy of it remains.
  *
- * <p>This holds only if the database has lost nothing, so the life is continued only if:
+ * <p>This holds only if the database has lost nothing, so the run is continued only if:
  *
  * <ul>
- *   <li>the server has not restarted, which excludes a failover and restored files;
- *   <li>the row is from the transaction that it names, which excludes a restored dump or a copy;
- *   <li>no other writer, such as a node or a restore, has claimed the tables in between;
- *   <li>commits are synchronous.
- * </ul>
- *
- * Otherwise a new life begins, exactly as after the restart of a node.
- *
- * @param life see {@code Writer.life}
- * @param isSealed whether the gap before this life is closed in every bucket
+ * <li>the server has not restarted, which excludes a failover and restored files;
+ * <li>the row is from the transaction that it names, which excludes a restored dump or a copy;
+ * <li>no other writer, such as a node or a restore, has claimed the tables in between;
+ * <li>commits are synchronous.
+ * </ul> Otherwise a new run begins, exactly as after the restart of a node.
+ * @param life the sequence number at which the run starts; see {@code Writer.life}
+ * @param isSealed whether the gap before this run is closed in every bucket
  */
 public record StoreRun(long life, boolean isSealed) {
   public static final String TABLE =
@@ -39,7 +29,7 @@ public record StoreRun(long life, boolean isSealed) {
           + " sealed BOOLEAN NOT NULL, owner BIGINT NOT NULL, server TEXT NOT NULL,"
           + " written_by BIGINT NOT NULL)";
 
-  /** Separates two lives even if the new host's clock is behind the old one's. */
+  /** Separates two process runs even if the new host's clock is behind the old one's. */
   private static final long LEAST_DISTANCE = 1L << 32;
 
   private static final String SERVER = "extract(epoch FROM pg_postmaster_start_time())::text";
@@ -50,9 +40,9 @@ public record StoreRun(long life, boolean isSealed) {
           + " AND current_setting('synchronous_commit') <> 'off')";
 
   /**
-   * Continues the stored life if that is safe, and otherwise begins one.
+   * Continues the stored process run if that is safe, and otherwise begins one.
    *
-   * @param fresh the number for a new life
+   * @param fresh the number for a new process run
    */
   public static StoreRun begin(PartitionTables tables, long fresh) throws SQLException {
     return tables.write(
@@ -90,7 +80,7 @@ public record StoreRun(long life, boolean isSealed) {
     }
   }
 
-  /** Records that the gap before the present life is closed in every bucket. */
+  /** Records that the gap before the present process run is closed in every bucket. */
   public static void markSealed(PartitionTables tables) throws SQLException {
     tables.write(
         connection -> {

@@ -10,14 +10,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Runs asynchronous tasks with the same key one after the other, in order. Thread-safe. */
+/**
+ * Runs asynchronous tasks with the same key one at a time, in submission order. Thread-safe.
+ */
 public final class Turns<K> {
   private final Executor executor;
 
   /** Has an entry for each key with a running task. Guarded by this. */
   private final Map<K, Queue<Runnable>> waiting = new HashMap<>();
 
-  /** Creates the turns; {@code executor} starts the tasks that had to wait. */
+  /**
+   * Creates an empty queue; {@code executor} starts the tasks that had to wait.
+   */
   public Turns(Executor executor) {
     this.executor = executor;
   }

@@ -53,7 +53,7 @@ public final class WorkerThreads implements AutoCloseable {
     return new SerialExecutor(name, database, timer, failed);
   }
 
-  /** Returns a lane for tasks that wait for {@link #calls}. */
+  /** Returns a serial executor for tasks that wait for {@link #calls}. */
   public SerialExecutor following(String name) {
     return new SerialExecutor(name, following, timer, ended);
   }

@@ -10,29 +10,30 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of pushes to one peer. At most one batch is under way, so a slow peer gets fewer and
- * larger ones; while it is away, what nobody waits for is dropped, and anti-entropy repairs it.
- * Time is an argument. Not thread-safe.
+ * The queue of pushes to one peer. At most one batch is in flight, so a slow peer gets fewer and larger batches. While the peer is unreachable, deltas that no write waits for are dropped, and anti-entropy repairs them. The caller supplies the time. Not thread-safe.
  */
 public final class PeerQueue {
   /** A batch is closed when it has this many bytes. */
   public static final int BATCH_BYTES = 512 << 10;
 
-  /** More than this is not kept for a peer, whoever waits for it. */
+  /**
+   * The maximum size of the queue, including awaited deltas.
+   */
   static final int MAX_BYTES = 8 << 20;
 
-  /** A batch that is not confirmed in this time is taken for lost. */
+  /**
+   * A batch that is not acknowledged in this time is considered lost.
+   */
   static final long LOST_AFTER_MILLIS = 1_000;
 
   private static final int MAX_PARTS = 1_000;
 
   /**
    * A delta to push.
-   *
-   * @param bucket of which bucket
+   * @param bucket the bucket's number
    * @param base see {@link StoreMessage.Part}
-   * @param delta the delta
-   * @param waiting who waits for it to arrive
+   * @param delta the encoded delta
+   * @param waiting the quorum that waits for its acknowledgement, if any
    */
   public record Item(int bucket, long base, ByteString delta, @Nullable Quorum waiting) {
     public boolean isAwaited() {
@@ -42,9 +43,8 @@ public final class PeerQueue {
 
   /**
    * The items sent as one message.
-   *
-   * @param number of the batch
-   * @param items what is in it
+   * @param number the batch's number
+   * @param items its content
    */
   public record Batch(long number, List<Item> items) {
     public boolean isAwaited() {
@@ -60,8 +60,7 @@ public final class PeerQueue {
 
   /**
    * Creates an empty queue.
-   *
-   * @param numbers of batches: never one twice, as what a peer confirms may be of a queue before
+   * @param numbers supplies batch numbers, which must never repeat, since an acknowledgement may be for an earlier queue
    */
   public PeerQueue(LongSupplier numbers) {
     this.numbers = numbers;
@@ -75,13 +74,15 @@ public final class PeerQueue {
     }
   }
 
-  /** Adds an item; what to send now. */
+  /**
+   * Adds an item, and returns the batch to send now, if any.
+   */
   public Optional<Batch> add(Item item, long nowMillis) {
     offer(item);
     return next(nowMillis);
   }
 
-  /** Returns whether nothing is under way. */
+  /** Returns whether nothing is in flight. */
   public boolean isIdle() {
     return underWay == null;
   }
@@ -99,7 +100,9 @@ public final class PeerQueue {
     return batch.items();
   }
 
-  /** Gives up all, also what somebody waits for. */
+  /**
+   * Drops all items, including awaited ones.
+   */
   public void clear() {
     underWay = null;
     queue.clear();

@@ -6,8 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A write or a read that waits for other nodes. It lives on from one ActorSystem to the next, until
- * it is done or its time is up. Thread-safe.
+ * A write or a read that waits for other nodes. It survives a change of the ActorSystem, and lasts until it completes or times out. Thread-safe.
  */
 public final class Quorum {
   private final long number;
@@ -24,13 +23,12 @@ public final class Quorum {
 
   /**
    * Creates a quorum of which this node is the first member.
-   *
    * @param number unique in this process
-   * @param bucket which bucket
+   * @param bucket the bucket's number
    * @param base see {@link StoreMessage.Part}
-   * @param delta what others have to confirm; empty for a read
-   * @param required how many nodes, this one included
-   * @param among which others count, by name; empty if all do
+   * @param delta the delta that peers must acknowledge; empty for a read
+   * @param required the number of nodes, including this one
+   * @param among the names of the peers that count; empty if all do
    */
   public Quorum(
       long number, int bucket, long base, ByteString delta, int required, Set<String> among) {
@@ -83,7 +81,9 @@ public final class Quorum {
     return reached.contains(node);
   }
 
-  /** Returns whether a node can be of use. */
+  /**
+   * Returns whether a node counts towards the quorum.
+   */
   public boolean wants(String node) {
     return among.isEmpty() || among.contains(node);
   }

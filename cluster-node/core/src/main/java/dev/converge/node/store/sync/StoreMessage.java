@@ -10,17 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message between stores. It may be lost, duplicated or reordered.
- *
- * @param from who sends it
- * @param body what it says
+ * @param from the sender
+ * @param body the content
  */
 public record StoreMessage(Sender from, Body body) {
   /**
-   * A node in one life of its process, and in that of its ActorSystem.
-   *
+   * A node in one process run and one ActorSystem.
    * @param name its configured name
-   * @param process larger for each process of that name
-   * @param system the life of the ActorSystem, so that no answer reaches a later one
+   * @param process increases with each process run of the node
+   * @param system identifies the ActorSystem, so that no response reaches a later one
    */
   public record Sender(String name, long process, long system) {}
 
@@ -28,114 +26,98 @@ public record StoreMessage(Sender from, Body body) {
   public sealed interface Body {}
 
   /**
-   * Writes, in any order.
-   *
-   * @param batch the sender's number for it
-   * @param isAwaited whether somebody waits for it to be saved too
-   * @param parts what to join
+   * A batch of writes, in any order.
+   * @param batch the sender's number for the batch
+   * @param isAwaited whether the receiver must save it before acknowledging it
+   * @param parts the deltas to join
    */
   public record Push(long batch, boolean isAwaited, List<Part> parts) implements Body {}
 
   /**
    * A delta.
-   *
-   * @param bucket which bucket
-   * @param base how far the writer had counted in the bucket before: whoever lacks something of
-   *     this life up to there must not join it, as it may replace what replaced something else; 0
-   *     where that does not matter
-   * @param delta as {@code BucketCodec} writes it
+   * @param bucket the bucket's number
+   * @param base the writer's sequence number in the bucket before the delta. A node that lacks an earlier dot of this process run must not join the delta, since it may replace a write that itself replaced another; 0 if that does not matter
+   * @param delta encoded by {@code BucketCodec}
    */
   public record Part(int bucket, long base, ByteString delta) {}
 
   /**
-   * A push has been joined, and saved if that was awaited.
-   *
-   * @param batch as in the push
+   * Acknowledges that a push was joined, and saved if it was awaited.
+   * @param batch the number of the push
    */
   public record PushAck(long batch) implements Body {}
 
   /**
-   * Compares all that both have.
-   *
-   * @param root stands for all of the sender's buckets
+   * Requests a comparison of the two stores.
+   * @param root the digest of all of the sender's buckets
    */
   public record Compare(long root) implements Body {}
 
   /**
-   * All is equal.
-   *
-   * @param isAll whether the sender has nothing that it did not show
+   * Reports that the stores are equal.
+   * @param isAll whether the comparison covered the sender's entire state, with nothing unsaved
    */
   public record Equal(boolean isAll) implements Body {}
 
   /**
    * The digests of the buckets, sent when the stores differ.
-   *
    * @param digests by bucket
-   * @param partial the buckets of which the sender has more than it shows
+   * @param partial the buckets in which the sender has unsaved changes that the digest omits
    */
   public record Digests(List<Long> digests, BitSet partial) implements Body {}
 
   /**
-   * Asks what there is in buckets.
-   *
-   * @param pull the asker's number
-   * @param buckets which
+   * Requests the pages of some buckets.
+   * @param pull the number of the sender's pull
+   * @param buckets the buckets, each with the position to start from
    */
   public record Ask(long pull, List<Place> buckets) implements Body {}
 
   /**
-   * A place in a bucket.
-   *
-   * @param bucket which bucket
-   * @param after behind which dot; null for the beginning
+   * A position in a bucket.
+   * @param bucket the bucket's number
+   * @param after the preceding dot; null for the beginning
    */
   public record Place(int bucket, @Nullable Dot after) {}
 
   /**
    * The pages of some of the requested buckets.
-   *
-   * @param pull as asked
+   * @param pull the number from the request
    * @param pages at least one
    */
   public record Pages(long pull, List<Page> pages) implements Body {}
 
   /**
-   * Asks for dots.
-   *
-   * @param pull the asker's number
-   * @param dots by bucket
+   * Requests the deltas of some dots.
+   * @param pull the number of the sender's pull
+   * @param dots the dots, by bucket
    */
   public record Want(long pull, List<Wanted> dots) implements Body {}
 
   /**
-   * Dots of one bucket.
-   *
-   * @param bucket which bucket
-   * @param dots which dots
+   * Some dots of one bucket.
+   * @param bucket the bucket's number
+   * @param dots the dots
    */
   public record Wanted(int bucket, DotRuns dots) {}
 
   /**
-   * Some of the dots that were asked for.
-   *
-   * @param pull as asked
-   * @param parts deltas
-   * @param isLast whether no more comes; what is still missing has to be asked for again
+   * The deltas of some of the requested dots.
+   * @param pull the number from the request
+   * @param parts the deltas
+   * @param isLast whether the response ends here; dots that are still missing must be requested again
    */
   public record Given(long pull, List<Part> parts, boolean isLast) implements Body {}
 
   /**
-   * Asks to close the gap before the sender's life.
-   *
-   * @param known by bucket, what the sender has seen of its own earlier lives
+   * Requests that the gap before the sender's process run be closed.
+   * @param known the dots of its earlier runs that the sender has observed, by bucket
    */
   public record Close(List<Wanted> known) implements Body {}
 
   /**
-   * The gap is closed, and that is saved.
-   *
-   * @param buckets in which
+   * Reports that the gap is closed, and that this is saved.
+   * @param buckets the buckets in which it is closed
    */
   public record Closed(List<Integer> buckets) implements Body {}
 }

@@ -38,9 +38,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pekko's door to the store's messages, made by Pekko from {@code converge-store.conf}: one
- * manifest, then the {@link StoreForm}, the sender, a number for the kind of the body, and its
- * fields in their order. Thread-safe.
+ * The serializer of the store's messages, which Pekko instantiates from {@code converge-store.conf}. It uses one manifest. A message consists of the {@link StoreForm} header, the sender, a tag for the kind of body, and the body's fields in order. Thread-safe.
  */
 public final class StoreSerializer extends SerializerWithStringManifest {
   /** Part of the wire format: never change it. */
@@ -163,9 +161,8 @@ public final class StoreSerializer extends SerializerWithStringManifest {
   }
 
   /**
-   * Reads a message.
-   *
-   * @throws IllegalArgumentException if the bytes or the manifest are none of ours
+   * Decodes a message.
+   * @throws IllegalArgumentException if the bytes are malformed or the manifest is unknown
    */
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {

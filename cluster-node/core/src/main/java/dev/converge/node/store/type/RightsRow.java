@@ -15,16 +15,12 @@ import java.util.TreeSet;
 /**
  * One writer's operations on a bounded counter, stored at its dot. Immutable.
  *
- * <p>Invariant: the row is covered by itself; what was added and received is no less than what was
- * taken and given. So no row, with or without others, is below 0.
- *
- * @param births the rows that this is the continuation of, by the numbers of their first dots: a
- *     row that is begun after a removal, or in a new life of the writer, is another one
- * @param added all increments
- * @param taken all decrements
- * @param given what was given in all, by receiver, and by which of the births
- * @param received what was received in all, by giver and birth of its row, as far as it was known
- *     when the row was written: what it needs to be covered
+ * <p>Invariant: a row's increments and received rights are at least its decrements and transfers. No row therefore contributes less than 0, whichever other rows are present.
+ * @param births the sequence numbers of the first dots of the rows that this one continues. A new row begins after a removal, and in a new process run of the writer
+ * @param added the sum of all increments
+ * @param taken the sum of all decrements
+ * @param given the total transferred, by receiver and by the birth that it came from
+ * @param received the total received, by giver and the birth of its row, as far as it was known when this row was written. It is recorded so that the invariant holds
  */
 public record RightsRow(
     SortedSet<Long> births,
@@ -48,8 +44,7 @@ public record RightsRow(
 
   /**
    * Validates the row and copies its collections.
-   *
-   * @throws IllegalArgumentException if the row is not covered by itself, or is no row
+   * @throws IllegalArgumentException if the row is malformed or violates the invariant
    */
   public RightsRow {
     births = Collections.unmodifiableSortedSet(new TreeSet<>(births));
@@ -71,7 +66,9 @@ public record RightsRow(
     }
   }
 
-  /** Returns the row in which nothing has happened. */
+  /**
+   * Returns an empty row.
+   */
   public static RightsRow begun(long birth) {
     return new RightsRow(
         new TreeSet<>(java.util.List.of(birth)),

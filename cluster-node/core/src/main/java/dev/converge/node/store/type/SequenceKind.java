@@ -14,9 +14,8 @@ import java.util.List;
 
 /**
  * The operations in which lists and texts differ. Immutable and thread-safe.
- *
- * @param <S> the CRDT, of which values and deltas are
- * @param <C> what is inserted and read
+ * @param <S> the CRDT of values and deltas
+ * @param <C> the content that is inserted and read
  */
 public abstract class SequenceKind<S extends Crdt<S>, C> {
   public static final SequenceKind<Text, String> TEXT = new OfText();

@@ -11,15 +11,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value at a dot of a {@code SequenceValue}: the root of a generation, or the delta of some
- * edits, as bytes. Immutable and thread-safe, but for what a root remembers.
+ * The value at a dot of a {@code SequenceValue}: the root of a generation, or the encoded delta of some edits. Thread-safe, and immutable except for a root's cache.
  *
  * <pre>
- * part := 0                                               a root
- *       | 1 replica incarnation sequence weight bytes     the root's dot; a delta in its binary form
+ * part := 0                                            a root
+ *       | 1 replica incarnation sequence weight bytes  the root's dot; a delta in its binary form
  * </pre>
  *
- * @param <S> the CRDT of which the delta is
+ * @param <S> the CRDT of the delta
  */
 public final class SequencePart<S extends Crdt<S>> {
   private static final byte[] NONE = {};
@@ -117,7 +116,9 @@ public final class SequencePart<S extends Crdt<S>> {
     }
   }
 
-  /** Reads what {@link #write} wrote, and nothing else: the delta is decoded once to see. */
+  /**
+   * Reads what {@link #write} wrote, and validates the delta by decoding it once.
+   */
   public static <S extends Crdt<S>> SequencePart<S> read(SequenceKind<S, ?> kind, BinaryReader in) {
     if (!in.readBoolean()) {
       return root(kind);

@@ -5,12 +5,9 @@ import dev.converge.crdt.binary.BinaryWriter;
 import java.util.function.Function;
 
 /**
- * The version header of store messages and buckets. From form 3 on a second byte says the least
- * form that a reader has to know; what it does not know stands at the end. So a later version can
- * add something without losing the nodes that are not upgraded yet.
+ * The format version header of store messages and buckets. From version 3 on, a second byte gives the lowest version that a reader must support, and additions are appended at the end. A later release can therefore extend the format without excluding nodes that are not upgraded yet.
  *
- * <p>Which nodes read this is known: all that read form 2 of the peers' protocol ({@link
- * dev.converge.pekko.wire.Forms}) do. Those of the first release read form 2 here and nothing else.
+ * <p>Every node that reads version 2 of the peer protocol ({@link dev.converge.pekko.wire.Forms}) understands this scheme. Nodes of the first release read only version 2 of this header.
  */
 public final class StoreForm {
   private static final int WRITTEN = 2;
@@ -22,10 +19,9 @@ public final class StoreForm {
   }
 
   /**
-   * Reads how it begins, then the rest.
-   *
-   * @param what it is, for errors
-   * @throws WireFormatException if this version cannot read it
+   * Reads the header, and then the content with {@code rest}.
+   * @param what describes the content in error messages
+   * @throws WireFormatException if this node does not support the format version
    */
   public static <T> T read(BinaryReader in, String what, Function<BinaryReader, T> rest) {
     int form = in.readByte();

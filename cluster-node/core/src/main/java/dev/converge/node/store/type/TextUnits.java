@@ -32,7 +32,9 @@ public enum TextUnits {
     }
   };
 
-  /** Returns the place in code points of {@code index} in {@code text}. */
+  /**
+   * Converts {@code index} into an offset in the code points of {@code text}.
+   */
   public abstract int position(Supplier<String> text, int index);
 
   public static TextUnits of(Fields fields) {

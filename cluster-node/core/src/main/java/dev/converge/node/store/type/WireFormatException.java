@@ -3,8 +3,7 @@ package dev.converge.node.store.type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes from another node that are not what they should be. The message is dropped; nothing
- * changes.
+ * A peer's message is malformed or has an unsupported format version. It is dropped, and nothing changes.
  */
 public final class WireFormatException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

@@ -27,12 +27,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code changes} frame in the making: first the entities that the device names as behind, then
- * those of a listing, until the frame is full or a busy gateway runs out of time. Used by one
- * thread after the other.
+ * Builds one {@code changes} frame. It adds the entities that the device names as behind, and then those of a listing, until the frame is full or a busy gateway runs out of time. Used by one thread at a time.
  */
 final class ChangesPage {
-  /** So many entities are read side by side, once the first ones have proved to be small. */
+  /**
+   * The number of entities that are read concurrently, once the first have proved to be small.
+   */
   private static final int AT_ONCE = 64;
 
   /**
@@ -45,16 +45,16 @@ final class ChangesPage {
   private static final Encoded DROPPED =
       new Encoded(EntityState.gone("", "", ""), SessionToken.EMPTY, null, 0, false);
 
-  /** Reading an entity costs about as much as so many bytes of state. */
+  /** Reading an entity costs about as much as this many bytes of state. */
   private static final int READ_COST = 512;
 
   /** Ends a page that reads many states without sending them, as one with conditions may. */
   private static final long MAX_COST = 8 << 20;
 
-  /** If so many listed entities fail together, and none succeeds, the fault is the gateway's. */
+  /** If this many listed entities fail together, and none succeeds, the fault is the gateway's. */
   private static final int MANY = 8;
 
-  /** The usual bytes of an item beside its id and state. */
+  /** The typical bytes of an item beside its id and state. */
   private static final int ENVELOPE = 64;
 
   private final long deadline;
@@ -151,8 +151,7 @@ final class ChangesPage {
   }
 
   /**
-   * Replaces the reads that have failed by their problems. Returns false if the device is better
-   * off at another gateway, or could not be told what the cursor skips.
+   * Replaces the failed reads by their problems. Returns false if the device should use another gateway, or cannot be informed of the entities that the cursor skips.
    */
   private boolean isolate(List<CompletableFuture<Encoded>> reads) {
     int listed = next + reads.size() - Math.max(next, behind.keys().size());
@@ -204,8 +203,7 @@ final class ChangesPage {
   }
 
   /**
-   * A device asks again for named states that it could not take. So that they cannot hold up the
-   * listing, they are not held to its room, and one listed key always follows them.
+   * A device requests named states again if it could not apply them. So that these cannot block the listing, they do not count towards its size limit, and one listed key always follows them.
    */
   private boolean isFull() {
     int named = behind.keys().size();
@@ -261,8 +259,8 @@ final class ChangesPage {
     String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
     SyncCursor reached;
     if (last == null) {
-      // Not what other gateways have sent beyond that: of an entity that the device wants since a
-      // moment ago they had nothing to send, and it has not come here.
+      // Ignores what other gateways have sent beyond this token. They sent nothing for an entity
+      // that the device has only just selected, and its changes have not arrived here.
       reached = new SyncCursor(upTo, null, time, open.narrowedBy());
     } else if (next < behind.keys().size() || (isCutShort && next == behind.keys().size())) {
       reached = from;

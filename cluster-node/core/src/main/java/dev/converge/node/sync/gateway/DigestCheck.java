@@ -36,7 +36,7 @@ final class DigestCheck {
   private static final int MOST_STATES = 2_000;
   private static final int AT_ONCE = 64;
 
-  /** So many bytes of state count as one listed id. */
+  /** This many bytes of state count as one listed id. */
   private static final int BYTES_PER_COST = 100;
 
   private static final int PAGE = 5_000;
@@ -54,7 +54,7 @@ final class DigestCheck {
     this.states = states;
   }
 
-  /** Returns true only if the device's states at a checkpoint certainly differ from those here. */
+  /** Returns true only if the device's states at a sync cursor certainly differ from those here. */
   CompletionStage<Boolean> differs(OpenSession open, SyncCursor from, Digest theirs) {
     if (from.page() != null || !open.history().pending().isEmpty()) {
       return completedFuture(false);

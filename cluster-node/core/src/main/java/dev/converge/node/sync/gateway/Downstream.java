@@ -36,18 +36,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way down: finds the states that a device lacks. Changed entities are looked up in memory,
- * then in the scope index; for a checkpoint older than both, all wanted entities are compared with
- * it. So no checkpoint is ever too old. Thread-safe.
+ * Finds the states that a device lacks. It looks up changed entities in memory, and then in the scope index. If the sync cursor is older than both, it compares all selected entities with the cursor, so no cursor is ever too old. Thread-safe.
  */
 final class Downstream {
   /** Below the 60 s after which proxies give up by default. */
   private static final Duration LONGEST_DELAY = Duration.ofSeconds(50);
 
-  /** A device that has waited so many milliseconds for a partition should try another gateway. */
+  /** A device that has waited this many milliseconds for a partition should try another gateway. */
   static final long LONGEST_OUTAGE = 30_000;
 
-  /** A list from the database costs about as much as so many bytes of state. */
+  /** A list from the database costs about as much as this many bytes of state. */
   private static final int LIST_COST = 1 << 10;
 
   private final CallerScheduler turns;
@@ -81,15 +79,12 @@ final class Downstream {
   }
 
   /**
-   * Answers as soon as there is news, or the delay is over. A busy gateway answers with a part of
-   * the news, or none, and says that there is more. Fails if an entity cannot be read for another
-   * reason, and the device cannot be told so.
-   *
+   * Responds as soon as there are changes, or when the delay has passed. A busy gateway responds with some or none of the changes, and indicates that there are more. Fails if an entity cannot be read for another reason and the device does not support problem reports.
    * @param held the rest of the cursor of a user under access rules; null for other callers
    */
   CompletionStage<Frame.Changes> changes(
       OpenSession open, Frame.Got got, SyncCursor from, @Nullable GroupCursor held) {
-    // Ids outside the scopes stay, to be answered with their problem.
+    // Ids outside the scopes are kept, so that the response reports their problem.
     KeySelection named =
         new KeySelection(
             KeySelection.of(got.behind()).keys(),
@@ -116,7 +111,7 @@ final class Downstream {
       Frame.Got got,
       SyncCursor from,
       @Nullable GroupCursor held) {
-    /** Returns an answer that makes no progress. */
+    /** Returns a response that makes no progress. */
     Frame.Changes unchanged(long finalTo) {
       String cursor = from.text() + (held == null ? "" : held.text());
       return new Frame.Changes(got.ask(), List.of(), cursor, finalTo, true);
@@ -171,8 +166,8 @@ final class Downstream {
                   .thenCompose(
                       woken -> {
                         boolean isDisplaced = !open.state().forget(wake);
-                        // Behind the last page of a list, the device has to ask with its new
-                        // checkpoint.
+                        // After the last page of a list, the device must send a request with its
+                        // new cursor.
                         return request.from().page() != null
                                 || isDisplaced
                                 || open.state().hasReplaced(want)
@@ -198,7 +193,7 @@ final class Downstream {
   }
 
   /**
-   * An answer.
+   * A response.
    *
    * @param lacksPartition whether nothing more can be sent until a partition opens
    * @param user what access rules have added to it; null if nothing
@@ -258,7 +253,7 @@ final class Downstream {
     SyncCursor from = user == null ? request.from() : user.resume(request.from());
     SyncCursor.Page page = from.page();
     String question = wanted.question();
-    // With another question the list begins again: what is lacking now may have been passed over.
+    // With another fingerprint the list restarts, since it may have skipped what is lacking now.
     String after = page != null && page.question().equals(question) ? page.last() : "";
     SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from));
     CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);

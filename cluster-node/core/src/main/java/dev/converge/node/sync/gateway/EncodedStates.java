@@ -51,8 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * States as devices get them. An entity that many devices follow is read and encoded once for each
- * change, and recent versions are kept as the bases of patches. Thread-safe.
+ * Encodes entity states for devices. An entity that many devices follow is read and encoded once for each change, and recent versions are kept as the bases of patches. Thread-safe.
  */
 final class EncodedStates {
   private static final Logger LOG = LoggerFactory.getLogger(EncodedStates.class);
@@ -161,10 +160,7 @@ final class EncodedStates {
   }
 
   /**
-   * Returns an entity with all that was committed before the call, or its problem if another
-   * attempt would end the same way. Fails with {@link ReadDeferredException} if the gateway is too
-   * busy, and with what the entity throws if that may pass.
-   *
+   * Returns an entity with all that was committed before the call, or its problem if a retry would fail in the same way. Fails with {@link ReadDeferredException} if the gateway is too busy, and with the entity's exception if that may be transient.
    * @param code whether the state is wanted as the bytes of its codec
    */
   CompletableFuture<Encoded> latest(String key, boolean code) {
@@ -206,7 +202,9 @@ final class EncodedStates {
         });
   }
 
-  /** Returns whether a read failed for a reason that may pass, or that other nodes may not have. */
+  /**
+   * Returns whether a read's failure may be transient, or specific to this node.
+   */
   static boolean mayPass(Throwable cause) {
     return cause instanceof ReadDeferredException
         || cause instanceof TimeoutException
@@ -341,7 +339,7 @@ final class EncodedStates {
   }
 
   /**
-   * Notes that a state goes to a session, and returns the smallest form that its device can use.
+   * Notes that a state goes to a session, and returns the smallest representation that its device can use.
    *
    * @param next for a user under access rules, a result of {@link UserStates#shownTo}
    * @param whole whether the device has asked for the whole state

@@ -12,18 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A message on its way through a gateway. Used by one thread after the other. */
+/**
+ * The state of one message while a gateway handles it. Used by one thread at a time.
+ */
 final class Exchange {
   final Principal who;
   final Consumer<OpenSession> onHello;
   final List<Frame> answer = new ArrayList<>();
 
-  /** Completes when the answer has been handed to the transport. */
+  /** Completes when the response has been handed to the transport. */
   final CompletableFuture<Void> answered = new CompletableFuture<>();
 
   @Nullable OpenSession session;
 
-  /** The answer to a frame that needs a session, while there is none. */
+  /** The response to a frame that needs a session, while there is none. */
   Frame.Problem noSession = Sessions.UNKNOWN;
 
   /** The only name that a hello may have; null for any. */
@@ -57,7 +59,7 @@ final class Exchange {
     answered.thenRun(whileReading::release);
   }
 
-  /** Reserves memory for the message and its answer so far; returns false if there is none. */
+  /** Reserves memory for the message and its response so far; returns false if there is none. */
   boolean mayWaitForStates() {
     // Its filters take several times the heap of other JSON. With several requests it must be
     // refusable, because they wait one after the other, even after their connection has closed.
@@ -66,7 +68,7 @@ final class Exchange {
     return whileReading.growTo(ofMessage + decodedSize);
   }
 
-  /** Returns the bytes of the answer so far; each frame is measured once. */
+  /** Returns the bytes of the response so far; each frame is measured once. */
   long answerBytes() {
     for (; measuredFrames < answer.size(); measuredFrames++) {
       byte[] frame = FrameCodec.write(List.of(answer.get(measuredFrames)));

@@ -41,14 +41,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The server side of the sync protocol: a message comes, a message goes, over whatever transport.
- * Thread-safe; nothing blocks.
+ * The server side of the sync protocol. It returns one response for each message, independently of the transport. Thread-safe; nothing blocks.
  */
 public final class Gateway implements AutoCloseable {
   private static final long SOON = 1_000;
   private static final int LEAST_SESSIONS = 20_000;
 
-  /** The last word to a device when the node stops. */
+  /**
+   * The last frame that a device receives when the node stops.
+   */
   public static final Frame.Problem STOPS =
       Frame.Problem.passing(
           Frame.Problem.NODE_STOPS, "this node is shutting down; connect to another node", SOON);
@@ -159,8 +160,7 @@ public final class Gateway implements AutoCloseable {
 
   /**
    * Opens a link for a WebSocket or an event stream.
-   *
-   * @param session an earlier one to go on with
+   * @param session an earlier session to resume
    * @param transport its name, for operators
    */
   public SyncLink link(Optional<String> session, Principal who, String transport) {
@@ -181,11 +181,10 @@ public final class Gateway implements AutoCloseable {
   }
 
   /**
-   * Answers a message.
-   *
-   * @param session what the device gives as {@code X-Session-Id}
-   * @param who whose token it shows
-   * @return the answer; does not fail
+   * Handles a message.
+   * @param session the device's {@code X-Session-Id}
+   * @param who the authenticated caller
+   * @return the response; does not fail
    */
   public CompletionStage<byte[]> answer(Optional<String> session, Principal who, byte[] message) {
     String home = session.map(Sessions::nodeOf).orElse(sessions.node());
@@ -424,7 +423,9 @@ public final class Gateway implements AutoCloseable {
     return rooms;
   }
 
-  /** Answers those who wait, and sends away who comes later. */
+  /**
+   * Responds to the waiting requests, and rejects later ones.
+   */
   @Override
   public void close() {
     isClosed = true;

@@ -10,16 +10,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a sync cursor that follows the {@link SyncCursor} of a user under access rules. As
- * the device stores it together with its groups, any gateway knows what to tell and to list.
- *
+ * The part of a sync cursor that follows the {@link SyncCursor} of a user under access rules. The device stores it together with its groups, so any gateway knows which groups to send and to list.
  * @param rules the hash of the rules under which the device got its states
  * @param told the hash of the groups that the device has; empty if it has none
  * @param token the access token that came with them
- * @param listed the hashes of the groups whose entities were sent up to the checkpoint
+ * @param listed the hashes of the groups whose entities were sent up to the cursor
  */
 record GroupCursor(String rules, String told, String token, Set<String> listed) {
-  /** Occurs in no checkpoint and in no token. */
+  /** Occurs in no sync cursor and in no token. */
   static final String MARK = "~";
 
   private static final int HASH_BYTES = 6;
@@ -39,7 +37,7 @@ record GroupCursor(String rules, String told, String token, Set<String> listed) 
     return hash(groups.stream().map(GroupCursor::hash).sorted().collect(Collectors.joining()));
   }
 
-  /** Returns the text to append to a checkpoint. */
+  /** Returns the text to append to a sync cursor. */
   String text() {
     return String.join(MARK, "", rules, told, token, String.join("", new TreeSet<>(listed)));
   }

@@ -27,7 +27,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Answers {@code hello}: decides who gets a session, and for which entities. Thread-safe. */
+/**
+ * Handles {@code hello}: decides whether a device gets a session, and for which entities. Thread-safe.
+ */
 final class Handshakes {
   private static final long SOON = 1_000;
 

@@ -34,8 +34,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds devices that hold events which the cluster has lost, and tells them what is left. See "Lost
- * history" in {@code docs/sync-protocol.md}. Thread-safe.
+ * Detects devices that hold events which the cluster has lost, and reports the remaining history to them. See "Lost history" in {@code docs/sync-protocol.md}. Thread-safe.
  */
 final class HistoryVerifier {
   /** The response to a device that cannot be reset, and would never take an older state. */
@@ -162,7 +161,9 @@ final class HistoryVerifier {
     return new Frame.Reset(open.history().give(VersionVector.empty(), node.now()), null, false);
   }
 
-  /** Returns what a frame is answered with if the device's history is lost; else nothing. */
+  /**
+   * Returns the response to a frame if the device's history is lost; otherwise empty.
+   */
   CompletionStage<Optional<Frame>> objection(OpenSession open, Frame frame) {
     VersionVector named = named(frame);
     return node.isMirror() && !(frame instanceof Frame.Presence || frame instanceof Frame.Piece)
@@ -171,8 +172,7 @@ final class HistoryVerifier {
   }
 
   /**
-   * Brings up to date what a frame is judged and answered by. The device may have got its positions
-   * at another worker, and a view that lags would take them for lost.
+   * Refreshes the partitions that a frame depends on. The device may have got its positions at another worker, and a lagging view would treat them as lost.
    */
   private CompletionStage<Void> refresh(OpenSession open, Frame frame, VersionVector named) {
     Set<Integer> wanted = new TreeSet<>();
@@ -285,7 +285,7 @@ final class HistoryVerifier {
     }
   }
 
-  /** Returns the checkpoint to go on from: the device's, without what the cluster has lost. */
+  /** Returns the sync cursor to resume from: the device's, without what the cluster has lost. */
   CompletionStage<SyncCursor> verified(OpenSession open, SyncCursor given) {
     CompletionStage<HistoryCheck> all = completedFuture(HistoryCheck.EMPTY);
     SyncCursor marked = given;
@@ -322,7 +322,9 @@ final class HistoryVerifier {
         });
   }
 
-  /** Puts a mark before an answer that gives the device positions, or answers a write. */
+  /**
+   * Prepends a mark to a response that gives the device positions, or that is for a write.
+   */
   List<Frame> marked(OpenSession open, Frame request, List<Frame> answer) {
     if (!open.can(Capabilities.HISTORY)) {
       return answer;

@@ -11,8 +11,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Large commands that are arriving in pieces, by sender and content. They outlast a session and are
- * kept in memory only: a device that finds nothing here begins anew. Thread-safe.
+ * Assembles large commands that arrive in pieces, by sender and checksum. They outlast a session, but are kept only in memory: a device whose upload is missing starts it again. Thread-safe.
  */
 final class PartStore {
   private static final long IDLE_MILLIS = 600_000;
@@ -25,7 +24,9 @@ final class PartStore {
   private final long capacity;
   private final LongSupplier millis;
 
-  /** The one that was used last at the end. */
+  /**
+   * In order of use, with the most recent last.
+   */
   private final Map<Address, Content> contents = new LinkedHashMap<>(16, 0.75f, true);
 
   private record Address(String sender, String sum) {}
@@ -48,7 +49,9 @@ final class PartStore {
     this.millis = millis;
   }
 
-  /** Takes a piece if it is the next one, and answers with how much is here. */
+  /**
+   * Appends a piece if it is the next one, and responds with the number of bytes received.
+   */
   synchronized Frame take(String sender, Frame.Piece piece) {
     Address address = new Address(sender, piece.sum());
     Content content = contents.get(address);
@@ -62,7 +65,7 @@ final class PartStore {
     }
     content.usedAt = millis.getAsLong();
     if (content.size > largest) {
-      // Nothing more is needed to refuse the write, and other writes go on.
+      // Nothing more is needed to refuse the write, and other writes continue.
       return new Frame.Have(piece.ask(), content.size, content.size);
     }
     try {
@@ -110,7 +113,7 @@ final class PartStore {
     return contents.values().stream().mapToLong(this::cost).sum() + needed <= capacity;
   }
 
-  /** Tells whether the sender has announced a command beyond the limit under this address. */
+  /** Returns whether the sender has announced a command beyond the limit under this address. */
   synchronized boolean isTooLarge(String sender, String sum) {
     Content content = contents.get(new Address(sender, sum));
     return content != null && content.size > largest;

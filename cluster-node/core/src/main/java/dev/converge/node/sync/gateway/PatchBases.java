@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class PatchBases {
   private static final long LIFETIME_NANOS = Duration.ofMinutes(30).toNanos();
 
-  /** A whole state if {@code base} is null, else the form sent to those who have {@code base}. */
+  /** A whole state if {@code base} is null, else the patch sent to those who have {@code base}. */
   record Version(String key, int form, String seen, @Nullable String base) {}
 
   private record Kept(EntityState state, long bytes, long usedAt) {}

@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The writes a minute and bytes a day of each device at this gateway, as two rate limits. They
- * outlast sessions. Thread-safe.
+ * The rate limits of each device at this gateway: writes per minute and bytes per day. They outlast sessions. Thread-safe.
  */
 final class Quotas {
   /**

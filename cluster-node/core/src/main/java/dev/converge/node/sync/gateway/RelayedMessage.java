@@ -88,7 +88,7 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
     return Optional.of(in.readString()).filter(text -> !text.isEmpty());
   }
 
-  /** Returns a response: the request's id in eight bytes, then the answer to the device. */
+  /** Returns a response: the request's id in eight bytes, then the response to the device. */
   static byte[] response(long id, byte[] answer) {
     return ByteBuffer.allocate(Long.BYTES + answer.length).putLong(id).put(answer).array();
   }

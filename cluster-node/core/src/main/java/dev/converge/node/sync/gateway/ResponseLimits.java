@@ -3,18 +3,18 @@ package dev.converge.node.sync.gateway;
 import java.time.Duration;
 
 /**
- * The limits on a gateway's work before it answers.
- *
- * @param earlier how long a write waits for others of the device on which it was made
- * @param size characters of states behind which a list is interrupted
- * @param entities how many entities are looked at for a part of a list
- * @param patience after which a busy gateway sends the states that it has, well before devices give
- *     up
- * @param deferral how long it holds back an answer without any, as devices ask again at once
+ * The limits on a gateway's work for one response.
+ * @param earlier how long a write waits for the device's earlier writes on which it depends
+ * @param size the characters of states after which a page ends
+ * @param entities the number of entities that are examined for one page
+ * @param patience the time after which a busy gateway sends the states that it has, well before devices time out
+ * @param deferral how long it delays a response without states, since devices retry immediately
  */
 public record ResponseLimits(
     Duration earlier, int size, int entities, Duration patience, Duration deferral) {
-  /** Earlier writes that another gateway took just before are on their way. */
+  /**
+   * The defaults. They allow for earlier writes that are still in flight from another gateway.
+   */
   public static final ResponseLimits USUAL =
       new ResponseLimits(
           Duration.ofSeconds(2), 256 << 10, 1_000, Duration.ofSeconds(4), Duration.ofSeconds(2));

@@ -177,8 +177,7 @@ final class SelectedPartitions {
   }
 
   /**
-   * Completes when something that is wanted changes behind {@code place}. The caller has to
-   * complete it if it stops waiting.
+   * Completes when a selected entity changes after {@code place}. The caller must complete it if it stops waiting.
    */
   CompletableFuture<Void> nextChange(VersionVector place) {
     CompletableFuture<Void> any = new CompletableFuture<>();

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the frames of a session, other than {@code hello}. Thread-safe. */
+/**
+ * Handles the frames of a session, other than {@code hello}. Thread-safe.
+ */
 final class SessionFrames {
   private static final Frame.Problem NO_MEMORY =
       Frame.Problem.passing(

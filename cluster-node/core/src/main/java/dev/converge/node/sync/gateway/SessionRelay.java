@@ -23,18 +23,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Forwards a session's messages to the gateway that has the session, so that a load balancer may
- * send each request to any node. Thread-safe.
+ * Forwards a session's messages to the gateway that has the session, so that a load balancer may send each request to any node. Thread-safe.
  *
- * <p>A request and its response are separate questions on the link, each acknowledged at once: the
- * link allows few open questions, and long polls would take them all from the membership protocol.
+ * <p>A message and its response travel as separate peer requests, each acknowledged at once: the link allows few open requests, and long polls would leave none for the membership protocol.
  */
 final class SessionRelay {
   private static final String REQUEST = "sync-request";
   private static final String RESPONSE = "sync-response";
   private static final byte[] RECEIVED = new byte[0];
 
-  /** The most questions to one node that await their acknowledgement. */
+  /** The most requests to one node that await their acknowledgement. */
   private static final int IN_FLIGHT = 64;
 
   private static final Duration SEND_LIMIT = Duration.ofSeconds(10);
@@ -74,7 +72,7 @@ final class SessionRelay {
     return peers.peers().contains(node);
   }
 
-  /** Returns the other gateway's answer, or a problem. Does not fail. */
+  /** Returns the other gateway's response, or a problem. Does not fail. */
   CompletionStage<byte[]> forward(String node, String session, Principal who, byte[] message) {
     long id = ids.incrementAndGet();
     CompletableFuture<byte[]> response = new CompletableFuture<>();
@@ -88,7 +86,7 @@ final class SessionRelay {
             });
     return response
         .orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
-        // The message may have been run, so this is not the problem that invites a repetition.
+        // The message may have been executed, so this is not the problem that invites a retry.
         .exceptionally(error -> silent(node))
         .whenComplete((answer, error) -> waiting.remove(id));
   }

@@ -23,8 +23,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions that a gateway knows. One ends when its device has said nothing for five minutes, or
- * when there are too many or their memory is needed: the device then begins anew. Thread-safe.
+ * The sessions of a gateway. A session ends when its device has been silent for five minutes, when there are too many, or when its memory is needed. The device then starts a new one. Thread-safe.
  */
 public final class Sessions {
   static final Frame.Problem UNKNOWN =
@@ -56,7 +55,9 @@ public final class Sessions {
   private final Rooms rooms;
   private final IntConsumer count;
 
-  /** The one that spoke last at the end. Guarded by itself. */
+  /**
+   * In order of activity, with the most recent last. Guarded by itself.
+   */
   private final LinkedHashMap<String, OpenSession> open = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The last session that has ended, by device. */

@@ -15,14 +15,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's progress in syncing the entities that it wants. It is kept by the device alone, and
- * every node can go on from it: it names places in the logs of replicas.
- *
- * @param token all that changed up to here was sent
+ * A device's progress in syncing the entities that it selects. Only the device stores it. It consists of positions in the logs of replicas, so any node can resume from it.
+ * @param token all changes up to these positions were sent
  * @param page where a longer list of changes was interrupted; null between lists
- * @param time at which these places existed, see {@code TimedPositions}; 0 if an older node made it
- * @param scopes the fingerprint of the token's scopes if these kept something from being sent; else
- *     0
+ * @param time a time at which these positions existed, see {@code TimedPositions}; 0 if an older node created the cursor
+ * @param scopes the fingerprint of the token's scopes if they excluded anything; otherwise 0
  */
 public record SyncCursor(SessionToken token, @Nullable Page page, long time, int scopes) {
   /** Nothing was sent. */
@@ -52,16 +49,16 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
   }
 
   /**
-   * A part of a list.
-   *
-   * @param upTo the token that holds after the last part
+   * The progress within a list of several pages.
+   * @param upTo the token that holds after the last page
    * @param last the last entity that was sent, in the order of keys
-   * @param question what had to be sent whatever the checkpoint says, see {@link #question}: the
-   *     list goes on for the same question alone
+   * @param question identifies what had to be sent regardless of the cursor, see {@link #question}. The list resumes only if that is unchanged
    */
   public record Page(SessionToken upTo, String last, String question) {}
 
-  /** Returns a short text for keys that somebody lacks; empty for none. */
+  /**
+   * Returns a short hash of the prefixes that a device lacks; empty if there are none.
+   */
   public static String question(SortedSet<String> prefixes) {
     return prefixes.isEmpty()
         ? ""

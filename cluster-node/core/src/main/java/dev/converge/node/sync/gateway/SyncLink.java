@@ -18,14 +18,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's WebSocket, event stream or MQTT link: it carries one session at a time, and lets the
- * gateway speak unasked. Thread-safe.
+ * A device's WebSocket, event stream or MQTT link. It carries one session at a time, and lets the gateway push messages. Thread-safe.
  */
 public final class SyncLink {
   /** The empty message that {@link #signalProgress} pushes; compared by identity. */
   private static final List<Frame> PROGRESS = Collections.unmodifiableList(new ArrayList<>());
 
-  /** The other gateway has bounded its answer. */
+  /** The other gateway has bounded its response. */
   private static final Limits RELAYED =
       new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
@@ -49,19 +48,23 @@ public final class SyncLink {
     this.onlyDevice = onlyDevice;
   }
 
-  /** Answers a message, compressed or not. Does not fail. */
+  /**
+   * Handles a message, which may be compressed. Does not fail.
+   */
   public CompletionStage<byte[]> answer(byte[] message) {
     return gateway.answer(exchange(), message);
   }
 
-  /** Answers a message, and calls {@code onLongPoll} if the device allows the answer to wait. */
+  /**
+   * Handles a message, and calls {@code onLongPoll} if the device allows the response to wait.
+   */
   public CompletionStage<byte[]> answer(byte[] message, Runnable onLongPoll) {
     Exchange exchange = exchange();
     exchange.onLongPoll = onLongPoll;
     return gateway.answer(exchange, message);
   }
 
-  /** Pushes an empty message, which tells the device that its answer is still being worked on. */
+  /** Pushes an empty message, which tells the device that its response is still being worked on. */
   public void signalProgress() {
     isProgressDue.set(true);
     wake();
@@ -72,7 +75,9 @@ public final class SyncLink {
     return !frames.isEmpty() || frames == PROGRESS;
   }
 
-  /** Answers a frame that a transport makes in the device's place. Does not fail. */
+  /**
+   * Handles a frame that a transport creates on behalf of the device. Does not fail.
+   */
   public CompletionStage<List<Frame>> answer(Frame frame) {
     String remote = elsewhere;
     if (remote == null) {
@@ -109,12 +114,12 @@ public final class SyncLink {
     wake();
   }
 
-  /** Tells whether the device reads compressed messages. */
+  /** Returns whether the device reads compressed messages. */
   public boolean takesGzip() {
     return can(Capabilities.GZIP);
   }
 
-  /** Tells whether the device has announced one of the {@link Capabilities}. */
+  /** Returns whether the device has announced one of the {@link Capabilities}. */
   public boolean can(String capability) {
     OpenSession open = session;
     return open != null && open.can(capability);

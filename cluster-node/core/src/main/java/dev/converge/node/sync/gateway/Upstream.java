@@ -19,8 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The way up: holds a batch to the gateway's capacity and the device's quota, has {@link
- * WriteValidator} run it, and watches until a majority has it. Thread-safe.
+ * Handles the writes of devices. It limits a batch to the gateway's capacity and the device's quota, runs it through the {@link WriteValidator}, and tracks it until a majority has stored it. Thread-safe.
  */
 final class Upstream {
 
@@ -50,8 +49,7 @@ final class Upstream {
   }
 
   /**
-   * Answers with the verdicts, behind a {@code slow} if writes were put off.
-   *
+   * Responds with the verdicts, preceded by a {@code slow} frame if writes were deferred.
    * @param size the bytes of the batch's message
    */
   CompletionStage<List<Frame>> write(OpenSession open, Frame.Write write, int size) {
@@ -84,8 +82,7 @@ final class Upstream {
   }
 
   /**
-   * Runs a batch. A repeated message may have been applied the first time, so what is put off then
-   * stays undecided.
+   * Runs a batch. A duplicate may have been applied the first time, so its deferred writes are reported as undecided.
    */
   private CompletionStage<List<Verdict>> run(
       OpenSession open, Frame.Write write, int size, boolean isRepeat) {
@@ -155,7 +152,7 @@ final class Upstream {
     return new Frame.Verdicts(write.batch(), verdicts, open.with(GatewaySession::takeNews));
   }
 
-  /** Tells the session when a majority has its writes, for as long as some are not safe. */
+  /** Notifies the session when a majority has its writes, for as long as some are not safe. */
   void watch(OpenSession open) {
     // Apart, so that a partition without a majority does not hold up the others.
     LogPositions.byPartition(node.layout(), open.with(GatewaySession::unsafeRows))

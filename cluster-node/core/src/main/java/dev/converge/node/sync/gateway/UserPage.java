@@ -28,9 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * What access rules add to one {@code changes} frame: the listing by group, the user's groups, and
- * the comparison of ids. The index only proposes; {@link UserStates} checks each state. Used by one
- * thread after the other.
+ * Adds what access rules require to one {@code changes} frame: the listing by group, the user's groups, and the comparison of ids. The index only supplies candidates; {@link UserStates} checks each state. Used by one thread at a time.
  */
 final class UserPage {
   private final GatewayNode node;
@@ -106,7 +104,7 @@ final class UserPage {
     return member.user();
   }
 
-  /** Returns the checkpoint to go on from. With other groups, an interrupted list begins again. */
+  /** Returns the sync cursor to resume from. With other groups, an interrupted list begins again. */
   SyncCursor resume(SyncCursor from) {
     return told.equals(held.told())
         ? from

@@ -15,7 +15,7 @@ import java.util.Set;
 final class WriteStages {
   private WriteStages() {}
 
-  /** Returns consecutive parts of a batch. The writes of a part may run side by side. */
+  /** Returns consecutive parts of a batch. The writes of a part may run concurrently. */
   static List<List<WriteItem>> of(List<WriteItem> items, AccessRules rules) {
     List<List<WriteItem>> stages = new ArrayList<>();
     Set<String> deciders = new HashSet<>();

@@ -50,8 +50,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the writes of devices one by one, and runs those that pass: a {@link WriteChain} for each
- * entity, side by side. Thread-safe.
+ * Validates the writes of devices one by one, and runs the valid ones, with a concurrent {@link WriteChain} for each entity. Thread-safe.
  */
 final class WriteValidator {
   private static final Logger LOG = LoggerFactory.getLogger(WriteValidator.class);
@@ -76,8 +75,7 @@ final class WriteValidator {
 
   /**
    * Creates the validator for the devices of a node.
-   *
-   * @param earlier how long a write waits for others of the device on which it was made
+   * @param earlier how long a write waits for the device's earlier writes on which it depends
    */
   WriteValidator(
       GatewayNode node,
@@ -111,7 +109,9 @@ final class WriteValidator {
     return done.thenApply(all -> batch.verdicts);
   }
 
-  /** A batch on its way. Used by one thread after the other. */
+  /**
+   * A batch in progress. Used by one thread at a time.
+   */
   private final class Batch {
     private final OpenSession open;
     private final Frame.Write write;
@@ -128,7 +128,7 @@ final class WriteValidator {
       this.isRepeat = isRepeat;
     }
 
-    /** Runs the next writes side by side. */
+    /** Runs the next writes concurrently. */
     CompletionStage<Void> run(List<WriteItem> items, @Nullable User user) {
       List<WriteChain> chains = new ArrayList<>();
       Principal writer = open.record().writer(open.who());

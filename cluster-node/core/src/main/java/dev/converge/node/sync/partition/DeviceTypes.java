@@ -78,8 +78,7 @@ public final class DeviceTypes {
   }
 
   /**
-   * Asks an entity of any id about its type. Returns null if the type's code fails, which must not
-   * keep devices from using the other types.
+   * Reads a property of a type from an entity with an arbitrary id. Returns null if the type's code fails, which must not keep devices from using the other types.
    */
   private static <T> @Nullable T ask(
       HostedType<?, ?, ?> type, Function<ReplicatedEntity<?, ?, ?>, T> question) {

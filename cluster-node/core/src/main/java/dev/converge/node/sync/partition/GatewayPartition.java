@@ -51,7 +51,9 @@ public interface GatewayPartition {
   /** Asks the cluster to move {@link #finalTo} up to the present, which an idle one does not do. */
   default void requestFinality() {}
 
-  /** Returns whether these rows came after the backup that the cluster began with, and are gone. */
+  /**
+   * Returns whether these rows were discarded because the cluster was restored from an older backup.
+   */
   default boolean isGivenUp(VersionVector rows) {
     return false;
   }
@@ -92,7 +94,9 @@ public interface GatewayPartition {
   <S> CompletionStage<EntityAnswer<S>> read(
       EntityType<?, ?, S> type, String id, ReadLevel level, Duration limit);
 
-  /** Asks the scope index as {@link RecentChanges#since}; empty if it does not know either. */
+  /**
+   * Works like {@link RecentChanges#since} on the scope index; empty if that cannot tell either.
+   */
   default CompletionStage<Optional<KeyPage>> changed(
       VersionVector place, KeySelection want, String after, int limit) {
     return CompletableFuture.completedFuture(Optional.empty());

@@ -14,11 +14,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The result of comparing what a device has seen with the history that the cluster has now.
- *
- * @param known the positions that are here, and belong to this history
- * @param pending those that this node lacks, but another may have; each stamp is of one partition
- * @param lost of each log that has lost something, the last position that is left
+ * The result of comparing what a device has seen with the cluster's current history.
+ * @param known the positions that this node has, and that belong to this history
+ * @param pending those that this node lacks but another may have; each entry is for one partition
+ * @param lost the last remaining position of each log that has lost rows
  * @param isGivenUp whether the loss is due to a restore from a backup
  */
 public record HistoryCheck(
@@ -72,7 +71,7 @@ public record HistoryCheck(
     return new HistoryCheck(known, stamps, lost, isGivenUp);
   }
 
-  /** Checks the positions of a checkpoint, which may be those of other rows than events. */
+  /** Checks the positions of a sync cursor, which may be those of other rows than events. */
   public static CompletionStage<HistoryCheck> ofRows(
       GatewayPartition partition, TimedPositions stamp) {
     return of(partition, stamp, false);

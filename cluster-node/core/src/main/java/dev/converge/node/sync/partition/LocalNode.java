@@ -116,7 +116,7 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
         });
   }
 
-  /** Creates the recent changes of one partition, which begin behind {@code held}. */
+  /** Creates the recent changes of one partition, which begin after {@code held}. */
   public RecentChanges newRecent(VersionVector held) {
     return new RecentChanges(recentEach, held, executor);
   }
@@ -144,7 +144,7 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
     local.track();
   }
 
-  /** Accounts for rows of which no listener was told, as they may revoke devices. */
+  /** Accounts for rows of which no listener was notified, as they may revoke devices. */
   public void catchUp(PartitionEvents gateway) {
     for (LocalPartition local : attached.values()) {
       if (local.catchUp()) {
@@ -224,7 +224,7 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
 
   @Override
   public CompletionStage<DeviceRecord> device(String name) {
-    track(); // every session begins with this question
+    track(); // every session begins with this call
     return in(layout().partitionOf(name), local -> local.records().find(name));
   }
 

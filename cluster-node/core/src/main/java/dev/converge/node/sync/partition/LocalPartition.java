@@ -35,7 +35,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the gateway keeps for a partition of this node while that is open. Thread-safe. */
+/**
+ * The gateway's state for one partition of this node, while that partition is open. Thread-safe.
+ */
 public final class LocalPartition implements HostedPartition {
   /** The most that is read from the journal for a worker that has followed the former host. */
   private static final int MISSED_ROWS = 5_000;
@@ -54,8 +56,7 @@ public final class LocalPartition implements HostedPartition {
   private final AtomicLong newestEvent = new AtomicLong();
 
   /**
-   * The rows held at the last tick: listeners have long been told of them, unless they were
-   * imported.
+   * The rows held at the last tick. Listeners have been notified of them, unless they were imported.
    */
   private volatile VersionVector heldBefore;
 
@@ -141,7 +142,7 @@ public final class LocalPartition implements HostedPartition {
     noteUnseenRows();
   }
 
-  /** Accounts for rows of which no listener was told; returns whether there were any. */
+  /** Accounts for rows of which no listener was notified; returns whether there were any. */
   boolean catchUp() {
     boolean isBehind = !recent.upTo().covers(heldBefore);
     if (isBehind) {

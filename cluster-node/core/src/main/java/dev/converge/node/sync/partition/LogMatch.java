@@ -11,10 +11,9 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * How far a log here is the one that a {@code TimedPositions} was taken from.
- *
- * @param lastEvent the position up to which the events are not later than the stamp
- * @param isReused whether a later event has one of the stamp's positions
+ * The result of checking that a local log is the one from which a {@code TimedPositions} was taken.
+ * @param lastEvent the position up to which no event is later than its time
+ * @param isReused whether a later event occupies one of its positions
  */
 public record LogMatch(long lastEvent, boolean isReused) {
   /** A row of a log, with the time of its event in milliseconds since 1970. */

@@ -4,9 +4,7 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 
 /**
- * The rule for when a gateway may refuse a write. Another gateway may already have accepted it and
- * lost the answer; the write then stands regardless. An attempt can have no effect once its
- * deadline has passed and all events up to that time are here, so a refusal after that is final.
+ * Decides when a gateway may refuse a write. Another gateway may already have accepted it and lost the response; the write is then committed regardless. An attempt can have no effect once its deadline has passed and all events up to that time are here, so a refusal after that is final.
  */
 final class Refusals {
   /** The delay before a device asks again; the wait is short while all nodes are linked. */
@@ -14,14 +12,16 @@ final class Refusals {
 
   private Refusals() {}
 
-  /** Returns whether all that others can have made of the write is here. */
+  /**
+   * Returns whether any event that another gateway created for the write must have arrived.
+   */
   static boolean mayRefuse(WriteItem item, long finalTo) {
     return item.tried() <= finalTo;
   }
 
   /** Works like {@link #of}, and requests the finality that a waiting write needs. */
   static Verdict at(GatewayNode node, WriteItem item, String rule, String why, long finalTo) {
-    // A time in the future cannot be promised yet; the device asks again.
+    // No watermark can cover a future time yet; the device retries.
     if (!mayRefuse(item, finalTo) && item.tried() <= node.now()) {
       node.findFor(item.id()).ifPresent(GatewayPartition::requestFinality);
     }

@@ -7,7 +7,7 @@ import dev.converge.pekko.remote.Wire;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Caches the format of each entity type's answers, which is costly to create. Thread-safe. */
+/** Caches the format of each entity type's responses, which is costly to create. Thread-safe. */
 final class AnswerWires {
   private final Map<String, Wire<?>> wires = new ConcurrentHashMap<>();
 

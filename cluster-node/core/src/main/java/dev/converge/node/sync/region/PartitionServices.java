@@ -221,7 +221,9 @@ public final class PartitionServices {
                                 changes)));
   }
 
-  /** A move loses nothing, but the database may have been put back while no host had it. */
+  /**
+   * A move loses nothing, but the database may have been restored while no host had it.
+   */
   private static CompletionStage<Boolean> isContinuous(
       LocalPartition local, PartitionStatus.Request request) {
     if (request.opening() == 0 || request.opening() == local.opening()) {

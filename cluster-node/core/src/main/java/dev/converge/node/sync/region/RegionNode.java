@@ -124,8 +124,7 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   }
 
   /**
-   * Is never behind an event that a host has told of. The hosts' clocks are not moved up in return,
-   * so that one worker with a wrong clock does not affect every partition.
+   * Is never behind an event that a host has reported. The hosts' clocks are not advanced in return, so that one worker with a wrong clock does not affect every partition.
    */
   @Override
   public long now() {
@@ -161,7 +160,7 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   @Override
   public CompletionStage<DeviceRecord> device(String name) {
     int number = layout().partitionOf(name);
-    return start() // every session begins with this question
+    return start() // every session begins with this call
         .thenCompose(followed -> entries.find(require(number).id().number(), name))
         .exceptionallyCompose(error -> CompletableFuture.failedFuture(unavailable(number)));
   }

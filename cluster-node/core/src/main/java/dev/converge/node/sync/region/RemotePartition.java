@@ -37,9 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A partition at whichever worker hosts it. Queries are calls; everything else is answered from the
- * last {@link PartitionStatus}. An instance outlasts moves, and ends if the partition becomes
- * unreachable or has lost history. Thread-safe; nothing blocks.
+ * A proxy for a partition at whichever worker hosts it. Queries are remote calls; everything else is served from the last {@link PartitionStatus}. An instance outlasts moves, and ends if the partition becomes unreachable or has lost history. Thread-safe; nothing blocks.
  */
 final class RemotePartition implements GatewayPartition {
   /** Several polls; an older status means that this worker was paused or is cut off. */

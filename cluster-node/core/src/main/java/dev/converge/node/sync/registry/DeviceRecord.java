@@ -72,7 +72,7 @@ public record DeviceRecord(
         : who;
   }
 
-  /** Tells whether {@code who} may speak under the device's name, even if it is revoked. */
+  /** Returns whether {@code who} may speak under the device's name, even if it is revoked. */
   public boolean isOwner(String device, Principal who) {
     return who.device().map(device::equals).orElse(!isEnrolled());
   }

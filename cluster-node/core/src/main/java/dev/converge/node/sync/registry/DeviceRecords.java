@@ -45,7 +45,7 @@ public final class DeviceRecords {
             .build();
   }
 
-  /** Follows commits from now on, and tells {@code changed} of each device whose entry changes. */
+  /** Follows commits from now on, and notifies {@code changed} of each device whose entry changes. */
   public void follow(Consumer<String> changed) {
     log.addRowListener(
         rows -> {
@@ -58,7 +58,7 @@ public final class DeviceRecords {
         });
   }
 
-  /** Drops the cache, after rows have come of which no listener was told. */
+  /** Drops the cache, after rows have come of which no listener was notified. */
   public void reload() {
     records.invalidateAll();
   }

@@ -61,7 +61,7 @@ final class RoomReports<R> {
   /**
    * Creates the reports of one sender.
    *
-   * @param members returns what a recipient is to be told of a room
+   * @param members returns what a recipient is to receive for a room
    */
   RoomReports(
       String self,

@@ -61,7 +61,7 @@ public final class Rooms {
     this.quota = new CallerQuota(bytes);
   }
 
-  /** Tells {@code listener} of each room whose local members change. */
+  /** Notifies {@code listener} of each room whose local members change. */
   void onLocalChange(Consumer<String> listener) {
     relay = listener;
   }

@@ -8,9 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The verdicts on a session's batches, for a message that comes twice. Writes that stand are found
- * again by their names; other verdicts are kept while their batch could still be taken.
- * Thread-safe.
+ * Deduplicates a session's batches by caching their verdicts. Committed writes are found again by their names; other verdicts are kept as long as their batch could still be accepted. Thread-safe.
  */
 public final class DecidedBatches {
   /** Far more than a device sends within the time of a batch. */
@@ -24,10 +22,9 @@ public final class DecidedBatches {
   private long highest = -1;
 
   /**
-   * Returns the verdicts that a batch was given, or runs it.
-   *
+   * Returns the cached verdicts of a batch, or runs it.
    * @param now the cluster's time
-   * @param run is told whether the batch may have run before
+   * @param run receives whether the batch may have run before
    */
   public CompletionStage<Frame.Verdicts> once(
       Frame.Write write, long now, Function<Boolean, CompletionStage<Frame.Verdicts>> run) {

@@ -18,8 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One device's session: frames go in; what is to be answered at once, or to be done first, comes
- * out. Without threads, clocks and entities; not thread-safe.
+ * The protocol state of one device's session. For each frame it returns either an immediate response or the work to do first. It uses no threads, clocks or entities. Not thread-safe.
  */
 public final class GatewaySession {
   private static final int MOST_BASES = 128;
@@ -36,20 +35,28 @@ public final class GatewaySession {
   /** The tokens of the states sent last, by key, the latest at the end. */
   private final Map<String, String> bases = new LinkedHashMap<>();
 
-  /** Writes that stand here, with their places, and are not known to be at a majority of nodes. */
+  /**
+   * The locally committed writes, with their positions, that a majority is not known to have.
+   */
   private final SortedMap<WriteName, SessionToken> unsafe = new TreeMap<>();
 
-  /** Writes that have got there, which the device has not been told. */
+  /**
+   * The writes that a majority has, and that have not been reported to the device yet.
+   */
   private final List<WriteName> news = new ArrayList<>();
 
-  /** News that may have overtaken its verdicts, in which case the device has ignored it. */
+  /**
+   * Reports that may have overtaken their verdicts, in which case the device has ignored them.
+   */
   private final List<WriteName> toRepeat = new ArrayList<>();
 
   private long decisions;
 
   /** The work that a frame causes. */
   public sealed interface Work {
-    /** Say this. */
+    /**
+     * Respond with this frame.
+     */
     record Say(Frame frame) implements Work {}
 
     /** Run these commands. */
@@ -186,7 +193,9 @@ public final class GatewaySession {
             Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
   }
 
-  /** Takes note of what stands here. */
+  /**
+   * Records the writes that were committed on this node.
+   */
   void decided(List<Verdict> verdicts) {
     decisions++;
     for (Verdict verdict : verdicts) {
@@ -202,7 +211,7 @@ public final class GatewaySession {
     return new TreeMap<>(unsafe);
   }
 
-  /** Returns the places of those writes. */
+  /** Returns the positions of those writes. */
   public VersionVector unsafeRows() {
     return unsafe.values().stream().reduce(SessionToken.EMPTY, SessionToken::merge).positions();
   }
@@ -231,9 +240,7 @@ public final class GatewaySession {
   }
 
   /**
-   * Takes the news for the answer to a {@code got}. If a batch was decided while that waited, the
-   * answer can arrive before the verdicts, so its news is repeated after the device's next request.
-   *
+   * Takes the newly safe writes for the response to a {@code got}. If a batch was decided while that waited, the response can arrive before the verdicts, so these writes are reported again after the device's next request.
    * @param decisionsBefore {@link #decisions} when the {@code got} arrived
    */
   public List<WriteName> takeNews(long decisionsBefore) {
@@ -244,7 +251,9 @@ public final class GatewaySession {
     return all;
   }
 
-  /** Takes what the device is to be told of writes that are safe now. */
+  /**
+   * Takes the writes that have become safe and must be reported to the device.
+   */
   public List<WriteName> takeNews() {
     List<WriteName> all = new ArrayList<>(news);
     all.sort(Comparator.naturalOrder());

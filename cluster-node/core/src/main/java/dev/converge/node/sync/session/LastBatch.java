@@ -5,14 +5,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The answer to a session's latest batch of writes, which states should not overtake. Lock-free.
+ * The response to a session's latest batch of writes, which states should not overtake. Lock-free.
  */
 public final class LastBatch {
   private static final long WAIT_MILLIS = 250;
 
   private volatile CompletableFuture<Void> answered = CompletableFuture.allOf();
 
-  /** Notes a new batch, with the future that completes when it has been answered. */
+  /**
+   * Records a new batch, with the future that completes when its response has been sent.
+   */
   public void begin(CompletableFuture<Void> answer) {
     answered = answer;
   }
@@ -21,7 +23,9 @@ public final class LastBatch {
     return answered.isDone();
   }
 
-  /** Completes when the batch has been answered, or after a moment. */
+  /**
+   * Completes when the batch's response has been sent, or after a short timeout.
+   */
   public CompletionStage<Void> afterAnswer() {
     return answered.copy().completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }

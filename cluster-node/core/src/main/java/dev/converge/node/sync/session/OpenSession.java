@@ -127,7 +127,7 @@ public final class OpenSession {
     return lastBatch;
   }
 
-  /** Tells whether what is sent now arrives after all verdicts; only a link keeps the order. */
+  /** Returns whether what is sent now arrives after all verdicts; only a link keeps the order. */
   public boolean hasSentVerdicts() {
     return state.hasLink() && lastBatch.isAnswered();
   }

@@ -2,7 +2,9 @@ package dev.converge.node.sync.session;
 
 /** The partitions for which a session waits. Thread-safe. */
 public final class PartitionWaits {
-  /** A bit for each partition in which somebody waits for a majority to have the writes. */
+  /**
+   * A bit for each partition in which a wait for a majority is in progress.
+   */
   private long watched;
 
   /** When a partition that the device wants was first found closed; 0 for never. */

@@ -7,7 +7,9 @@ import dev.converge.node.sync.partition.HistoryCheck;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The events that a session's device has been given, here and before. Thread-safe. */
+/**
+ * The events that a session's device has received, in this session and earlier ones. Thread-safe.
+ */
 public final class SessionHistory {
   private VersionVector known = VersionVector.empty();
   private List<TimedPositions> pending = List.of();
@@ -43,7 +45,7 @@ public final class SessionHistory {
     return TimedPositions.text(new TimedPositions(known, now), pending);
   }
 
-  /** Sets the answer to every frame until the next hello, as any one answer may be lost. */
+  /** Sets the response to every frame until the next hello, as any one response may be lost. */
   public synchronized void reset(Frame.Reset frame) {
     reset = reset == null ? frame : reset;
   }

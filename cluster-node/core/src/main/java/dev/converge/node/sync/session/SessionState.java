@@ -13,9 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link GatewaySession}, with all else that can end a device's wait, and with those who wait.
- * They share this object's monitor, so that no wake-up is lost between a check and a wait. Waiters
- * are woken outside it. Thread-safe.
+ * A {@link GatewaySession}, together with the device's waiting polls and everything else that can end their wait. They share this object's monitor, so that no wake-up is lost between a check and a wait. Waiters are woken outside it. Thread-safe.
  */
 public final class SessionState {
   /** A device has one poll, and for a moment the one that it has given up. */
@@ -25,7 +23,9 @@ public final class SessionState {
   private final SessionStatistics activity;
   private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
 
-  /** Rooms that have changed since the device was told, and whether it was evicted from them. */
+  /**
+   * The rooms with unreported changes, and whether the device was evicted from each.
+   */
   private final Map<String, Boolean> changedRooms = new LinkedHashMap<>();
 
   /** Wakes the socket or stream that pushes for this session. */
@@ -57,7 +57,7 @@ public final class SessionState {
     woken.forEach(poll -> poll.complete(null));
   }
 
-  /** Tells whether a hello has come since {@code want} was read. */
+  /** Returns whether a hello has come since {@code want} was read. */
   @SuppressWarnings("ReferenceEquality") // each hello makes a new one
   public synchronized boolean hasReplaced(KeySelection want) {
     return session.want() != want;
@@ -146,7 +146,9 @@ public final class SessionState {
     woken.forEach(poll -> poll.complete(null));
   }
 
-  /** Tells whether a waiting {@code got} is to be answered although no state has changed. */
+  /**
+   * Returns whether a waiting {@code got} needs a response although no state has changed.
+   */
   public synchronized boolean hasNews() {
     return end != null
         || activity.isDisconnected()
@@ -155,8 +157,7 @@ public final class SessionState {
   }
 
   /**
-   * Completes {@code poll} when there is news, or when later ones displace it; to be {@linkplain
-   * #forget forgotten} afterwards.
+   * Completes {@code poll} when there are notifications, or when later polls displace it. The caller must {@linkplain #forget forget} it afterwards.
    */
   public void wakeOnNews(CompletableFuture<Void> poll) {
     announce(() -> polls.add(poll));

@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node connected to its broker. A broker that is away costs the node nothing but those
- * devices. Thread-safe.
+ * Keeps a node connected to its MQTT broker. An unreachable broker affects only the devices that use it. Thread-safe.
  */
 final class MqttGateway implements MqttProvider.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(MqttGateway.class);
@@ -114,7 +113,9 @@ final class MqttGateway implements MqttProvider.Connection {
     }
   }
 
-  /** Logs a trouble, unless it is the same as the last. */
+  /**
+   * Logs a warning, unless it repeats the previous one.
+   */
   private void warn(String trouble) {
     if (!trouble.equals(lastWarning)) {
       lastWarning = trouble;

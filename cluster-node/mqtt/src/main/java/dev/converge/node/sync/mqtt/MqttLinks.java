@@ -19,7 +19,9 @@ final class MqttLinks {
   private final Predicate<Packet> broker;
   private final Map<String, MqttLink> links = new ConcurrentHashMap<>();
 
-  /** Sends answers to {@code broker}, which tells whether it took them. */
+  /**
+   * Creates the links; {@code broker} sends a response and returns whether it was accepted.
+   */
   MqttLinks(LinkContext context, Predicate<Packet> broker) {
     this.context = context;
     this.broker = broker;
