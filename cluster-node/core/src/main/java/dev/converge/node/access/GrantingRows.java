@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrantingRows {
   private final Set<String> types;
-  private final GroupNotifier news;
+  private final GroupNotifier notifier;
   private final long waitMillis;
 
   private VersionVector reported = VersionVector.empty();
@@ -32,9 +32,9 @@ final class GrantingRows {
    * @param types the types whose entities grant groups
    * @param waitMillis how long {@link #upTo} waits for a report
    */
-  GrantingRows(Set<String> types, GroupNotifier news, long waitMillis) {
+  GrantingRows(Set<String> types, GroupNotifier notifier, long waitMillis) {
     this.types = types;
-    this.news = news;
+    this.notifier = notifier;
     this.waitMillis = waitMillis;
   }
 
@@ -62,7 +62,7 @@ final class GrantingRows {
       nextReport = null;
     }
     if (awaited != null) {
-      news.complete(awaited);
+      notifier.complete(awaited);
     }
   }
 

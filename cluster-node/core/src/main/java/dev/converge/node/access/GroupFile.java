@@ -87,12 +87,12 @@ final class GroupFile implements AutoCloseable {
    * @throws SQLException also if the file is of another journal or other rules; delete it then
    */
   GroupFile(
-      Path folder, ReplicaId self, String rules, Supplier<VersionVector> held, JournalGroup group)
+      Path directory, ReplicaId self, String rules, Supplier<VersionVector> held, JournalGroup group)
       throws SQLException {
     this.owner = self.name() + '~' + self.incarnation() + ' ' + rules;
     this.held = held;
     this.progress = new Progress(held.get(), "", 0, false, VersionVector.empty());
-    this.tables = new DerivedTables(in(folder), TABLES, group);
+    this.tables = new DerivedTables(in(directory), TABLES, group);
     try {
       tables.write(
           connection -> {
@@ -107,8 +107,8 @@ final class GroupFile implements AutoCloseable {
     }
   }
 
-  static DerivedFile in(Path folder) {
-    return new DerivedFile(folder, "groups");
+  static DerivedFile in(Path directory) {
+    return new DerivedFile(directory, "groups");
   }
 
   static VersionVector positions(String token) {

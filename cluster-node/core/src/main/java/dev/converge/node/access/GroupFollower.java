@@ -30,37 +30,37 @@ final class GroupFollower extends JournalFollower<GroupUpdater> {
   private static final long REPORT_WAIT_MILLIS = 100;
 
   private final JournalDatabase journal;
-  private final Path folder;
+  private final Path directory;
   private final AccessRules rules;
   private final NavigableMap<String, EntityType<?, ?, ?>> types;
-  private final GroupNotifier news;
+  private final GroupNotifier notifier;
   private final GrantingRows granting;
 
   GroupFollower(
       Setup setup,
       AccessRules rules,
       NavigableMap<String, EntityType<?, ?, ?>> types,
-      GroupNotifier news) {
-    super(setup, DESCRIPTION, types.keySet(), news.executor());
+      GroupNotifier notifier) {
+    super(setup, DESCRIPTION, types.keySet(), notifier.executor());
     this.journal = setup.partition().database();
-    this.folder = setup.file().folder();
+    this.directory = setup.file().directory();
     this.rules = rules;
     this.types = types;
-    this.news = news;
-    this.granting = new GrantingRows(rules.grantingTypes(), news, REPORT_WAIT_MILLIS);
+    this.notifier = notifier;
+    this.granting = new GrantingRows(rules.grantingTypes(), notifier, REPORT_WAIT_MILLIS);
   }
 
   @Override
   protected GroupUpdater open() throws SQLException {
     GroupFile file =
-        new GroupFile(folder, journal.self(), rules.hash(), journal::held, journal.group());
-    news.reopened();
-    return new GroupUpdater(file, partition(), rules, types, () -> !isClosed(), news::changed);
+        new GroupFile(directory, journal.self(), rules.hash(), journal::held, journal.group());
+    notifier.reopened();
+    return new GroupUpdater(file, partition(), rules, types, () -> !isClosed(), notifier::changed);
   }
 
   @Override
   protected Duration pause() {
-    return news.isAwaited() ? LIVE_PAUSE : PAUSE;
+    return notifier.isAwaited() ? LIVE_PAUSE : PAUSE;
   }
 
   @Override

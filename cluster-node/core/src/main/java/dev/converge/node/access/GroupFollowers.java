@@ -62,9 +62,9 @@ final class GroupFollowers implements AutoCloseable {
   }
 
   /**
-   * Indexes a partition until it closes, and reports its changes to {@code news}.
+   * Indexes a partition until it closes, and reports its changes to {@code notifier}.
    */
-  void attach(Partition partition, GroupNotifier news) {
+  void attach(Partition partition, GroupNotifier notifier) {
     DerivedFile file = GroupFile.in(NodeStorage.localDir(config, partition.id()));
     int number = partition.id().number();
     Optional<IndexHandover> handover =
@@ -76,12 +76,12 @@ final class GroupFollowers implements AutoCloseable {
     }
     long pendingBytes = PENDING_BYTES / partition.id().count();
     Setup setup = new Setup(partition, file, handover, updates, pendingBytes);
-    GroupFollower follower = new GroupFollower(setup, rules, types, news);
+    GroupFollower follower = new GroupFollower(setup, rules, types, notifier);
     try {
       follower.takeOver(); // on the thread of the updates, the copy would delay other partitions
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "the outdated groups.db in " + file.folder() + " cannot be deleted; delete it by hand",
+          "the outdated groups.db in " + file.directory() + " cannot be deleted; delete it by hand",
           e);
     }
     follower.start();

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 /** The indexes of groups in all partitions. Thread-safe; nothing blocks. */
 interface GroupIndex extends AutoCloseable {
   /** Returns the changes of all partitions. */
-  GroupNotifier news();
+  GroupNotifier notifier();
 
-  /** Makes sure that {@link #news} is notified of every later change. */
+  /** Makes sure that {@link #notifier} is notified of every later change. */
   default void follow() {}
 
   /** Works like {@link GroupFollower#catchUp}. */

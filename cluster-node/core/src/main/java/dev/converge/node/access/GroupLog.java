@@ -34,30 +34,30 @@ final class GroupLog {
   record Page(Token token, @Nullable GroupChanges changes) {}
 
   private final long id = ThreadLocalRandom.current().nextLong(1, 1L << 62);
-  private final GroupNotifier news;
+  private final GroupNotifier notifier;
   private final Deque<GroupChanges> latest = new ArrayDeque<>();
   private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
   private long number;
   private int names;
 
   GroupLog(Executor executor) {
-    this.news = new GroupNotifier(executor);
-    news.onChange(this::add);
+    this.notifier = new GroupNotifier(executor);
+    notifier.onChange(this::add);
   }
 
   /** Returns what the partition's index has to report to. */
-  GroupNotifier news() {
-    return news;
+  GroupNotifier notifier() {
+    return notifier;
   }
 
   /** Returns {@link Token#index}. */
   long index() {
-    return id + news.openings();
+    return id + notifier.openings();
   }
 
   /** Returns a number that changes with any grant, and that no other opening has. */
   long grantsVersion() {
-    return id + news.grantsVersion();
+    return id + notifier.grantsVersion();
   }
 
   private synchronized void add(GroupChanges changes) {
@@ -79,13 +79,13 @@ final class GroupLog {
 
   /** Ends the waits. */
   synchronized void wake() {
-    waiting.forEach(news::complete);
+    waiting.forEach(notifier::complete);
     waiting.clear();
   }
 
   /** Completes when there are changes after a token. The caller may complete it earlier. */
   synchronized CompletableFuture<Boolean> next(Token token) {
-    var unused = news.version(); // makes the index follow commits at once
+    var unused = notifier.version(); // makes the index follow commits at once
     if (!token.equals(new Token(index(), number))) {
       return CompletableFuture.completedFuture(true);
     }

@@ -28,7 +28,7 @@ public final class GroupNotifier {
   /** The last version that changed a group, by its hash. A collision wakes a user needlessly. */
   private final long[] changedAt = new long[SLOTS];
 
-  private long askedAt = System.nanoTime() - BETWEEN_POLLS_NANOS;
+  private long requestedAt = System.nanoTime() - BETWEEN_POLLS_NANOS;
   private long version;
   private long grantsVersion;
   private long openings;
@@ -52,7 +52,7 @@ public final class GroupNotifier {
 
   /** Returns a number for {@link #next}; read it before the index. */
   synchronized long version() {
-    askedAt = System.nanoTime();
+    requestedAt = System.nanoTime();
     return version;
   }
 
@@ -73,7 +73,7 @@ public final class GroupNotifier {
 
   /** Returns whether anybody waits for a change, or is about to. */
   synchronized boolean isAwaited() {
-    return !waiting.isEmpty() || System.nanoTime() - askedAt < BETWEEN_POLLS_NANOS;
+    return !waiting.isEmpty() || System.nanoTime() - requestedAt < BETWEEN_POLLS_NANOS;
   }
 
   Executor executor() {

@@ -92,14 +92,14 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
   /**
    * The entities that a device may lack, or may have to drop.
    *
-   * @param listed the groups whose entities the device has up to {@code place}
+   * @param listed the groups whose entities the device has up to {@code position}
    * @param unlisted the user's other groups
    * @param lacking what to list whatever the cursor says
    */
   record Changed(
       Set<String> listed,
       Set<String> unlisted,
-      VersionVector place,
+      VersionVector position,
       KeySelection want,
       KeySelection lacking,
       String after,
@@ -120,12 +120,12 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
     public Proposals run(GroupReads reads) throws SQLException {
       Set<String> all = new HashSet<>(listed);
       all.addAll(unlisted);
-      KeyPage changed = reads.changed(listed, place, want, after, limit);
+      KeyPage changed = reads.changed(listed, position, want, after, limit);
       return new Proposals(
           changed
               .and(reads.all(unlisted, want, after, limit))
               .and(reads.all(all, lacking, after, limit)),
-          !changed.keys().isEmpty() && reads.isBuiltAfter(place));
+          !changed.keys().isEmpty() && reads.isBuiltAfter(position));
     }
 
     @Override

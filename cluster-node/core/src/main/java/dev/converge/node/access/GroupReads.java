@@ -121,10 +121,10 @@ final class GroupReads {
 
   /** Lists the wanted entities that changed in these groups, or left one, after a cursor. */
   KeyPage changed(
-      Set<String> groups, VersionVector place, KeySelection want, String after, int limit)
+      Set<String> groups, VersionVector position, KeySelection want, String after, int limit)
       throws SQLException {
     long last = sql.number("SELECT max(number) FROM step");
-    long covered = lastCovered(place, last);
+    long covered = lastCovered(position, last);
     if (covered == last) {
       return KeyPage.EMPTY;
     }
@@ -150,13 +150,13 @@ final class GroupReads {
   }
 
   /** Returns whether a cursor is older than the step in which all entities were first indexed. */
-  boolean isBuiltAfter(VersionVector place) throws SQLException {
+  boolean isBuiltAfter(VersionVector position) throws SQLException {
     String upTo = sql.text("SELECT up_to FROM step WHERE number = 1");
-    return !upTo.isEmpty() && !place.covers(GroupFile.positions(upTo));
+    return !upTo.isEmpty() && !position.covers(GroupFile.positions(upTo));
   }
 
   /** Finds the last kept step that a cursor covers; 0 if there is none. */
-  private long lastCovered(VersionVector place, long last) throws SQLException {
+  private long lastCovered(VersionVector position, long last) throws SQLException {
     long low = 0;
     long high = last + 1;
     // Most cursors are recent, so the search gallops back from the end before it bisects.
@@ -164,7 +164,7 @@ final class GroupReads {
       long probe = Math.max(high - stride, (low + high) / 2);
       String upTo =
           sql.text("SELECT up_to FROM step WHERE number <= ? ORDER BY number DESC LIMIT 1", probe);
-      if (upTo.isEmpty() || place.covers(GroupFile.positions(upTo))) {
+      if (upTo.isEmpty() || position.covers(GroupFile.positions(upTo))) {
         low = probe;
       } else {
         high = probe;

@@ -111,7 +111,7 @@ final class GroupServices {
   private void attach(Partition partition) {
     int number = partition.id().number();
     GroupLog log = new GroupLog(executor);
-    followers.attach(partition, log.news());
+    followers.attach(partition, log.notifier());
     logs.put(number, log);
     partition.onClose(
         () -> {

@@ -194,7 +194,7 @@ final class GroupUpdater implements Updater {
               }
               for (String key : following) {
                 String decider = Keys.key(rules.decidingType(Keys.typeOf(key)), Keys.idOf(key));
-                writes.place(key, writes.readersOfFollowers(decider));
+                writes.setReaders(key, writes.readersOfFollowers(decider));
               }
             }));
     if (!erased.isEmpty()) {
@@ -249,12 +249,12 @@ final class GroupUpdater implements Updater {
     // The former readers of an unreadable entity are notified of its problem.
     Set<String> judged = entity.readers();
     Set<String> readers = judged == null ? writes.readers(entity.key()) : judged;
-    boolean hasChanged = writes.place(entity.key(), readers);
+    boolean hasChanged = writes.setReaders(entity.key(), readers);
     for (EntityType<?, ?, ?> other : types.values()) {
       if (!other.name().equals(type) && rules.decidingType(other.name()).equals(type)) {
         hasChanged |= judged != null && writes.setDeleted(entity.key(), entity.isDeleted());
         if (hasChanged && partition.entities().ids(other, id, "", 1).contains(id)) {
-          writes.place(other.key(id), writes.readersOfFollowers(entity.key()));
+          writes.setReaders(other.key(id), writes.readersOfFollowers(entity.key()));
         }
       }
     }

@@ -48,7 +48,7 @@ final class GroupWrites {
   }
 
   /** Marks an entity as changed, in exactly these groups; returns whether they are other ones. */
-  boolean place(String key, Set<String> readers) throws SQLException {
+  boolean setReaders(String key, Set<String> readers) throws SQLException {
     Set<String> left = readers(key);
     boolean hasEntered = false;
     for (String group : storable(readers)) {

@@ -20,7 +20,7 @@ final class LocalGroups implements GroupIndex {
 
   private final GroupFollowers followers;
   private final int partitionCount;
-  private final GroupNotifier news;
+  private final GroupNotifier notifier;
   private final Cache<String, Cached> cache =
       Caffeine.newBuilder()
           .executor(Runnable::run)
@@ -31,13 +31,13 @@ final class LocalGroups implements GroupIndex {
   LocalGroups(Partitions partitions, GroupFollowers followers, Executor executor) {
     this.followers = followers;
     this.partitionCount = partitions.layout().count();
-    this.news = new GroupNotifier(executor);
-    partitions.onOpen(partition -> followers.attach(partition, news));
+    this.notifier = new GroupNotifier(executor);
+    partitions.onOpen(partition -> followers.attach(partition, notifier));
   }
 
   @Override
-  public GroupNotifier news() {
-    return news;
+  public GroupNotifier notifier() {
+    return notifier;
   }
 
   @Override
@@ -59,7 +59,7 @@ final class LocalGroups implements GroupIndex {
                 .toArray(CompletableFuture[]::new))
         .thenCompose(
             done -> {
-              long version = news.grantsVersion();
+              long version = notifier.grantsVersion();
               Cached cached = cache.getIfPresent(user);
               return cached != null && cached.version() == version
                   ? CompletableFuture.completedFuture(cached.grants())

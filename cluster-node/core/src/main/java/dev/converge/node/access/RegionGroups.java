@@ -31,7 +31,7 @@ final class RegionGroups implements GroupIndex {
   private record Cached(List<Long> versions, List<Grants> parts, Grants all) {}
 
   private final Region region;
-  private final GroupNotifier news;
+  private final GroupNotifier notifier;
   private final List<Followed> partitions;
   private final Cache<String, Cached> cache =
       Caffeine.newBuilder()
@@ -43,7 +43,7 @@ final class RegionGroups implements GroupIndex {
 
   RegionGroups(Region region, int partitionCount, Executor executor) {
     this.region = region;
-    this.news = new GroupNotifier(executor);
+    this.notifier = new GroupNotifier(executor);
     this.partitions =
         IntStream.range(0, partitionCount).mapToObj(it -> new Followed(it, executor)).toList();
   }
@@ -83,9 +83,9 @@ final class RegionGroups implements GroupIndex {
                 noteIndex(token.index());
                 GroupChanges changes = page.changes();
                 if (changes == null) {
-                  news.allChanged();
+                  notifier.allChanged();
                 } else {
-                  news.changed(changes);
+                  notifier.changed(changes);
                 }
               });
     }
@@ -94,14 +94,14 @@ final class RegionGroups implements GroupIndex {
     void noteIndex(long present) {
       long before = index.getAndSet(present);
       if (before != 0 && before != present) {
-        news.reopened();
+        notifier.reopened();
       }
     }
   }
 
   @Override
-  public GroupNotifier news() {
-    return news;
+  public GroupNotifier notifier() {
+    return notifier;
   }
 
   @Override

@@ -107,14 +107,14 @@ public final class UserGroups implements AutoCloseable {
     return rules;
   }
 
-  public GroupNotifier news() {
-    return index.news();
+  public GroupNotifier notifier() {
+    return index.notifier();
   }
 
   /** Works like {@link GroupNotifier#version}, and makes sure that later changes are reported. */
   public long version() {
     index.follow();
-    return index.news().version();
+    return index.notifier().version();
   }
 
   /** Returns a user with the groups of every membership that this node had before the call. */

@@ -44,7 +44,7 @@ public final class RecentChanges implements RowListener {
   private final NavigableSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
 
   /** The same keys by the positions of their newest events. */
-  private final Map<ReplicaId, NavigableMap<Long, String>> byPlace = new HashMap<>();
+  private final Map<ReplicaId, NavigableMap<Long, String>> byPosition = new HashMap<>();
 
   private final Map<String, Set<CompletableFuture<Void>>> waitingForKey = new HashMap<>();
   private final Map<String, Set<CompletableFuture<Void>>> waitingForPrefix = new HashMap<>();
@@ -118,9 +118,9 @@ public final class RecentChanges implements RowListener {
     }
   }
 
-  /** Completes when there are rows after {@code place}. The caller may complete it earlier. */
-  public synchronized CompletableFuture<Void> nextRow(VersionVector place) {
-    if (!place.covers(upTo)) {
+  /** Completes when there are rows after {@code position}. The caller may complete it earlier. */
+  public synchronized CompletableFuture<Void> nextRow(VersionVector position) {
+    if (!position.covers(upTo)) {
       return CompletableFuture.allOf();
     }
     CompletableFuture<Void> next = new CompletableFuture<>();
@@ -130,15 +130,15 @@ public final class RecentChanges implements RowListener {
   }
 
   /**
-   * Returns the changes after {@code place}, unless they are too old or more than {@code most}.
+   * Returns the changes after {@code position}, unless they are too old or more than {@code most}.
    */
-  public synchronized Delta after(VersionVector place, int most) {
-    if (!place.covers(since)) {
+  public synchronized Delta after(VersionVector position, int most) {
+    if (!position.covers(since)) {
       return new Delta(upTo, null);
     }
     Map<String, VersionVector> changed = new LinkedHashMap<>();
-    for (Map.Entry<ReplicaId, NavigableMap<Long, String>> log : byPlace.entrySet()) {
-      for (String key : log.getValue().tailMap(place.get(log.getKey()), false).values()) {
+    for (Map.Entry<ReplicaId, NavigableMap<Long, String>> log : byPosition.entrySet()) {
+      for (String key : log.getValue().tailMap(position.get(log.getKey()), false).values()) {
         changed.put(key, Objects.requireNonNull(newest.get(key)));
         if (changed.size() > most) {
           return new Delta(upTo, null);
@@ -186,8 +186,8 @@ public final class RecentChanges implements RowListener {
     VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
     newest.put(key, known.with(origin, lsn));
     keys.add(key);
-    places(origin).remove(known.get(origin));
-    places(origin).put(lsn, key);
+    positions(origin).remove(known.get(origin));
+    positions(origin).put(lsn, key);
     woken.addAll(Objects.requireNonNullElse(waitingForKey.remove(key), Set.of()));
     for (int i = key.length(); i > 0 && !waitingForPrefix.isEmpty(); i--) {
       woken.addAll(
@@ -198,47 +198,47 @@ public final class RecentChanges implements RowListener {
     }
   }
 
-  private NavigableMap<Long, String> places(ReplicaId origin) {
-    return byPlace.computeIfAbsent(origin, first -> new TreeMap<>());
+  private NavigableMap<Long, String> positions(ReplicaId origin) {
+    return byPosition.computeIfAbsent(origin, first -> new TreeMap<>());
   }
 
   private void dropEldest() {
     Map.Entry<String, VersionVector> eldest = newest.entrySet().iterator().next();
     since = since.merge(eldest.getValue());
-    eldest.getValue().entries().forEach((origin, lsn) -> places(origin).remove(lsn));
+    eldest.getValue().entries().forEach((origin, lsn) -> positions(origin).remove(lsn));
     keys.remove(eldest.getKey());
     newest.remove(eldest.getKey());
   }
 
   /**
    * Lists the first {@code limit} wanted keys after {@code after} that changed since {@code
-   * place}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever are
+   * position}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever are
    * fewer.
    */
   public synchronized Optional<KeyPage> since(
-      VersionVector place, KeySelection want, String after, int limit) {
-    if (!place.covers(since)) {
+      VersionVector position, KeySelection want, String after, int limit) {
+    if (!position.covers(since)) {
       return Optional.empty();
     }
     List<String> changed = new ArrayList<>();
-    if (!walkWanted(place, want, after, limit, changed)) {
-      byPlace.forEach(
+    if (!walkWanted(position, want, after, limit, changed)) {
+      byPosition.forEach(
           (origin, rows) ->
-              rows.tailMap(place.get(origin), false).values().stream()
+              rows.tailMap(position.get(origin), false).values().stream()
                   .filter(want::has)
                   .forEach(changed::add));
     }
     return Optional.of(KeyPage.first(changed, after, limit));
   }
 
-  /** Gives up, returning false, after as many steps as there are rows after {@code place}. */
+  /** Gives up, returning false, after as many steps as there are rows after {@code position}. */
   private boolean walkWanted(
-      VersionVector place, KeySelection want, String after, int limit, List<String> changed) {
-    long steps = LogPositions.rowsBetween(place, upTo) - want.keys().size();
+      VersionVector position, KeySelection want, String after, int limit, List<String> changed) {
+    long steps = LogPositions.rowsBetween(position, upTo) - want.keys().size();
     if (steps < 0) {
       return false;
     }
-    want.keys().stream().filter(key -> hasChanged(key, place)).forEach(changed::add);
+    want.keys().stream().filter(key -> hasChanged(key, position)).forEach(changed::add);
     for (String prefix : want.prefixes()) {
       int full = changed.size() + limit;
       boolean isAhead = IdOrder.BY_CODE_POINT.compare(prefix, after) > 0;
@@ -249,7 +249,7 @@ public final class RecentChanges implements RowListener {
         if (steps-- == 0) {
           return false;
         }
-        if (hasChanged(key, place)) {
+        if (hasChanged(key, position)) {
           changed.add(key);
         }
       }
@@ -257,22 +257,22 @@ public final class RecentChanges implements RowListener {
     return true;
   }
 
-  private boolean hasChanged(String key, VersionVector place) {
+  private boolean hasChanged(String key, VersionVector position) {
     VersionVector last = newest.get(key);
-    return last != null && !place.covers(last);
+    return last != null && !position.covers(last);
   }
 
-  /** Returns true only if an entity is known to have no event after {@code place}. */
-  public synchronized boolean isUnchanged(String key, VersionVector place) {
-    return place.covers(since) && !hasChanged(key, place);
+  /** Returns true only if an entity is known to have no event after {@code position}. */
+  public synchronized boolean isUnchanged(String key, VersionVector position) {
+    return position.covers(since) && !hasChanged(key, position);
   }
 
   /**
-   * Completes when something that is wanted changes after {@code place}; at once if it has. The
+   * Completes when something that is wanted changes after {@code position}; at once if it has. The
    * caller has to {@link #forget} it afterwards.
    */
-  public synchronized CompletableFuture<Void> next(VersionVector place, KeySelection want) {
-    if (since(place, want, "", 1).map(those -> !those.keys().isEmpty()).orElse(true)) {
+  public synchronized CompletableFuture<Void> next(VersionVector position, KeySelection want) {
+    if (since(position, want, "", 1).map(those -> !those.keys().isEmpty()).orElse(true)) {
       return CompletableFuture.allOf();
     }
     CompletableFuture<Void> changed = new CompletableFuture<>();

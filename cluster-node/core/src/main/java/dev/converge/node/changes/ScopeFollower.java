@@ -28,7 +28,7 @@ public final class ScopeFollower {
   /** The queries of all devices share one thread, so a large one takes several turns. */
   private static final int FILTERS_AT_ONCE = 100;
 
-  private final Path folder;
+  private final Path directory;
   private final JournalDatabase log;
   private final ThreadScheduler worker;
   private final Runnable onLag;
@@ -39,8 +39,8 @@ public final class ScopeFollower {
   private long lag;
 
   /** Creates a follower that calls {@code onLag} each time it has measured its {@link #lag}. */
-  ScopeFollower(Path folder, JournalDatabase log, ThreadScheduler worker, Runnable onLag) {
-    this.folder = folder;
+  ScopeFollower(Path directory, JournalDatabase log, ThreadScheduler worker, Runnable onLag) {
+    this.directory = directory;
     this.log = log;
     this.worker = worker;
     this.completeAt = worker.nanoTime();
@@ -56,9 +56,9 @@ public final class ScopeFollower {
   private void open(VersionVector held) {
     file =
         new ManagedFile<>(
-            ScopeIndex.file(folder),
+            ScopeIndex.file(directory),
             DESCRIPTION,
-            () -> new ScopeIndex(folder, log.self(), held, log::log, log.group()));
+            () -> new ScopeIndex(directory, log.self(), held, log::log, log.group()));
     try {
       file.open();
     } catch (IOException | SQLException | RuntimeException e) {
@@ -103,7 +103,7 @@ public final class ScopeFollower {
    * Works like {@link RecentChanges#since}.
    */
   public CompletionStage<Optional<KeyPage>> since(
-      VersionVector place, KeySelection want, String after, int limit) {
+      VersionVector position, KeySelection want, String after, int limit) {
     CompletionStage<Optional<KeyPage>> all = completedFuture(Optional.of(KeyPage.EMPTY));
     for (KeySelection part : want.parts(FILTERS_AT_ONCE)) {
       all =
@@ -111,19 +111,19 @@ public final class ScopeFollower {
               before ->
                   before.isEmpty()
                       ? completedFuture(before)
-                      : query(place, part, after, limit)
+                      : query(position, part, after, limit)
                           .thenApply(found -> found.map(before.get()::and)));
     }
     return all;
   }
 
   private CompletionStage<Optional<KeyPage>> query(
-      VersionVector place, KeySelection want, String after, int limit) {
+      VersionVector position, KeySelection want, String after, int limit) {
     return CompletableFuture.supplyAsync(
         () -> {
           ScopeIndex complete = follow();
           try {
-            return complete == null ? Optional.empty() : complete.since(place, want, after, limit);
+            return complete == null ? Optional.empty() : complete.since(position, want, after, limit);
           } catch (SQLException e) {
             failed(e);
             return Optional.empty();

@@ -44,8 +44,8 @@ final class ScopeIndex implements ManagedFile.Open {
   private final Rows rows;
   private Progress progress;
 
-  static DerivedFile file(Path folder) {
-    return new DerivedFile(folder, "scope-index");
+  static DerivedFile file(Path directory) {
+    return new DerivedFile(directory, "scope-index");
   }
 
   private static List<String> definitions(ColumnTypes types) {
@@ -56,11 +56,11 @@ final class ScopeIndex implements ManagedFile.Open {
   }
 
   /** Opens the index, or begins one at {@code held} if there is none that fits this journal. */
-  ScopeIndex(Path folder, ReplicaId self, VersionVector held, Rows rows, JournalGroup group)
+  ScopeIndex(Path directory, ReplicaId self, VersionVector held, Rows rows, JournalGroup group)
       throws SQLException {
     this.self = self;
     this.rows = rows;
-    this.tables = Tables.open(file(folder).address(), ScopeIndex::definitions, group);
+    this.tables = Tables.open(file(directory).address(), ScopeIndex::definitions, group);
     try {
       this.progress = tables.write(connection -> resume(connection, held));
     } catch (SQLException | RuntimeException e) {
@@ -136,9 +136,9 @@ final class ScopeIndex implements ManagedFile.Open {
   /**
    * Works like {@link RecentChanges#since}, for the rows followed so far.
    */
-  Optional<KeyPage> since(VersionVector place, KeySelection want, String after, int limit)
+  Optional<KeyPage> since(VersionVector position, KeySelection want, String after, int limit)
       throws SQLException {
-    if (!place.covers(progress.since())) {
+    if (!position.covers(progress.since())) {
       return Optional.empty();
     }
     return tables.read(
@@ -149,9 +149,9 @@ final class ScopeIndex implements ManagedFile.Open {
               connection.prepareStatement(
                   "SELECT entity FROM latest WHERE origin = ?1 AND lsn > ?2 AND entity >= max(?3, ?5) AND entity <> ?3 AND entity <= ?5 || iif(?6, x'FF', '') ORDER BY entity LIMIT ?4")) {
             for (Map.Entry<ReplicaId, Long> log : progress.upTo().entries().entrySet()) {
-              if (log.getValue() > place.get(log.getKey())) {
+              if (log.getValue() > position.get(log.getKey())) {
                 range.setString(1, name(log.getKey()));
-                range.setLong(2, place.get(log.getKey()));
+                range.setLong(2, position.get(log.getKey()));
                 range.setString(3, after);
                 range.setInt(4, limit);
                 scan(range, want.keys(), false, changed);

@@ -34,9 +34,9 @@ public final class ScopeIndexes implements AutoCloseable {
   }
 
   /** Returns the follower of a journal. It is started if devices have used this node before. */
-  public ScopeFollower create(Path folder, JournalDatabase log) {
-    ScopeFollower follower = new ScopeFollower(folder, log, worker, this::reportLag);
-    if (ScopeIndex.file(folder).exists()) {
+  public ScopeFollower create(Path directory, JournalDatabase log) {
+    ScopeFollower follower = new ScopeFollower(directory, log, worker, this::reportLag);
+    if (ScopeIndex.file(directory).exists()) {
       start(follower);
     }
     return follower;
@@ -45,9 +45,9 @@ public final class ScopeIndexes implements AutoCloseable {
   /**
    * Deletes the index of a partition that is about to open or has closed, unless files are kept.
    */
-  public void release(Path folder) {
+  public void release(Path directory) {
     if (!keepsFiles) {
-      ScopeIndex.file(folder).deleteUnused();
+      ScopeIndex.file(directory).deleteUnused();
     }
   }
 

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The SQLite file {@code name.db} in a directory. Its methods block. */
-public record DerivedFile(Path folder, String name) {
+public record DerivedFile(Path directory, String name) {
   private static final Logger LOG = LoggerFactory.getLogger(DerivedFile.class);
 
   /** Creates the directory and returns the file's address. Commits are not flushed. */
@@ -24,22 +24,22 @@ public record DerivedFile(Path folder, String name) {
   }
 
   private DatabaseFile database() {
-    return new DatabaseFile(Dialect.SQLITE, folder, name);
+    return new DatabaseFile(Dialect.SQLITE, directory, name);
   }
 
   public Path path() {
-    return folder.resolve(name + ".db");
+    return directory.resolve(name + ".db");
   }
 
   /** Returns whether the closed file exists, and has all its data without a log. */
   boolean isSelfContained() {
-    return Files.exists(path()) && folder.resolve(name + ".db-wal").toFile().length() == 0;
+    return Files.exists(path()) && directory.resolve(name + ".db-wal").toFile().length() == 0;
   }
 
   /** Deletes a closed file; the main file first, as it is not valid without its log. */
   public void delete() throws IOException {
     for (String ending : List.of(".db", ".db-wal", ".db-shm")) {
-      Files.deleteIfExists(folder.resolve(name + ending));
+      Files.deleteIfExists(directory.resolve(name + ending));
     }
   }
 
@@ -48,7 +48,7 @@ public record DerivedFile(Path folder, String name) {
     try {
       delete();
     } catch (IOException e) {
-      LOG.warn("the unused {}.db in {} cannot be deleted; delete it by hand", name, folder, e);
+      LOG.warn("the unused {}.db in {} cannot be deleted; delete it by hand", name, directory, e);
     }
   }
 }

@@ -32,9 +32,9 @@ public final class IndexHandover {
   private final DerivedFile shared;
 
   public IndexHandover(Path sharedDir, int partition, DerivedFile local) {
-    Path folder = sharedDir.resolve(local.name()).resolve(Integer.toString(partition));
+    Path directory = sharedDir.resolve(local.name()).resolve(Integer.toString(partition));
     this.local = local;
-    this.shared = new DerivedFile(folder, local.name());
+    this.shared = new DerivedFile(directory, local.name());
   }
 
   /** Replaces the local file by that of the previous host, or by none. */
@@ -42,7 +42,7 @@ public final class IndexHandover {
     local.delete();
     try {
       if (Files.exists(shared.path())) {
-        Files.createDirectories(local.folder());
+        Files.createDirectories(local.directory());
         Files.move(shared.path(), local.path());
       }
     } catch (IOException e) {
@@ -54,17 +54,17 @@ public final class IndexHandover {
 
   /** Deletes what earlier hosts have left. */
   public void discard() {
-    if (!Files.isDirectory(shared.folder())) {
+    if (!Files.isDirectory(shared.directory())) {
       return;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(shared.folder())) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(shared.directory())) {
       for (Path file : files) {
         Files.deleteIfExists(file);
       }
     } catch (IOException | DirectoryIteratorException e) {
       LOG.warn(
           "the files in {} cannot be deleted; delete them by hand: {}",
-          shared.folder(),
+          shared.directory(),
           e.toString());
     }
   }
@@ -91,7 +91,7 @@ public final class IndexHandover {
   }
 
   private void publish(BooleanSupplier isHost) throws IOException {
-    Path temporary = Files.createDirectories(shared.folder()).resolve(UUID.randomUUID() + ".tmp");
+    Path temporary = Files.createDirectories(shared.directory()).resolve(UUID.randomUUID() + ".tmp");
     try {
       Files.move(local.path(), temporary);
       try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {

@@ -111,7 +111,7 @@ public final class ManagedFile<F extends ManagedFile.Open> {
   }
 
   private void logRebuild(String reason) {
-    LOG.info("rebuilding {} in {} because {}", description.contents(), file.folder(), reason);
+    LOG.info("rebuilding {} in {} because {}", description.contents(), file.directory(), reason);
   }
 
   /** Records a failure, and logs it unless it repeats the previous one. */
@@ -125,7 +125,7 @@ public final class ManagedFile<F extends ManagedFile.Open> {
           "{} in {} cannot be updated, so {}: {}. If this persists, stop the node and delete"
               + " {}.db* there",
           description.contents(),
-          file.folder(),
+          file.directory(),
           description.consequence(),
           message,
           file.name());
@@ -154,6 +154,6 @@ public final class ManagedFile<F extends ManagedFile.Open> {
 
   @Override
   public String toString() {
-    return description.contents() + " in " + file.folder();
+    return description.contents() + " in " + file.directory();
   }
 }

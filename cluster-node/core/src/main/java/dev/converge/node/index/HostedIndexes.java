@@ -63,16 +63,16 @@ final class HostedIndexes {
    *
    * @param bytes the heap for the waiting changes of all partitions
    */
-  void start(Function<PartitionId, Path> folders, ThreadScheduler updates, long bytes) {
+  void start(Function<PartitionId, Path> directories, ThreadScheduler updates, long bytes) {
     PartitionLayout layout = partitions.layout();
     partitions.onOpen(
         partition ->
-            attach(partition, folders.apply(partition.id()), updates, bytes / layout.count()));
+            attach(partition, directories.apply(partition.id()), updates, bytes / layout.count()));
   }
 
-  private void attach(Partition partition, Path folder, ThreadScheduler updates, long bytes) {
+  private void attach(Partition partition, Path directory, ThreadScheduler updates, long bytes) {
     int number = partition.id().number();
-    DerivedFile file = IndexFile.in(folder);
+    DerivedFile file = IndexFile.in(directory);
     Optional<IndexHandover> handover =
         sharedDir.map(shared -> new IndexHandover(shared, number, file));
     if (types.isEmpty()) {

@@ -58,7 +58,7 @@ final class IndexFile implements AutoCloseable {
    * @throws SQLException also if the file does not belong to this journal; delete it then
    */
   IndexFile(
-      Path folder,
+      Path directory,
       ReplicaId self,
       Supplier<VersionVector> held,
       List<IndexDefinition> indexes,
@@ -67,7 +67,7 @@ final class IndexFile implements AutoCloseable {
     this.replica = self.name() + '~' + self.incarnation();
     this.held = held;
     this.upTo = held.get(); // a new file gets the earlier rows from its builds
-    this.tables = new DerivedTables(in(folder), TABLES, group);
+    this.tables = new DerivedTables(in(directory), TABLES, group);
     try {
       this.catalog = tables.write(connection -> resume(connection, indexes));
     } catch (SQLException | RuntimeException e) {
@@ -79,8 +79,8 @@ final class IndexFile implements AutoCloseable {
     }
   }
 
-  static DerivedFile in(Path folder) {
-    return new DerivedFile(folder, "indexes");
+  static DerivedFile in(Path directory) {
+    return new DerivedFile(directory, "indexes");
   }
 
   private Map<String, Stored> resume(Connection connection, List<IndexDefinition> indexes)

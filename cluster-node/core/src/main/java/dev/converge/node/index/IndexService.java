@@ -43,13 +43,13 @@ public final class IndexService implements Indexes, AutoCloseable {
   /**
    * The parts of a node that its indexes need.
    *
-   * @param folders returns the directory of a partition's local files
+   * @param directories returns the directory of a partition's local files
    * @param ended gets an {@link Error} of the service's threads
    */
   public record Setup(
       List<IndexDefinition> definitions,
       Partitions partitions,
-      Function<PartitionId, Path> folders,
+      Function<PartitionId, Path> directories,
       MemoryBudget budget,
       CompletableFuture<Throwable> ended) {}
 
@@ -97,7 +97,7 @@ public final class IndexService implements Indexes, AutoCloseable {
     PartitionLayout layout = setup.partitions().layout();
     // A worker that has crashed may never host these partitions again.
     for (int number = 0; number < layout.count(); number++) {
-      IndexFile.in(setup.folders().apply(layout.id(number))).deleteUnused();
+      IndexFile.in(setup.directories().apply(layout.id(number))).deleteUnused();
     }
     Threads threads = Threads.create(setup.ended());
     HostedIndexes hosted = host(setup, threads, Optional.of(region.sharedDir()));
@@ -112,7 +112,7 @@ public final class IndexService implements Indexes, AutoCloseable {
   private static HostedIndexes host(Setup setup, Threads threads, Optional<Path> sharedDir) {
     HostedIndexes hosted = new HostedIndexes(setup.definitions(), setup.partitions(), sharedDir);
     long bytes = setup.budget().bytes(MemoryBudget.Share.QUEUES) / 2;
-    hosted.start(setup.folders(), threads.updates(), bytes);
+    hosted.start(setup.directories(), threads.updates(), bytes);
     return hosted;
   }
 

@@ -18,7 +18,7 @@ final class PartitionIndexes extends JournalFollower<IndexUpdater> {
       new ManagedFile.Description("the indexes", "the update will be retried");
 
   private final JournalDatabase journal;
-  private final Path folder;
+  private final Path directory;
   private final List<IndexedType> types;
 
   PartitionIndexes(Setup setup, List<IndexedType> types) {
@@ -28,14 +28,14 @@ final class PartitionIndexes extends JournalFollower<IndexUpdater> {
         types.stream().map(IndexedType::name).collect(Collectors.toSet()),
         Runnable::run);
     this.journal = setup.partition().database();
-    this.folder = setup.file().folder();
+    this.directory = setup.file().directory();
     this.types = types;
   }
 
   @Override
   protected IndexUpdater open() throws SQLException {
     List<IndexDefinition> all = types.stream().flatMap(type -> type.indexes().stream()).toList();
-    IndexFile file = new IndexFile(folder, journal.self(), journal::held, all, journal.group());
+    IndexFile file = new IndexFile(directory, journal.self(), journal::held, all, journal.group());
     try {
       return new IndexUpdater(file, partition(), types, () -> !isClosed());
     } catch (SQLException | RuntimeException e) {

@@ -4,19 +4,19 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.node.store.bucket.Page;
-import dev.converge.node.store.sync.StoreMessage.Ask;
+import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.Body;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Compare;
 import dev.converge.node.store.sync.StoreMessage.Digests;
 import dev.converge.node.store.sync.StoreMessage.Equal;
-import dev.converge.node.store.sync.StoreMessage.Given;
-import dev.converge.node.store.sync.StoreMessage.Pages;
+import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
+import dev.converge.node.store.sync.StoreMessage.PageResponse;
 import dev.converge.node.store.sync.StoreMessage.Part;
-import dev.converge.node.store.sync.StoreMessage.Place;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Sender;
-import dev.converge.node.store.sync.StoreMessage.Want;
-import dev.converge.node.store.sync.StoreMessage.Wanted;
+import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -26,9 +26,9 @@ import org.apache.pekko.util.ByteString;
  * The responding side of {@link StoreSync}, which serves the requests of a peer that lacks data. No response depends on an earlier one, so it keeps no state for the peer. Not thread-safe.
  */
 final class Answers {
-  private static final int RUNS_A_MESSAGE = 20_000;
+  private static final int MAX_MESSAGE_RUNS = 20_000;
   private static final int PIECE_BYTES = 192 << 10;
-  private static final long BYTES_AN_ANSWER = 1 << 20;
+  private static final long MAX_RESPONSE_BYTES = 1 << 20;
 
   private final LocalStore store;
 
@@ -57,7 +57,7 @@ final class Answers {
   /**
    * Responds that the stores are equal, or else with the digests of all buckets.
    */
-  Body to(Compare compare) {
+  Body respond(Compare compare) {
     BitSet partial = partial();
     return root() == compare.root()
         ? new Equal(partial.isEmpty())
@@ -67,7 +67,7 @@ final class Answers {
   private BitSet partial() {
     BitSet partial = new BitSet();
     for (int i = 0; i < Buckets.COUNT; i++) {
-      if (!store.bucket(i).isAllShown()) {
+      if (!store.bucket(i).isFullyShared()) {
         partial.set(i);
       }
     }
@@ -77,9 +77,9 @@ final class Answers {
   /**
    * Closes the gap before the sender's process run; returns the buckets in which it is closed.
    */
-  List<Integer> closed(Sender sender, Close close) {
+  List<Integer> closeGaps(Sender sender, Close close) {
     List<Integer> closed = new ArrayList<>();
-    for (Wanted known : close.known()) {
+    for (BucketDots known : close.known()) {
       ReplicaId replica = ReplicaId.of(sender.name());
       if (store.close(known.bucket(), replica, sender.process(), known.dots())) {
         closed.add(known.bucket());
@@ -91,36 +91,36 @@ final class Answers {
   /**
    * Responds with the observed and the live dots of as many buckets as fit into one message.
    */
-  Pages to(Ask ask) {
+  PageResponse respond(PageRequest request) {
     List<Page> pages = new ArrayList<>();
     int runs = 0;
-    for (Place place : ask.buckets()) {
+    for (BucketPosition position : request.buckets()) {
       Page page =
-          Page.of(place.bucket(), store.bucket(place.bucket()).shared().state(), place.after());
+          Page.of(position.bucket(), store.bucket(position.bucket()).shared().state(), position.after());
       runs += page.alive().runCount() + page.seen().runCount();
-      if (!pages.isEmpty() && runs > RUNS_A_MESSAGE) {
+      if (!pages.isEmpty() && runs > MAX_MESSAGE_RUNS) {
         break;
       }
       pages.add(page);
     }
-    return new Pages(ask.pull(), pages);
+    return new PageResponse(request.pull(), pages);
   }
 
   /**
    * Responds with the requested deltas, in pieces, up to the size limit of one response.
    */
-  List<Given> to(Want want) {
-    List<Given> answers = new ArrayList<>();
+  List<DeltaResponse> respond(DeltaRequest want) {
+    List<DeltaResponse> responses = new ArrayList<>();
     List<Part> parts = new ArrayList<>();
-    long left = BYTES_AN_ANSWER;
+    long left = MAX_RESPONSE_BYTES;
     long bytes = 0;
-    for (Wanted wanted : want.dots()) {
+    for (BucketDots wanted : want.dots()) {
       for (var piece :
           DeltaSlicer.of(
               store.bucket(wanted.bucket()).shared().state(), wanted.dots(), PIECE_BYTES, left)) {
         ByteString delta = ByteString.fromArrayUnsafe(BucketCodec.encode(piece));
         if (bytes > 0 && bytes + delta.size() > 2 * PIECE_BYTES) {
-          answers.add(new Given(want.pull(), parts, false));
+          responses.add(new DeltaResponse(want.pull(), parts, false));
           parts = new ArrayList<>();
           bytes = 0;
         }
@@ -132,7 +132,7 @@ final class Answers {
         break;
       }
     }
-    answers.add(new Given(want.pull(), parts, true));
-    return answers;
+    responses.add(new DeltaResponse(want.pull(), parts, true));
+    return responses;
   }
 }

@@ -96,7 +96,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   /** Returns the amount that {@code replica} itself may decrement or transfer; never negative. */
   public BigInteger rights(ReplicaId replica) {
     RightsLedger ledger = ledger();
-    if (knowsItself(replica)) {
+    if (hasAllUpdatesOf(replica)) {
       return ledger.spendable(replica).max(BigInteger.ZERO);
     }
     BigInteger rights = BigInteger.ZERO;
@@ -110,7 +110,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
   /**
    * Returns whether every update that {@code replica} can have made has been observed.
    */
-  boolean knowsItself(ReplicaId replica) {
+  boolean hasAllUpdatesOf(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     return causal.context().containsRange(replica, 1, next - 1);
   }
@@ -148,7 +148,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     if (row == null) {
       row = RightsRow.begun(next.sequence());
     }
-    if (knowsItself(replica)) {
+    if (hasAllUpdatesOf(replica)) {
       row = row.receiving(ledger().receivable(replica));
     }
     return new BoundedCounterValue(Causal.delta(DotFun.of(next, change.of(row)), next, replaced));
@@ -164,7 +164,7 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     requirePositive(wanted);
     BigInteger rights = rights(replica);
     if (rights.compareTo(wanted) < 0) {
-      throw new NoRightsException(replica, wanted, rights, value(), knowsItself(replica));
+      throw new NoRightsException(replica, wanted, rights, value(), hasAllUpdatesOf(replica));
     }
   }
 

@@ -25,17 +25,17 @@ final class DeltaSlicer<E extends Exception> {
   /**
    * A consumer that may throw a checked exception.
    */
-  public interface Taker<T, E extends Exception> {
+  public interface Sink<T, E extends Exception> {
     void take(T part) throws E;
   }
 
   private final int pieceBytes;
-  private final Taker<ORMap<String, Variant>, E> pieces;
+  private final Sink<ORMap<String, Variant>, E> pieces;
   private Map<String, DotStore> open = new HashMap<>();
   private long openBytes;
   private long leftBytes;
 
-  private DeltaSlicer(int pieceBytes, long mostBytes, Taker<ORMap<String, Variant>, E> pieces) {
+  private DeltaSlicer(int pieceBytes, long mostBytes, Sink<ORMap<String, Variant>, E> pieces) {
     this.pieceBytes = pieceBytes;
     this.leftBytes = mostBytes;
     this.pieces = pieces;
@@ -51,14 +51,14 @@ final class DeltaSlicer<E extends Exception> {
     return pieces;
   }
 
-  /** Slices all of {@code wanted}, passing each piece to {@code taker} before building the next. */
+  /** Slices all of {@code wanted}, passing each piece to {@code sink} before building the next. */
   public static <E extends Exception> void each(
       ORMap<String, Variant> state,
       DotRuns wanted,
       int pieceBytes,
-      Taker<ORMap<String, Variant>, E> taker)
+      Sink<ORMap<String, Variant>, E> sink)
       throws E {
-    new DeltaSlicer<>(pieceBytes, Long.MAX_VALUE, taker).cut(state, wanted);
+    new DeltaSlicer<>(pieceBytes, Long.MAX_VALUE, sink).cut(state, wanted);
   }
 
   private void cut(ORMap<String, Variant> state, DotRuns wanted) throws E {
@@ -147,7 +147,7 @@ final class DeltaSlicer<E extends Exception> {
   }
 
   /** Splits a store into parts that are small enough, where possible. */
-  private void split(DotStore large, Taker<DotStore, E> parts) throws E {
+  private void split(DotStore large, Sink<DotStore, E> parts) throws E {
     if (large instanceof DotMap<?, ?> map) {
       Map<Object, DotStore> part = new HashMap<>();
       long bytes = 0;

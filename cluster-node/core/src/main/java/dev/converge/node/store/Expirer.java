@@ -61,7 +61,7 @@ final class Expirer implements AutoCloseable {
     this.timer = resources.database("converge-store-expiry", ended);
     this.store = store;
     this.writer = writer;
-    this.others = store.contact().awaited();
+    this.others = store.peerTracker().awaited();
     this.database = database;
     this.millis = millis;
     this.lookedAt = millis.getAsLong();
@@ -91,16 +91,16 @@ final class Expirer implements AutoCloseable {
     long now = millis.getAsLong();
     long passed = now - lookedAt;
     lookedAt = now;
-    others = store.contact().awaited();
+    others = store.peerTracker().awaited();
     IdleKeys idle = store.idle();
-    boolean isWhole = store.contact().isWhole(now);
-    if (isWhole) {
+    boolean isInContactWithAll = store.peerTracker().isInContactWithAll(now);
+    if (isInContactWithAll) {
       idle.countTo(idle.count() + Math.min(passed, LONGEST_STEP_MILLIS));
       // A peer may have written the key since its last message, so that time does not count.
-      long silence = store.contact().silence(now);
+      long silence = store.peerTracker().silence(now);
       for (IdleKeys.Idle one :
           idle.idle((key, after) -> grace(key, after) + silence, MOST_AT_ONCE)) {
-        if (store.contact().isSure(Buckets.of(one.key()))) {
+        if (store.peerTracker().isUpToDate(Buckets.of(one.key()))) {
           store.expire(one.key(), writer, () -> idle.isIdle(one.key(), one.grace()));
         }
       }

@@ -41,8 +41,8 @@ public final class LocalBucket {
    * @param base the writer's sequence number before that delta
    * @param after the resulting state
    * @param changed the keys whose value may have changed
-   * @param came the changed keys that did not exist before
-   * @param gone the changed keys that no longer exist
+   * @param created the changed keys that did not exist before
+   * @param removed the changed keys that no longer exist
    * @param isChange whether the state has changed
    */
   public record Step(
@@ -50,8 +50,8 @@ public final class LocalBucket {
       long base,
       ORMap<String, Variant> after,
       List<String> changed,
-      List<String> came,
-      List<String> gone,
+      List<String> created,
+      List<String> removed,
       boolean isChange) {
     static Step none(ORMap<String, Variant> delta, ORMap<String, Variant> state) {
       return new Step(delta, 0, state, List.of(), List.of(), List.of(), false);
@@ -71,7 +71,7 @@ public final class LocalBucket {
    * @param delta the delta to join
    * @param base the writer's sequence number before that delta
    */
-  public record Told(ORMap<String, Variant> delta, long base) {}
+  public record OutgoingDelta(ORMap<String, Variant> delta, long base) {}
 
   /**
    * The state that peers may see.
@@ -114,12 +114,12 @@ public final class LocalBucket {
   private ORMap<String, Variant> savedState = Buckets.EMPTY;
   private long savedHash;
 
-  private UnsentDeltas untold = new UnsentDeltas();
+  private UnsentDeltas unsent = new UnsentDeltas();
 
   /**
    * The awaited writes that have not been sent yet, in order.
    */
-  private final Deque<Told> awaited = new ArrayDeque<>(0);
+  private final Deque<OutgoingDelta> awaited = new ArrayDeque<>(0);
 
   private @Nullable ORMap<String, Variant> unsavedOther;
   private boolean isWidened;
@@ -152,7 +152,7 @@ public final class LocalBucket {
   /**
    * Returns whether peers may see the entire local state.
    */
-  public boolean isAllShown() {
+  public boolean isFullyShared() {
     return !isDurable || state == Buckets.EMPTY || shared().isAll();
   }
 
@@ -226,7 +226,7 @@ public final class LocalBucket {
       Step step = own(before, delta, after, key.name(), writer, isAwaited);
       if (isOpening) {
         // The delta shows peers that no earlier dots exist, so their contexts have no gap.
-        untold.widen(writer.replica(), writer.life());
+        unsent.widen(writer.replica(), writer.life());
       }
       return step;
     }
@@ -268,38 +268,38 @@ public final class LocalBucket {
               }
             });
     state = after;
-    untold.add(delta, seen.next(writer.replica()));
-    long base = untold.base();
-    ORMap<String, Variant> told = delta;
+    unsent.add(delta, seen.next(writer.replica()));
+    long base = unsent.base();
+    ORMap<String, Variant> outgoing = delta;
     if (isAwaited) {
       // The caller sends all unsent deltas with this one, so that they arrive in order.
-      told = untold.joined();
-      untold = new UnsentDeltas();
-      unsavedOther = isDurable ? joined(unsavedOther, told) : null;
-      awaited.add(new Told(told, base));
+      outgoing = unsent.joined();
+      unsent = new UnsentDeltas();
+      unsavedOther = isDurable ? joined(unsavedOther, outgoing) : null;
+      awaited.add(new OutgoingDelta(outgoing, base));
     }
     List<String> one = List.of(key);
     boolean was = before.containsKey(key);
     boolean is = after.containsKey(key);
     return new Step(
-        told, base, after, one, is && !was ? one : List.of(), was && !is ? one : List.of(), true);
+        outgoing, base, after, one, is && !was ? one : List.of(), was && !is ? one : List.of(), true);
   }
 
   /**
    * Returns the delta to send for a saved, awaited write, including earlier writes that are still
    * unsent. Waiters wake in any order, and a node accepts no delta before its predecessors.
    */
-  public synchronized Told tell(Step step) {
-    if (awaited.stream().noneMatch(told -> told.delta() == step.delta())) {
-      return new Told(step.delta(), step.base()); // a later write has already sent it
+  public synchronized OutgoingDelta takeOutgoing(Step step) {
+    if (awaited.stream().noneMatch(outgoing -> outgoing.delta() == step.delta())) {
+      return new OutgoingDelta(step.delta(), step.base()); // a later write has already sent it
     }
-    Told first = awaited.remove();
+    OutgoingDelta first = awaited.remove();
     ORMap<String, Variant> all = first.delta();
-    for (Told last = first; last.delta() != step.delta(); ) {
+    for (OutgoingDelta last = first; last.delta() != step.delta(); ) {
       last = awaited.remove();
       all = all.merge(last.delta());
     }
-    return new Told(all, first.base());
+    return new OutgoingDelta(all, first.base());
   }
 
   private static ORMap<String, Variant> joined(
@@ -380,8 +380,8 @@ public final class LocalBucket {
     List<Dot> garbage = new ArrayList<>(0);
     long[] change = {0};
     List<String> changed = new ArrayList<>();
-    List<String> came = new ArrayList<>();
-    List<String> gone = new ArrayList<>();
+    List<String> created = new ArrayList<>();
+    List<String> removed = new ArrayList<>();
     DotMap<String, DotStore> old = Buckets.store(before);
     DotMap<String, DotStore> now = Buckets.store(after);
     DotMap<String, DotStore> written = Buckets.store(delta);
@@ -394,9 +394,9 @@ public final class LocalBucket {
           DotStore is = now.get(key);
           changed.add(key);
           if (was == null) {
-            came.add(key);
+            created.add(key);
           } else if (is == null) {
-            gone.add(key);
+            removed.add(key);
           }
           change[0] += Digest.change(was, seen, is, written.get(key), context);
           garbage.addAll(Generations.garbage(is, Buckets.context(after)));
@@ -410,7 +410,7 @@ public final class LocalBucket {
     if (isDurable) {
       unsavedOther = joined(unsavedOther, delta);
     }
-    return new Step(delta, 0, after, changed, came, gone, true);
+    return new Step(delta, 0, after, changed, created, removed, true);
   }
 
   /**
@@ -448,8 +448,8 @@ public final class LocalBucket {
         0,
         state,
         both(step.changed(), swept.changed()),
-        step.came(),
-        both(step.gone(), swept.gone()),
+        step.created(),
+        both(step.removed(), swept.removed()),
         step.isChange() || old != Buckets.context(state));
   }
 
@@ -478,12 +478,12 @@ public final class LocalBucket {
     UnsentDeltas own;
     Unsaved others;
     synchronized (this) {
-      if (untold.isEmpty() && unsavedOther == null && !isWidened && whenSaved == null) {
+      if (unsent.isEmpty() && unsavedOther == null && !isWidened && whenSaved == null) {
         return null;
       }
-      own = untold;
+      own = unsent;
       others = new Unsaved(null, own.base(), unsavedOther, isWidened, state, hash, whenSaved);
-      untold = new UnsentDeltas();
+      unsent = new UnsentDeltas();
       unsavedOther = null;
       isWidened = false;
       whenSaved = null;
@@ -493,27 +493,27 @@ public final class LocalBucket {
 
   /** Records that {@code taken} is saved. */
   public void saved(Unsaved taken) {
-    CompletableFuture<Void> asked = null;
+    CompletableFuture<Void> waiter = null;
     synchronized (this) {
       savedState = taken.state();
       savedHash = taken.hash();
       if (savedState == state) {
-        asked = whenSaved; // by a caller that arrived after takeUnsaved
+        waiter = whenSaved; // by a caller that arrived after takeUnsaved
         whenSaved = null;
       }
     }
     if (taken.saved() != null) {
       taken.saved().complete(null);
     }
-    if (asked != null) {
-      asked.complete(null);
+    if (waiter != null) {
+      waiter.complete(null);
     }
   }
 
   /** Requeues {@code taken} after a failed save. */
   synchronized void notSaved(Unsaved taken) {
     if (taken.own() != null) {
-      untold.addFirst(taken.own(), taken.base());
+      unsent.addFirst(taken.own(), taken.base());
     }
     unsavedOther = taken.other() == null ? unsavedOther : joined(unsavedOther, taken.other());
     isWidened |= taken.isWidened();

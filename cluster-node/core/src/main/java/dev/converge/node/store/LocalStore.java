@@ -44,7 +44,7 @@ public final class LocalStore {
   private final List<LocalBucket> buckets;
   private final Subscriptions subscriptions;
   private final IdleKeys idle;
-  private final Contact contact;
+  private final Contact peerTracker;
   private final BooleanSupplier isFull;
 
   /**
@@ -108,7 +108,7 @@ public final class LocalStore {
         new IdleKeys(
             expiry.rules().stream().map(it -> Map.entry(it.prefix(), it.after())).toList(),
             isDurable);
-    this.contact = new Contact(expiry.peers());
+    this.peerTracker = new Contact(expiry.peers());
     this.limits = limits;
     this.isDurable = isDurable;
     LocalBucket absent = new LocalBucket(limits, isDurable);
@@ -151,8 +151,8 @@ public final class LocalStore {
   }
 
   /** Returns the tracker of peer contact that expiry depends on. */
-  public Contact contact() {
-    return contact;
+  public Contact peerTracker() {
+    return peerTracker;
   }
 
   public LocalBucket bucket(int index) {
@@ -216,7 +216,7 @@ public final class LocalStore {
   /** See {@link LocalBucket#seal}. */
   public void seal(int index, Writer writer) {
     if (range.contains(index) && buckets.get(index).seal(writer)) {
-      tell(index);
+      markChanged(index);
       change(index, LocalBucket::sweep);
     }
   }
@@ -227,7 +227,7 @@ public final class LocalStore {
     ORMap<String, Variant> before = bucket.state();
     boolean isClosed = range.contains(index) && bucket.close(replica, last, known);
     if (bucket.state() != before) {
-      tell(index);
+      markChanged(index);
       change(index, LocalBucket::sweep);
     }
     return isClosed;
@@ -252,19 +252,19 @@ public final class LocalStore {
     LocalBucket.Step step;
     synchronized (bucket) {
       step = action.apply(bucket);
-      step.came().forEach(keys::add);
-      step.gone().forEach(keys::remove);
+      step.created().forEach(keys::add);
+      step.removed().forEach(keys::remove);
       if (!idle.isEmpty()) {
         step.changed().forEach(key -> idle.changed(key, this::known));
-        step.gone().forEach(idle::gone);
+        step.removed().forEach(idle::gone);
       }
     }
     if (step.isChange()) {
       step.changed().forEach(subscriptions::changed);
       step.changed().forEach(onKeyChange);
-      tell(index);
+      markChanged(index);
     }
-    if (!step.gone().isEmpty()) {
+    if (!step.removed().isEmpty()) {
       removedIn(index);
     }
     return step;
@@ -293,7 +293,7 @@ public final class LocalStore {
     return key.equals(found) ? found : key;
   }
 
-  private void tell(int index) {
+  private void markChanged(int index) {
     if (isChanged.get(index) == 0 && isChanged.compareAndSet(index, 0, 1)) {
       changed.add(index);
       onChange.run();
@@ -303,29 +303,29 @@ public final class LocalStore {
   /**
    * The pending changes of one bucket.
    */
-  public record Taken(int bucket, LocalBucket.Unsaved unsaved) {}
+  public record BucketChanges(int bucket, LocalBucket.Unsaved unsaved) {}
 
   /** Returns the changes since the last call, each bucket once. */
-  public List<Taken> takeChanged() {
+  public List<BucketChanges> takeChanged() {
     List<Integer> indices = new ArrayList<>();
     for (Integer index = changed.poll(); index != null; index = changed.poll()) {
       indices.add(index);
     }
     // Buckets may be queued again only now: one that occurs twice would be saved twice at once.
-    List<Taken> taken = new ArrayList<>(indices.size());
+    List<BucketChanges> taken = new ArrayList<>(indices.size());
     for (int index : indices) {
       isChanged.set(index, 0);
       LocalBucket.Unsaved unsaved = buckets.get(index).takeUnsaved();
       if (unsaved != null) {
-        taken.add(new Taken(index, unsaved));
+        taken.add(new BucketChanges(index, unsaved));
       }
     }
     return taken;
   }
 
   /** Requeues {@code taken} after a failed save. */
-  public void notSaved(List<Taken> taken) {
-    for (Taken each : taken) {
+  public void notSaved(List<BucketChanges> taken) {
+    for (BucketChanges each : taken) {
       buckets.get(each.bucket()).notSaved(each.unsaved());
       if (isChanged.compareAndSet(each.bucket(), 0, 1)) {
         changed.add(each.bucket());
@@ -337,7 +337,7 @@ public final class LocalStore {
   public void saveAgain() {
     for (int index = 0; index < buckets.size(); index++) {
       if (buckets.get(index).saveAgain()) {
-        tell(index);
+        markChanged(index);
       }
     }
   }

@@ -7,8 +7,8 @@ import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.sync.Quorum;
-import dev.converge.node.store.sync.StoreMessage.Place;
-import dev.converge.node.store.sync.StoreMessage.Wanted;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pull {
   /** The silence after which a pull is abandoned. */
-  static final long PATIENCE_MILLIS = 3_000;
+  static final long TIMEOUT_MILLIS = 3_000;
 
   /**
    * The maximum number of dots in one request.
@@ -37,7 +37,7 @@ final class Pull {
   private boolean isProgress;
 
   /** The position from which to continue reading a bucket of several pages. */
-  private @Nullable Place next;
+  private @Nullable BucketPosition next;
 
   /**
    * A page with missing dots, and the deltas received for them so far. It is joined atomically, since a part of it would add dots without removing those that they have replaced.
@@ -69,22 +69,22 @@ final class Pull {
   /**
    * Handles a page from the peer; returns the position to continue from, or null at the end.
    */
-  @Nullable Place page(Page page, long nowMillis) {
+  @Nullable BucketPosition page(Page page, long nowMillis) {
     lastMillis = nowMillis;
     Incoming incoming = new Incoming(page);
     open.put(page.bucket(), incoming);
     finishIfComplete(incoming);
-    next = page.end() == null ? null : new Place(page.bucket(), page.end());
+    next = page.end() == null ? null : new BucketPosition(page.bucket(), page.end());
     return next;
   }
 
   /**
    * Returns the position to continue from once all earlier pages are complete; otherwise null.
    */
-  @Nullable Place takeNext() {
-    Place place = open.isEmpty() ? next : null;
-    next = place == null ? next : null;
-    return place;
+  @Nullable BucketPosition takeNext() {
+    BucketPosition position = open.isEmpty() ? next : null;
+    next = position == null ? next : null;
+    return position;
   }
 
   /**
@@ -115,8 +115,8 @@ final class Pull {
   /**
    * Returns the dots to request next; none if all have arrived or the last request brought nothing.
    */
-  List<Wanted> wanted(boolean isFirst) {
-    List<Wanted> wanted = new ArrayList<>();
+  List<BucketDots> wanted(boolean isFirst) {
+    List<BucketDots> wanted = new ArrayList<>();
     if (!isFirst && !isProgress) {
       return wanted;
     }
@@ -129,7 +129,7 @@ final class Pull {
       if (missing.isEmpty()) {
         finishIfComplete(incoming);
       } else {
-        wanted.add(new Wanted(incoming.page.bucket(), missing));
+        wanted.add(new BucketDots(incoming.page.bucket(), missing));
         left -= missing.size();
       }
     }
@@ -143,7 +143,7 @@ final class Pull {
     return open.isEmpty() && next == null;
   }
 
-  boolean isLost(long nowMillis) {
-    return nowMillis - lastMillis > PATIENCE_MILLIS;
+  boolean hasTimedOut(long nowMillis) {
+    return nowMillis - lastMillis > TIMEOUT_MILLIS;
   }
 }

@@ -20,16 +20,16 @@ public final class QuorumNotReachedException extends StoreException {
 
   private final int reached;
   private final int required;
-  private final transient @Nullable Standing write;
+  private final transient @Nullable AppliedWrite write;
 
   /**
    * A write that was applied on this node.
    * @param result the result that it would have returned
    * @param again waits for the nodes that it needs
    */
-  record Standing(Object result, Function<Duration, CompletionStage<Void>> again) {}
+  record AppliedWrite(Object result, Function<Duration, CompletionStage<Void>> again) {}
 
-  QuorumNotReachedException(String message, int reached, int required, @Nullable Standing write) {
+  QuorumNotReachedException(String message, int reached, int required, @Nullable AppliedWrite write) {
     super(message);
     this.reached = reached;
     this.required = required;
@@ -37,7 +37,7 @@ public final class QuorumNotReachedException extends StoreException {
   }
 
   static QuorumNotReachedException ofWrite(
-      int reached, int required, Duration waited, Standing write) {
+      int reached, int required, Duration waited, AppliedWrite write) {
     return new QuorumNotReachedException(
         counted("acknowledged the write", reached, required, waited)
             + "; the write is committed locally and will be replicated",
@@ -46,7 +46,7 @@ public final class QuorumNotReachedException extends StoreException {
         write);
   }
 
-  static QuorumNotReachedException ofUnsaved(int required, Standing write) {
+  static QuorumNotReachedException ofUnsaved(int required, AppliedWrite write) {
     return new QuorumNotReachedException(
         "this node's database failed before the write was saved. The write takes effect if the"
             + " database recovers before the node stops, and is lost otherwise",
@@ -55,7 +55,7 @@ public final class QuorumNotReachedException extends StoreException {
         write);
   }
 
-  static QuorumNotReachedException ofUnknown(Standing write) {
+  static QuorumNotReachedException ofUnknown(AppliedWrite write) {
     return new QuorumNotReachedException(
         "the key's host or its database failed before it confirmed the write, which may have taken"
             + " effect; read the key to find out",
@@ -125,7 +125,7 @@ public final class QuorumNotReachedException extends StoreException {
    * DistributedData#delete} would have returned. Empty for a read.
    */
   public Optional<Object> result() {
-    return Optional.ofNullable(write).map(Standing::result);
+    return Optional.ofNullable(write).map(AppliedWrite::result);
   }
 
   /**

@@ -3,7 +3,7 @@ package dev.converge.node.store;
 import dev.converge.crdt.causal.CausalCrdt;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.cluster.ClusterListener;
-import dev.converge.node.store.QuorumNotReachedException.Standing;
+import dev.converge.node.store.QuorumNotReachedException.AppliedWrite;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.share.StoreResources;
 import dev.converge.node.store.sync.AttachedTransport;
@@ -159,7 +159,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       this.saver = null;
       local.onChange(loop::written);
     } else {
-      this.saver = new Saver(local, database, writer.replica().name(), loop::tell, resources);
+      this.saver = new Saver(local, database, writer.replica().name(), loop::push, resources);
       saver.ended().thenAccept(ended::complete);
       local.onChange(saver::wake);
     }
@@ -233,7 +233,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
    */
   public void retiredWhere(Predicate<String> isRetired) {
     this.isRetired = isRetired;
-    local.contact().membership(isRetired, this::otherMembers);
+    local.peerTracker().membership(isRetired, this::otherMembers);
   }
 
   /** Sets the supplier of the members whose release would ignore a takeover of rights. */
@@ -333,7 +333,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
           }
           int required = required(consistency);
           LocalBucket.Step step = apply(key, mutation, required > 1);
-          return spread(Buckets.of(key.name()), step, required, consistency, step.valueOf(key));
+          return replicate(Buckets.of(key.name()), step, required, consistency, step.valueOf(key));
         });
   }
 
@@ -369,9 +369,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
         new Quorum(numbers.incrementAndGet(), bucket, base, delta, required(consistency), others());
     // A peer refuses the delta until it has the earlier writes of the same commit.
     return Objects.requireNonNull(saver)
-        .told()
+        .handedOver()
         .thenCompose(
-            told -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
+            outgoing -> await(quorum, consistency.timeout(), QuorumNotReachedException::ofRead));
   }
 
   private int required(Consistency consistency) {
@@ -410,14 +410,14 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
         () -> {
           int required = required(consistency);
           LocalBucket.Step step = remove(key, required > 1);
-          return spread(Buckets.of(key), step, required, consistency, step.isChange());
+          return replicate(Buckets.of(key), step, required, consistency, step.isChange());
         });
   }
 
   /**
    * Waits until a write is saved, and the required number of nodes have it.
    */
-  private <T> CompletionStage<T> spread(
+  private <T> CompletionStage<T> replicate(
       int bucket, LocalBucket.Step step, int required, Consistency consistency, T result) {
     CompletableFuture<Void> saved = local.whenSaved(bucket);
     if (required <= 1) {
@@ -426,14 +426,14 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     CompletionStage<Void> replicated =
         saved.thenCompose(
             done -> {
-              LocalBucket.Told told = local.bucket(bucket).tell(step);
-              ByteString delta = StoreLoop.encoded(told.delta());
+              LocalBucket.OutgoingDelta outgoing = local.bucket(bucket).takeOutgoing(step);
+              ByteString delta = StoreLoop.encoded(outgoing.delta());
               return confirmed(
                   () ->
                       new Quorum(
                           numbers.incrementAndGet(),
                           bucket,
-                          told.base(),
+                          outgoing.base(),
                           delta,
                           required,
                           others()),
@@ -458,7 +458,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
               }
               throw QuorumNotReachedException.ofUnsaved(
                   required,
-                  new Standing(result, longer -> unlessUnsaved(saved, done, required, result)));
+                  new AppliedWrite(result, longer -> unlessUnsaved(saved, done, required, result)));
             });
   }
 
@@ -466,12 +466,12 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
    * Waits for a write's quorum. After a timeout, the exception lets the caller resume the wait.
    */
   private CompletionStage<Void> confirmed(Supplier<Quorum> write, Duration timeout, Object result) {
-    var standing = new Standing(result, longer -> confirmed(write, longer, result));
+    var applied = new AppliedWrite(result, longer -> confirmed(write, longer, result));
     return await(
         write.get(),
         timeout,
         (reached, required, waited) ->
-            QuorumNotReachedException.ofWrite(reached, required, waited, standing));
+            QuorumNotReachedException.ofWrite(reached, required, waited, applied));
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Contact;
-import dev.converge.node.store.sync.StoreMessage.Wanted;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -68,10 +68,10 @@ final class RestartGaps {
 
   /** Takes note of retirements and joins. */
   void refresh() {
-    Contact contact = store.contact();
-    Optional<Set<String>> members = contact.members();
-    awaited = contact.awaited();
-    retired = contact.retired();
+    Contact tracker = store.peerTracker();
+    Optional<Set<String>> members = tracker.members();
+    awaited = tracker.awaited();
+    retired = tracker.retired();
     required = members.map(Set::size).orElse(others - retired.size());
     if (!isAlone && ((others == 0 && members.isEmpty()) || isEnough(Set.of()))) {
       isAlone = true;
@@ -124,13 +124,13 @@ final class RestartGaps {
   }
 
   /** Returns the gaps to ask each peer to close, as this writer's known dots by bucket. */
-  List<Wanted> open() {
-    List<Wanted> open = new ArrayList<>();
+  List<BucketDots> open() {
+    List<BucketDots> open = new ArrayList<>();
     for (int i = known.nextSetBit(0);
         i >= 0 && open.size() < MOST_AT_ONCE;
         i = known.nextSetBit(i + 1)) {
       if (store.bucket(i).hasGap(writer)) {
-        open.add(new Wanted(i, store.bucket(i).known(writer.replica(), writer.life())));
+        open.add(new BucketDots(i, store.bucket(i).known(writer.replica(), writer.life())));
       }
     }
     return open;

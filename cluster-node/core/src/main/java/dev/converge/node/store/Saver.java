@@ -38,16 +38,16 @@ final class Saver implements AutoCloseable {
 
   private final LocalStore store;
   private final StoreDatabase database;
-  private final Consumer<List<Part>> tell;
+  private final Consumer<List<Part>> sender;
   private final Duration checkInterval;
-  private final SerialExecutor lane;
+  private final SerialExecutor executor;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CommitPace pace = new CommitPace();
   private final SaveWaiters waiters = new SaveWaiters();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private volatile @Nullable CommitFailure failure;
-  private volatile CompletableFuture<Void> told = CompletableFuture.allOf();
+  private volatile CompletableFuture<Void> handedOver = CompletableFuture.allOf();
   private volatile boolean isClosing;
 
   // The following fields are confined to the executor.
@@ -61,33 +61,33 @@ final class Saver implements AutoCloseable {
   /**
    * Starts saving.
    * @param name the node's name
-   * @param tell receives this node's writes once they are saved, to send them to peers
+   * @param sender receives this node's writes once they are saved, to send them to peers
    */
-  public Saver(LocalStore store, StoreDatabase database, String name, Consumer<List<Part>> tell) {
-    this(store, database, name, tell, StoreResources.OWN);
+  public Saver(LocalStore store, StoreDatabase database, String name, Consumer<List<Part>> sender) {
+    this(store, database, name, sender, StoreResources.OWN);
   }
 
   Saver(
       LocalStore store,
       StoreDatabase database,
       String name,
-      Consumer<List<Part>> tell,
+      Consumer<List<Part>> sender,
       StoreResources resources) {
     this.store = store;
     this.database = database;
-    this.tell = tell;
+    this.sender = sender;
     this.checkInterval = resources.checkInterval();
-    this.lane = resources.database("converge-store-saver-" + name, ended);
-    this.savedAt = lane.millis();
+    this.executor = resources.database("converge-store-saver-" + name, ended);
+    this.savedAt = executor.millis();
     this.checkedAt = savedAt;
-    lane.execute(() -> run(this::purger));
-    lane.repeat(IDLE, IDLE, () -> run(this::idle));
+    executor.execute(() -> run(this::purger));
+    executor.repeat(IDLE, IDLE, () -> run(this::idle));
   }
 
   /** Signals that there is something to save. Cheap if already signalled. */
   public void wake() {
     if (!isWoken.get() && isWoken.compareAndSet(false, true)) {
-      lane.execute(() -> run(() -> round(false)));
+      executor.execute(() -> run(() -> round(false)));
     }
   }
 
@@ -113,8 +113,8 @@ final class Saver implements AutoCloseable {
   }
 
   /** Completes when the writes that are saved now have been passed on to be sent. */
-  CompletionStage<Void> told() {
-    return told;
+  CompletionStage<Void> handedOver() {
+    return handedOver;
   }
 
   private void run(Runnable step) {
@@ -127,36 +127,36 @@ final class Saver implements AutoCloseable {
   }
 
   private void end() {
-    lane.close();
+    executor.close();
     stopped.countDown();
     waiters.fail();
   }
 
   private Purger purger() {
     if (purger == null) {
-      purger = new Purger(store, database, lane::millis);
+      purger = new Purger(store, database, executor::millis);
     }
     return purger;
   }
 
   private void idle() {
-    long now = lane.millis();
+    long now = executor.millis();
     if (!isWoken.get() && now - savedAt >= IDLE.toMillis() / 2) {
       round(failure != null || now - checkedAt >= checkInterval.toMillis());
     }
   }
 
-  /** Saves all changes in one transaction; {@code isAsking} adds a check of the database. */
-  private void round(boolean isAsking) {
+  /** Saves all changes in one transaction; {@code withCheck} adds a check of the database. */
+  private void round(boolean withCheck) {
     if (isPaused) {
       return;
     }
     if (isFine) {
-      look(isAsking);
+      checkDatabase(withCheck);
     }
     pace.await(() -> isClosing);
     isWoken.set(false);
-    List<LocalStore.Taken> taken = store.takeChanged();
+    List<LocalStore.BucketChanges> taken = store.takeChanged();
     pace.begin(taken.size());
     isFine = taken.isEmpty() || save(taken, isFine);
     if (!isFine) {
@@ -166,14 +166,14 @@ final class Saver implements AutoCloseable {
     }
   }
 
-  private void look(boolean isAsking) {
+  private void checkDatabase(boolean withCheck) {
     try {
-      if (database.takeLost(isAsking)) {
+      if (database.takeLost(withCheck)) {
         LOG.error("The store's database has lost committed data; saving the entire store again");
         store.saveAgain();
       }
-      if (isAsking) {
-        checkedAt = lane.millis();
+      if (withCheck) {
+        checkedAt = executor.millis();
         recovered();
       }
     } catch (SQLException e) {
@@ -199,7 +199,7 @@ final class Saver implements AutoCloseable {
     }
   }
 
-  private boolean save(List<LocalStore.Taken> taken, boolean isFirstAttempt) {
+  private boolean save(List<LocalStore.BucketChanges> taken, boolean isFirstAttempt) {
     List<StoreDatabase.Change> changes = new ArrayList<>(taken.size());
     List<Part> own = new ArrayList<>();
     try {
@@ -218,21 +218,21 @@ final class Saver implements AutoCloseable {
       return false;
     }
     recovered();
-    savedAt = lane.millis();
-    CompletableFuture<Void> telling = new CompletableFuture<>();
-    told = telling;
+    savedAt = executor.millis();
+    CompletableFuture<Void> handover = new CompletableFuture<>();
+    handedOver = handover;
     taken.forEach(each -> store.bucket(each.bucket()).saved(each.unsaved()));
     if (!own.isEmpty()) {
-      tell.accept(own);
+      sender.accept(own);
     }
-    telling.complete(null);
+    handover.complete(null);
     return true;
   }
 
   /**
    * Encodes a bucket's changes, and adds the deltas to send to {@code own}.
    */
-  private static StoreDatabase.Change change(LocalStore.Taken each, List<Part> own) {
+  private static StoreDatabase.Change change(LocalStore.BucketChanges each, List<Part> own) {
     List<byte[]> deltas = new ArrayList<>(2);
     List<ORMap<String, Variant>> large = new ArrayList<>(0);
     ORMap<String, Variant> mine = each.unsaved().own();
@@ -254,7 +254,7 @@ final class Saver implements AutoCloseable {
 
   private void pause() {
     isPaused = true;
-    lane.later(
+    executor.later(
         RETRY,
         () -> {
           isPaused = false;
@@ -267,7 +267,7 @@ final class Saver implements AutoCloseable {
    */
   public void stop() {
     isClosing = true;
-    lane.execute(() -> run(this::lastRound));
+    executor.execute(() -> run(this::lastRound));
     try {
       boolean unused = stopped.await(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

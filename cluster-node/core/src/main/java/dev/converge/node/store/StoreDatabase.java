@@ -171,12 +171,12 @@ public final class StoreDatabase implements AutoCloseable {
   private void mark() throws SQLException {
     try {
       int needed = tables.write(StoreRows::mark);
-      if (needed > StoreRows.FORM) {
+      if (needed > StoreRows.FORMAT_VERSION) {
         throw new StoreDatabaseException(
             "the store's database requires format version "
                 + needed
                 + ", but this node supports version "
-                + StoreRows.FORM
+                + StoreRows.FORMAT_VERSION
                 + "; upgrade this node");
       }
     } catch (SQLException | RuntimeException e) {
@@ -293,7 +293,7 @@ public final class StoreDatabase implements AutoCloseable {
    * @param large the deltas that are written in pieces
    */
   public record Change(
-      LocalStore.Taken taken, List<byte[]> deltas, List<ORMap<String, Variant>> large) {}
+      LocalStore.BucketChanges taken, List<byte[]> deltas, List<ORMap<String, Variant>> large) {}
 
   /** Returns whether a delta is too large to be one row. */
   public static boolean isLarge(ORMap<String, Variant> delta) {

@@ -48,7 +48,7 @@ public final class StoreLoop implements AutoCloseable {
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
   /** True while a notification of writes has been sent to the thread but not yet processed. */
-  private final AtomicBoolean isFlushTold = new AtomicBoolean();
+  private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
 
   private volatile boolean hasMetPeers;
   private final List<PeerTransport> transports = new CopyOnWriteArrayList<>();
@@ -56,9 +56,9 @@ public final class StoreLoop implements AutoCloseable {
   // The following fields are confined to the thread.
 
   /** The number by which the exchange identifies each peer that is up. */
-  private final Map<String, Long> lives = new HashMap<>();
+  private final Map<String, Long> connectionIds = new HashMap<>();
 
-  private long lastLife;
+  private long lastConnectionId;
   private boolean isFlushDue;
   private boolean isCoalescing;
 
@@ -103,7 +103,7 @@ public final class StoreLoop implements AutoCloseable {
 
   /** Signals local writes to push. */
   public void written() {
-    if (isStarted.get() && !store.isDurable() && isFlushTold.compareAndSet(false, true)) {
+    if (isStarted.get() && !store.isDurable() && isFlushScheduled.compareAndSet(false, true)) {
       execute(
           () -> {
             isFlushDue = true;
@@ -115,7 +115,7 @@ public final class StoreLoop implements AutoCloseable {
   /**
    * Pushes saved writes to the peers.
    */
-  public void tell(List<Part> parts) {
+  public void push(List<Part> parts) {
     if (isStarted.get()) {
       execute(() -> step(new StoreSync.Written(parts)));
     }
@@ -143,9 +143,9 @@ public final class StoreLoop implements AutoCloseable {
     execute(
         () -> {
           String peer = message.from().name();
-          Long life = lives.get(peer);
-          if (life != null) {
-            Sender from = new Sender(peer, message.from().process(), life);
+          Long connectionId = connectionIds.get(peer);
+          if (connectionId != null) {
+            Sender from = new Sender(peer, message.from().process(), connectionId);
             try {
               step(new StoreSync.Received(peer, new StoreMessage(from, message.body())));
             } catch (WireFormatException e) {
@@ -172,10 +172,10 @@ public final class StoreLoop implements AutoCloseable {
   }
 
   private void renew(String peer) {
-    Long before = lives.remove(peer);
+    Long before = connectionIds.remove(peer);
     if (transportTo(peer) != null) {
-      lives.put(peer, ++lastLife);
-      step(new StoreSync.Up(peer, lastLife));
+      connectionIds.put(peer, ++lastConnectionId);
+      step(new StoreSync.Up(peer, lastConnectionId));
     } else if (before != null) {
       step(new StoreSync.Down(peer, before));
     }
@@ -192,9 +192,9 @@ public final class StoreLoop implements AutoCloseable {
       isFlushDue = false;
       isCoalescing = true;
       thread.later(COALESCING, this::coalesced);
-      isFlushTold.set(false);
+      isFlushScheduled.set(false);
       List<Part> parts = new ArrayList<>();
-      for (LocalStore.Taken taken : store.takeChanged()) {
+      for (LocalStore.BucketChanges taken : store.takeChanged()) {
         ORMap<String, Variant> own = taken.unsaved().own();
         if (own != null && exchange.peerCount() > 0) {
           parts.add(new Part(taken.bucket(), taken.unsaved().base(), encoded(own)));

@@ -36,7 +36,7 @@ public final class StoreSession {
 
   static final int MAX_BUCKETS = 64;
   private static final int MAX_NODES = 100;
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
 
   private final Map<Integer, NavigableSet<String>> buckets;
   private final NavigableSet<String> elsewhere;
@@ -112,7 +112,7 @@ public final class StoreSession {
     buckets.values().forEach(names::addAll);
     List<String> table = new ArrayList<>(names);
     BinaryWriter out = new BinaryWriter();
-    out.writeByte(FORM);
+    out.writeByte(FORMAT_VERSION);
     out.writeByte(table.size());
     for (String name : table) {
       out.writeModifiedUtf8(name);
@@ -150,7 +150,7 @@ public final class StoreSession {
     }
     BinaryReader in = new BinaryReader(bytes, DecodingLimits.INPUT_SIZE);
     try {
-      if (in.readByte() != FORM) {
+      if (in.readByte() != FORMAT_VERSION) {
         throw bad(null);
       }
       int count = in.readByte();

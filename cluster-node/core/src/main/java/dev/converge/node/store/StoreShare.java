@@ -67,7 +67,7 @@ public final class StoreShare {
   public final ChangeLog changes;
 
   /** Orders the writes to each bucket, so that a caller can reserve one. */
-  public final Turns<Integer> turns;
+  public final Turns<Integer> bucketQueue;
 
   private final Partition partition;
   private final Partitions partitions;
@@ -98,7 +98,7 @@ public final class StoreShare {
     opening = settings.incarnations().getAsLong();
     buckets = BucketRange.of(partition.id().number(), partition.id().count());
     changes = new ChangeLog(opening, partition.id().count());
-    turns = new Turns<>(threads.calls());
+    bucketQueue = new Turns<>(threads.calls());
     tables =
         new PartitionTables(
             partition.database(),
@@ -106,7 +106,7 @@ public final class StoreShare {
     StoreRun run = StoreRun.begin(tables, opening);
     store =
         new ReplicatedStore(
-            new Writer(ReplicaId.of(settings.region()), settings.clock(), run.life()),
+            new Writer(ReplicaId.of(settings.region()), settings.clock(), run.runStart()),
             regions,
             settings.limits(),
             Runnable::run,
@@ -230,7 +230,7 @@ public final class StoreShare {
 
   /** Runs a step that does not wait, in the turn of a key's bucket. */
   public <T> CompletionStage<T> inTurn(String key, Supplier<T> step) {
-    return turns.run(Buckets.of(key), () -> CompletableFuture.completedFuture(step.get()));
+    return bucketQueue.run(Buckets.of(key), () -> CompletableFuture.completedFuture(step.get()));
   }
 
   /**
@@ -241,7 +241,7 @@ public final class StoreShare {
     requireServing();
     CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
     for (int bucket : from.distinct().toArray()) {
-      if (!store.local().bucket(bucket).isAllShown()) {
+      if (!store.local().bucket(bucket).isFullyShared()) {
         all = all.thenCombine(store.whenSaved(bucket), Boolean::logicalAnd);
       }
     }

@@ -8,22 +8,22 @@ import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.sync.PeerQueue;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage;
-import dev.converge.node.store.sync.StoreMessage.Ask;
+import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.Body;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Closed;
 import dev.converge.node.store.sync.StoreMessage.Compare;
 import dev.converge.node.store.sync.StoreMessage.Digests;
 import dev.converge.node.store.sync.StoreMessage.Equal;
-import dev.converge.node.store.sync.StoreMessage.Given;
-import dev.converge.node.store.sync.StoreMessage.Pages;
+import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
+import dev.converge.node.store.sync.StoreMessage.PageResponse;
 import dev.converge.node.store.sync.StoreMessage.Part;
-import dev.converge.node.store.sync.StoreMessage.Place;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Push;
 import dev.converge.node.store.sync.StoreMessage.PushAck;
 import dev.converge.node.store.sync.StoreMessage.Sender;
-import dev.converge.node.store.sync.StoreMessage.Want;
-import dev.converge.node.store.sync.StoreMessage.Wanted;
+import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * <tr><th>Request</th><th>Response</th></tr>
  * <tr><td>{@link Compare} the entire store</td>
  *     <td>{@link Equal}, or the {@link Digests} of all buckets</td></tr>
- * <tr><td>{@link Ask} for differing buckets</td>
- *     <td>{@link Pages} with their observed and live dots</td></tr>
- * <tr><td>{@link Want} for missing dots</td>
- *     <td>{@link Given} with deltas, in pieces</td></tr>
+ * <tr><td>{@link PageRequest} for differing buckets</td>
+ *     <td>{@link PageResponse} with their observed and live dots</td></tr>
+ * <tr><td>{@link DeltaRequest} for missing dots</td>
+ *     <td>{@link DeltaResponse} with deltas, in pieces</td></tr>
  * </table>
  *
  * <p>The requesting node sets the pace, with one pull of limited size in flight for each peer. {@link Answers} implements the responding side. Joined data is kept even if a pull fails. A bucket is requested only if it is empty locally or differs in several consecutive comparisons, because pushes in flight also cause differences.
@@ -72,7 +72,7 @@ final class StoreSync {
   private static final int PUSHED_STRIKE = 1;
   private static final int RELAYED_STRIKE = 4;
 
-  private static final int BUCKETS_A_TURN = 256;
+  private static final int BUCKETS_PER_PULL = 256;
 
   /** An input to the state machine. */
   public sealed interface Input {}
@@ -151,7 +151,7 @@ final class StoreSync {
     /**
      * The buckets to request, each with the position to start from.
      */
-    final TreeMap<Integer, Place> todo = new TreeMap<>();
+    final TreeMap<Integer, BucketPosition> todo = new TreeMap<>();
 
     /**
      * The anti-entropy pull in flight.
@@ -177,8 +177,8 @@ final class StoreSync {
   private final LocalStore store;
   private final Writer writer;
   private final int nodes;
-  private final RestartGaps seals;
-  private final Answers answers;
+  private final RestartGaps restartGaps;
+  private final Answers responder;
   private final Map<String, Peer> peers = new TreeMap<>();
 
   /**
@@ -205,8 +205,8 @@ final class StoreSync {
     this.store = store;
     this.writer = writer;
     this.nodes = nodes;
-    this.seals = new RestartGaps(store, writer, nodes);
-    this.answers = new Answers(store);
+    this.restartGaps = new RestartGaps(store, writer, nodes);
+    this.responder = new Answers(store);
   }
 
   /** Returns whether there are peers, and this node has caught up with all that are not silent. */
@@ -260,13 +260,13 @@ final class StoreSync {
     if (known == null || known.system != up.system()) {
       Peer peer = new Peer(up.peer(), up.system(), new PeerQueue(() -> ++lastNumber), now);
       peers.put(up.peer(), peer);
-      open.values().forEach(quorum -> ask(peer, quorum, now));
+      open.values().forEach(quorum -> requestQuorum(peer, quorum, now));
       compare(peer, now);
     }
   }
 
   private void tick(long now) {
-    seals.refresh();
+    restartGaps.refresh();
     open.values().removeIf(quorum -> quorum.done().isDone());
     boolean isRetry = now >= retryAt;
     retryAt = isRetry ? now + RETRY_MILLIS : retryAt;
@@ -277,8 +277,8 @@ final class StoreSync {
       }
       peer.queue.tick(now);
       pushNext(peer, now);
-      peer.reads.values().removeIf(pull -> pull.isLost(now) || done(pull));
-      if (peer.pull != null && peer.pull.isLost(now)) {
+      peer.reads.values().removeIf(pull -> pull.hasTimedOut(now) || done(pull));
+      if (peer.pull != null && peer.pull.hasTimedOut(now)) {
         peer.pull = null;
         peer.todo.clear();
       }
@@ -289,7 +289,7 @@ final class StoreSync {
         open.values().stream()
             .filter(quorum -> quorum.isRead() && !quorum.hasReached(peer.at))
             .filter(quorum -> peer.reads.values().stream().noneMatch(p -> p.reading == quorum))
-            .forEach(quorum -> ask(peer, quorum, now));
+            .forEach(quorum -> requestQuorum(peer, quorum, now));
       }
     }
   }
@@ -304,7 +304,7 @@ final class StoreSync {
     }
     if (now >= peer.compareAt) {
       peer.compareAt = now + SILENT_COMPARE_MILLIS;
-      send(peer, new Compare(answers.root()));
+      send(peer, new Compare(responder.root()));
     }
   }
 
@@ -313,7 +313,7 @@ final class StoreSync {
     if (peer.isSilent) {
       peer.isSilent = false;
       peer.compareAt = now;
-      open.values().forEach(quorum -> ask(peer, quorum, now));
+      open.values().forEach(quorum -> requestQuorum(peer, quorum, now));
     }
   }
 
@@ -350,18 +350,18 @@ final class StoreSync {
 
   private void await(Quorum quorum, long now) {
     if (open.put(quorum.number(), quorum) == null) {
-      peers.values().forEach(peer -> ask(peer, quorum, now));
+      peers.values().forEach(peer -> requestQuorum(peer, quorum, now));
     }
   }
 
-  private void ask(Peer peer, Quorum quorum, long now) {
+  private void requestQuorum(Peer peer, Quorum quorum, long now) {
     if (peer.isSilent || !quorum.wants(peer.at)) {
       return;
     }
     if (quorum.isRead()) {
       Pull pull = new Pull(++lastNumber, quorum, store, writer, now);
       peer.reads.put(pull.number, pull);
-      send(peer, new Ask(pull.number, List.of(new Place(quorum.bucket(), null))));
+      send(peer, new PageRequest(pull.number, List.of(new BucketPosition(quorum.bucket(), null))));
     } else {
       peer.queue.offer(new PeerQueue.Item(quorum.bucket(), quorum.base(), quorum.delta(), quorum));
       pushNext(peer, now);
@@ -379,7 +379,7 @@ final class StoreSync {
       return;
     }
     processes.put(sender.name(), sender.process());
-    store.contact().heard(sender.name(), now);
+    store.peerTracker().heard(sender.name(), now);
     heard(peer, now);
     Body body = message.body();
     if (body instanceof Push push) {
@@ -392,30 +392,30 @@ final class StoreSync {
       }
       pushNext(peer, now);
     } else if (body instanceof Compare compare) {
-      send(peer, answers.to(compare));
+      send(peer, responder.respond(compare));
     } else if (body instanceof Equal equal) {
       Arrays.fill(peer.strikes, 0);
       peer.isMet = true;
       if (equal.isAll()) {
-        seals.allEqual(sender.name());
-        store.contact().same(sender.name());
+        restartGaps.allEqual(sender.name());
+        store.peerTracker().same(sender.name());
       }
     } else if (body instanceof Close close) {
-      List<Integer> closed = answers.closed(sender, close);
+      List<Integer> closed = responder.closeGaps(sender, close);
       if (!closed.isEmpty()) {
         out.add(new Outgoing(peer.at, new Closed(closed), closed));
       }
     } else if (body instanceof Closed closed) {
-      closed.buckets().forEach(bucket -> seals.closed(sender.name(), bucket));
+      closed.buckets().forEach(bucket -> restartGaps.closed(sender.name(), bucket));
     } else if (body instanceof Digests digests) {
       differs(peer, sender.name(), digests, now);
-    } else if (body instanceof Ask ask) {
-      send(peer, answers.to(ask));
-    } else if (body instanceof Pages pages) {
+    } else if (body instanceof PageRequest request) {
+      send(peer, responder.respond(request));
+    } else if (body instanceof PageResponse pages) {
       pages(peer, pages, now);
-    } else if (body instanceof Want want) {
-      answers.to(want).forEach(given -> send(peer, given));
-    } else if (body instanceof Given given) {
+    } else if (body instanceof DeltaRequest want) {
+      responder.respond(want).forEach(given -> send(peer, given));
+    } else if (body instanceof DeltaResponse given) {
       given(peer, given, now);
     }
   }
@@ -425,11 +425,11 @@ final class StoreSync {
    */
   private void pushed(Peer peer, Sender sender, Push push) {
     List<Integer> buckets = new ArrayList<>();
-    boolean isWhole = true;
+    boolean isComplete = true;
     for (Part part : push.parts()) {
       CausalContext here = Buckets.context(store.bucket(part.bucket()).state());
       if (!here.containsRange(ReplicaId.of(sender.name()), sender.process() + 1, part.base())) {
-        isWhole = false;
+        isComplete = false;
         peer.strikes[part.bucket()] = STRIKES;
         continue;
       }
@@ -439,7 +439,7 @@ final class StoreSync {
         buckets.add(part.bucket());
       }
     }
-    if (isWhole || !push.isAwaited()) { // else it is sent again
+    if (isComplete || !push.isAwaited()) { // else it is sent again
       out.add(new Outgoing(peer.at, new PushAck(push.batch()), buckets));
     }
   }
@@ -448,15 +448,15 @@ final class StoreSync {
 
   private void compare(Peer peer, long now) {
     peer.compareAt = now + COMPARE_MILLIS;
-    send(peer, new Compare(answers.root()));
-    List<Wanted> open = seals.open();
+    send(peer, new Compare(responder.root()));
+    List<BucketDots> open = restartGaps.open();
     if (!open.isEmpty()) {
       send(peer, new Close(open));
     }
   }
 
   private void differs(Peer peer, String name, Digests theirs, long now) {
-    List<Long> mine = answers.digests();
+    List<Long> mine = responder.digests();
     int pushedStrike = hearsAll() ? PUSHED_STRIKE : RELAYED_STRIKE;
     for (int i = 0; i < mine.size(); i++) {
       long their = theirs.digests().get(i);
@@ -464,21 +464,21 @@ final class StoreSync {
       if (their == own) {
         peer.strikes[i] = 0;
         if (!theirs.partial().get(i)) {
-          seals.equal(name, i);
-          store.contact().same(name, i);
+          restartGaps.equal(name, i);
+          store.peerTracker().same(name, i);
         }
       } else if (their != 0) {
         peer.strikes[i] += peer.pushed.get(i) ? pushedStrike : STRIKE;
         if (own == 0 || peer.strikes[i] >= STRIKES) {
           peer.strikes[i] = 0;
-          peer.todo.putIfAbsent(i, new Place(i, null));
+          peer.todo.putIfAbsent(i, new BucketPosition(i, null));
         }
       }
     }
     peer.pushed.clear();
     peer.roundSince = now;
     if (peer.pull == null) {
-      nextTurn(peer, now);
+      nextPull(peer, now);
     }
   }
 
@@ -488,34 +488,34 @@ final class StoreSync {
 
   // Pulling
 
-  private void nextTurn(Peer peer, long now) {
+  private void nextPull(Peer peer, long now) {
     peer.pull = null;
     if (peer.todo.isEmpty()) {
       peer.isMet = true;
       return;
     }
-    List<Place> places = new ArrayList<>();
-    for (Place place : peer.todo.values()) {
-      if (places.size() == BUCKETS_A_TURN) {
+    List<BucketPosition> positions = new ArrayList<>();
+    for (BucketPosition position : peer.todo.values()) {
+      if (positions.size() == BUCKETS_PER_PULL) {
         break;
       }
-      places.add(place);
+      positions.add(position);
     }
     peer.pull = new Pull(++lastNumber, null, store, writer, now);
-    send(peer, new Ask(peer.pull.number, places));
+    send(peer, new PageRequest(peer.pull.number, positions));
   }
 
   private static @Nullable Pull pull(Peer peer, long number) {
     return peer.pull != null && peer.pull.number == number ? peer.pull : peer.reads.get(number);
   }
 
-  private void pages(Peer peer, Pages pages, long now) {
+  private void pages(Peer peer, PageResponse pages, long now) {
     Pull pull = pull(peer, pages.pull());
     if (pull == null) {
       return;
     }
     for (Page page : pages.pages()) {
-      Place more = pull.page(page, now);
+      BucketPosition more = pull.page(page, now);
       if (pull.reading != null) {
         continue;
       }
@@ -525,26 +525,26 @@ final class StoreSync {
         peer.todo.put(page.bucket(), more);
       }
     }
-    goOn(peer, pull, true, now);
+    continuePull(peer, pull, true, now);
   }
 
-  private void goOn(Peer peer, Pull pull, boolean isFirst, long now) {
-    List<Wanted> wanted = pull.wanted(isFirst);
+  private void continuePull(Peer peer, Pull pull, boolean isFirst, long now) {
+    List<BucketDots> wanted = pull.wanted(isFirst);
     if (!wanted.isEmpty()) {
-      send(peer, new Want(pull.number, wanted));
+      send(peer, new DeltaRequest(pull.number, wanted));
       return;
     }
     if (pull.reading == null) {
-      nextTurn(peer, now);
+      nextPull(peer, now);
       if (peer.pull == null) {
         // Compare again, but pause for longer after a long round to leave time for other peers.
         peer.compareAt = now + Math.max(COMPARE_MILLIS / 2, 2 * (now - peer.roundSince));
       }
       return;
     }
-    Place next = pull.takeNext();
+    BucketPosition next = pull.takeNext();
     if (next != null) {
-      send(peer, new Ask(pull.number, List.of(next)));
+      send(peer, new PageRequest(pull.number, List.of(next)));
       return;
     }
     peer.reads.remove(pull.number);
@@ -553,7 +553,7 @@ final class StoreSync {
     }
   }
 
-  private void given(Peer peer, Given given, long now) {
+  private void given(Peer peer, DeltaResponse given, long now) {
     Pull pull = pull(peer, given.pull());
     if (pull == null) {
       return;
@@ -562,7 +562,7 @@ final class StoreSync {
       pull.given(part.bucket(), part.delta(), now);
     }
     if (given.isLast()) {
-      goOn(peer, pull, false, now);
+      continuePull(peer, pull, false, now);
     }
   }
 }

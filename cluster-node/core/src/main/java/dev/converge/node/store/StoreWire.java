@@ -97,7 +97,7 @@ public final class StoreWire {
   public static CompletionStage<Void> unknownOutcome(Object result) {
     return CompletableFuture.failedFuture(
         QuorumNotReachedException.ofUnknown(
-            new QuorumNotReachedException.Standing(result, longer -> unknownOutcome(result))));
+            new QuorumNotReachedException.AppliedWrite(result, longer -> unknownOutcome(result))));
   }
 
   /**
@@ -111,12 +111,12 @@ public final class StoreWire {
       int regions,
       Object result,
       Function<Duration, CompletionStage<Void>> again) {
-    var standing = new QuorumNotReachedException.Standing(result, again);
+    var applied = new QuorumNotReachedException.AppliedWrite(result, again);
     return Failures.cause(error) instanceof QuorumNotReachedException late
         ? QuorumNotReachedException.ofWrite(
-            late.reached(), late.required(), consistency.timeout(), standing)
+            late.reached(), late.required(), consistency.timeout(), applied)
         : QuorumNotReachedException.ofWrite(
-            1, consistency.required(regions), consistency.timeout(), standing);
+            1, consistency.required(regions), consistency.timeout(), applied);
   }
 
   /** Only a write keeps its {@link CallException}, which leaves its outcome unknown. */

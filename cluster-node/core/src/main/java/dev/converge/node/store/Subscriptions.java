@@ -71,19 +71,19 @@ public final class Subscriptions {
 
   /**
    * Subscribes to all keys with a prefix, and reports the current content of those in {@code present}.
-   * @param told called afterwards with their number
+   * @param onListed called afterwards with their number
    */
   public DistributedData.Subscription toPrefix(
       String prefix,
       Function<String, Optional<Entry>> read,
       Iterable<Entry> present,
       Consumer<DistributedData.Change> listener,
-      IntConsumer told) {
+      IntConsumer onListed) {
     Subscriber subscriber = new Subscriber(read, listener, byPrefix::remove);
     byPrefix.put(subscriber, prefix);
     Set<String> keys = new LinkedHashSet<>();
     present.forEach(entry -> keys.add(entry.key()));
-    return begun(subscriber, keys, () -> told.accept(keys.size()));
+    return begun(subscriber, keys, () -> onListed.accept(keys.size()));
   }
 
   /** Marks {@code key} as changed for its subscribers. */

@@ -104,7 +104,7 @@ public final class TakeoverAttempt {
     if (ledger.balance(from).signum() <= 0 && !before.testBit(0)) {
       throw refused("it has no rights");
     }
-    if (!counter.knowsItself(self)) {
+    if (!counter.hasAllUpdatesOf(self)) {
       throw refused(
           "node " + self + " has not synchronized with all other nodes since it started; retry");
     }

@@ -85,7 +85,7 @@ public final class DeviceServices implements AutoCloseable {
           limits,
           conflicts,
           metrics,
-          ResponseLimits.USUAL,
+          ResponseLimits.DEFAULT,
           edge,
           memory,
           gateways,
@@ -152,7 +152,7 @@ public final class DeviceServices implements AutoCloseable {
             setup.config().name(),
             placement.node()::now,
             setup.executor());
-    setup.groups().news().onLoss(gateway::reviewRooms);
+    setup.groups().notifier().onLoss(gateway::reviewRooms);
     host.worker().repeat(TICK, TICK, this::tick);
   }
 

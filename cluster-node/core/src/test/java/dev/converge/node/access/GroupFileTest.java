@@ -49,7 +49,7 @@ class GroupFileTest {
   }
 
   private void place(GroupFile file, String key, String... groups) throws SQLException {
-    write(file, writes -> writes.place(key, Set.of(groups)));
+    write(file, writes -> writes.setReaders(key, Set.of(groups)));
   }
 
   private static List<String> changed(GroupFile file, String in, long since) throws SQLException {
@@ -93,7 +93,7 @@ class GroupFileTest {
   void aRepairReachesCursorsWithTheNextRow(@TempDir Path folder) throws Exception {
     try (GroupFile file = open(folder, "rules")) {
       place(file, "job|1", "a");
-      file.write(at(held), GroupFile.BUILT, writes -> writes.place("job|1", Set.of()));
+      file.write(at(held), GroupFile.BUILT, writes -> writes.setReaders("job|1", Set.of()));
       assertThat(changed(file, "a", 1)).isEmpty();
       file.skipTo(at(++held));
       assertThat(changed(file, "a", 1)).containsExactly("job|1");

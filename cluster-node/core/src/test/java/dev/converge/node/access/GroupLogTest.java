@@ -12,7 +12,7 @@ class GroupLogTest {
   private final GroupLog.Token start = log.after(GroupLog.Token.NONE).token();
 
   private void change(String group) {
-    log.news().changed(new GroupChanges(Set.of(group), Set.of(), Set.of()));
+    log.notifier().changed(new GroupChanges(Set.of(group), Set.of(), Set.of()));
   }
 
   @Test
@@ -36,7 +36,7 @@ class GroupLogTest {
     GroupLog.Page page = log.after(start);
     assertThat(page.changes()).isNull();
 
-    log.news().reopened();
+    log.notifier().reopened();
     assertThat(log.after(page.token()).changes()).isNull();
     assertThat(new GroupLog(Runnable::run).after(start).changes()).isNull();
   }

@@ -155,7 +155,7 @@ class RecentChangesTest {
             new SyncCursor.Page(
                 SessionToken.of(at(7, 7)),
                 "note|a",
-                SyncCursor.question(new TreeSet<>(Set.of("note|")))));
+                SyncCursor.fingerprint(new TreeSet<>(Set.of("note|")))));
     for (SyncCursor one : List.of(SyncCursor.START, whole, part, many)) {
       assertThat(SyncCursor.parse(one.text())).isEqualTo(one);
     }

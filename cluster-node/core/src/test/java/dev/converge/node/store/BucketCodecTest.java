@@ -171,12 +171,12 @@ class BucketCodecTest {
             new StoreMessage.PushAck(2),
             new StoreMessage.Compare(Long.MIN_VALUE),
             new StoreMessage.Equal(true),
-            new StoreMessage.Ask(
-                3, List.of(new StoreMessage.Place(1, null), new StoreMessage.Place(2, dot))),
-            new StoreMessage.Pages(4, List.of(page, new Page(8, page.seen(), DotRuns.EMPTY, dot))),
-            new StoreMessage.Want(5, List.of(new StoreMessage.Wanted(9, page.alive()))),
-            new StoreMessage.Given(6, parts, false),
-            new StoreMessage.Close(List.of(new StoreMessage.Wanted(9, page.seen()))),
+            new StoreMessage.PageRequest(
+                3, List.of(new StoreMessage.BucketPosition(1, null), new StoreMessage.BucketPosition(2, dot))),
+            new StoreMessage.PageResponse(4, List.of(page, new Page(8, page.seen(), DotRuns.EMPTY, dot))),
+            new StoreMessage.DeltaRequest(5, List.of(new StoreMessage.BucketDots(9, page.alive()))),
+            new StoreMessage.DeltaResponse(6, parts, false),
+            new StoreMessage.Close(List.of(new StoreMessage.BucketDots(9, page.seen()))),
             new StoreMessage.Closed(List.of(1, 4_095)))) {
       StoreMessage message = new StoreMessage(from, body);
       byte[] bytes = serializer.toBinary(message);
@@ -191,7 +191,7 @@ class BucketCodecTest {
     }
     StoreMessage outside =
         new StoreMessage(
-            from, new StoreMessage.Ask(3, List.of(new StoreMessage.Place(4_096, null))));
+            from, new StoreMessage.PageRequest(3, List.of(new StoreMessage.BucketPosition(4_096, null))));
     byte[] bytes = serializer.toBinary(outside);
     assertThatThrownBy(() -> serializer.fromBinary(bytes, "store"))
         .isInstanceOf(WireFormatException.class);

@@ -89,7 +89,7 @@ class ExpiryTest {
         removals += before - store.size();
       }
       List<Part> parts = new ArrayList<>();
-      for (LocalStore.Taken taken : store.takeChanged()) {
+      for (LocalStore.BucketChanges taken : store.takeChanged()) {
         var own = taken.unsaved().own();
         if (own != null) {
           ByteString delta = ByteString.fromArray(BucketCodec.encode(own));
@@ -252,7 +252,7 @@ class ExpiryTest {
     cut.add("n3");
     pass(Duration.ofSeconds(70));
     assertThat(nodes.get(0).elements("s/a")).isPresent();
-    nodes.forEach(one -> one.store.contact().membership("n3"::equals, Optional::empty));
+    nodes.forEach(one -> one.store.peerTracker().membership("n3"::equals, Optional::empty));
     pass(Duration.ofSeconds(62));
     assertThat(nodes.subList(0, 2)).extracting(one -> one.store.size()).containsOnly(0);
   }
@@ -261,7 +261,7 @@ class ExpiryTest {
   void the_members_of_the_replica_set_are_waited_for_whatever_is_configured() {
     cluster(2);
     Set<String> members = new HashSet<>(Set.of("n2", "joined-later"));
-    nodes.get(0).store.contact().membership(name -> false, () -> Optional.of(members));
+    nodes.get(0).store.peerTracker().membership(name -> false, () -> Optional.of(members));
     nodes.get(1).expires = false;
     nodes.get(0).add("s/a", "x");
     pass(Duration.ofSeconds(130));
@@ -275,7 +275,7 @@ class ExpiryTest {
   @Test
   void a_configured_node_that_has_not_joined_yet_is_waited_for() {
     cluster(2);
-    nodes.get(0).store.contact().membership(name -> false, () -> Optional.of(Set.of()));
+    nodes.get(0).store.peerTracker().membership(name -> false, () -> Optional.of(Set.of()));
     nodes.get(1).expires = false;
     nodes.get(0).add("s/a", "x");
     cut.add("n2");

@@ -156,15 +156,15 @@ class LocalBucketTest {
       steps.add(
           here.update(COUNTER, (c, w) -> c.increment(w.replica(), by), A, /* isAwaited= */ true));
     }
-    LocalBucket.Told second = here.tell(steps.get(1));
+    LocalBucket.OutgoingDelta second = here.takeOutgoing(steps.get(1));
     assertThat(second.base()).as("it follows nothing that others lack").isEqualTo(0);
     there.join(RandomStates.overTheWire(second.delta()));
     assertThat(count(there)).isEqualTo(3);
 
-    LocalBucket.Told first = here.tell(steps.get(0));
+    LocalBucket.OutgoingDelta first = here.takeOutgoing(steps.get(0));
     there.join(RandomStates.overTheWire(first.delta()));
     assertThat(count(there)).as("told again, as its writer waits for an answer").isEqualTo(3);
-    LocalBucket.Told third = here.tell(steps.get(2));
+    LocalBucket.OutgoingDelta third = here.takeOutgoing(steps.get(2));
     assertThat(third.base()).isEqualTo(steps.get(2).base());
     there.join(RandomStates.overTheWire(third.delta()));
     assertThat(count(there)).isEqualTo(7);

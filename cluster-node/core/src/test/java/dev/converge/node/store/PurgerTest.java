@@ -51,7 +51,7 @@ class PurgerTest {
     }
 
     void save() throws SQLException {
-      for (LocalStore.Taken taken : store.takeChanged()) {
+      for (LocalStore.BucketChanges taken : store.takeChanged()) {
         byte[] delta = BucketCodec.encode(Objects.requireNonNull(taken.unsaved().own()));
         database.write(List.of(new StoreDatabase.Change(taken, List.of(delta), List.of())));
         store.bucket(taken.bucket()).saved(taken.unsaved());

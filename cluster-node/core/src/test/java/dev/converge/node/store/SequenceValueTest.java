@@ -192,7 +192,7 @@ class SequenceValueTest {
         partAlone.finish(
             Page.of(0, here.state(), null), Buckets.EMPTY, new Writer(C.replica(), CLOCK));
     assertThat(partAlone.state().isEmpty()).isTrue();
-    assertThat(step.gone()).containsExactly("k");
+    assertThat(step.removed()).containsExactly("k");
   }
 
   @Test

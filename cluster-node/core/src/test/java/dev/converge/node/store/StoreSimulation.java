@@ -149,7 +149,7 @@ final class StoreSimulation {
         return;
       }
       List<Part> parts = new ArrayList<>();
-      for (LocalStore.Taken taken : store.takeChanged()) {
+      for (LocalStore.BucketChanges taken : store.takeChanged()) {
         if (isDurable && random.nextInt(10) == 0) {
           store.notSaved(List.of(taken));
           continue;

@@ -62,7 +62,7 @@ final class SyncEvents {
         session.isPresent() ? CompletableFuture.allOf() : handshake(link, call);
     return opened
         .thenCompose(
-            done -> link.answer(new Frame.Got(0, from.isEmpty() ? null : from, List.of(), 0)))
+            done -> link.respond(new Frame.Got(0, from.isEmpty() ? null : from, List.of(), 0)))
         .thenApply(
             first ->
                 EventStream.encoded(
@@ -98,7 +98,7 @@ final class SyncEvents {
             0,
             0,
             0);
-    return link.answer(hello)
+    return link.respond(hello)
         .thenAccept(
             response -> {
               Frame.Welcome welcome = (Frame.Welcome) checked(response).get(0);
@@ -139,7 +139,7 @@ final class SyncEvents {
             from ->
                 from.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : link.answer(new Frame.Got(0, from.get(), List.of(), DELAY))
+                    : link.respond(new Frame.Got(0, from.get(), List.of(), DELAY))
                         .thenApply(
                             response -> Optional.of(Pair.create(cursor(response), response))));
     return Source.single(first)

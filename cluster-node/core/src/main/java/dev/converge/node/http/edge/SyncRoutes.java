@@ -66,7 +66,7 @@ final class SyncRoutes {
         "up", "sent", call.request().entity().getContentLengthOption().orElse(call.body().length));
     boolean takesGzip = Accept.takesGzip(call.request());
     return connections
-        .deviceRequest(gateway.answer(call.header(SESSION), call.who(), call.body()))
+        .deviceRequest(gateway.respond(call.header(SESSION), call.who(), call.body()))
         .thenApply(
             message -> {
               byte[] sent = takesGzip ? Compression.pack(message) : message;

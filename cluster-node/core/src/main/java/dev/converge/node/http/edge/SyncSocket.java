@@ -191,7 +191,7 @@ final class SyncSocket {
       SyncLink link, byte[] content, boolean isText, Deltas deltas, AtomicBoolean isAwaited) {
     boolean isDelta = !isText && !Compression.isPacked(content) && link.can(Capabilities.DELTA);
     try {
-      return link.answer(isDelta ? deltas.decode(content) : content, () -> isAwaited.set(false));
+      return link.respond(isDelta ? deltas.decode(content) : content, () -> isAwaited.set(false));
     } catch (FrameProblem e) {
       metrics.problem(e.problem().code());
       return completedFuture(FrameCodec.write(List.of(e.problem())));

@@ -25,7 +25,7 @@ public final class Contact {
 
   private static final class Peer {
     long heardAt;
-    boolean isHere;
+    boolean isReachable;
 
     /**
      * The buckets that were found equal since the last gap in contact.
@@ -83,7 +83,7 @@ public final class Contact {
     return peers.computeIfAbsent(name, absent -> new Peer());
   }
 
-  /** Returns the longest time for which a peer has been silent; valid if {@link #isWhole}. */
+  /** Returns the longest time for which a peer has been silent; valid if {@link #isInContactWithAll}. */
   public synchronized long silence(long now) {
     return Math.max(0, active().mapToLong(peer -> now - peer.heardAt).max().orElse(0));
   }
@@ -92,14 +92,14 @@ public final class Contact {
   public synchronized void heard(String name, long now) {
     Peer peer = peer(name);
     look(peer, now);
-    peer.isHere = true;
+    peer.isReachable = true;
     peer.heardAt = now;
   }
 
   /** Records that a peer's copy of a bucket equals the local one, with nothing withheld. */
   public synchronized void same(String name, int bucket) {
     Peer peer = peers.get(name);
-    if (peer != null && peer.isHere) {
+    if (peer != null && peer.isReachable) {
       peer.same.set(bucket);
     }
   }
@@ -107,26 +107,26 @@ public final class Contact {
   /** Records that all of a peer's buckets equal the local ones. */
   public synchronized void same(String name) {
     Peer peer = peers.get(name);
-    if (peer != null && peer.isHere) {
+    if (peer != null && peer.isReachable) {
       peer.same.set(0, Buckets.COUNT);
     }
   }
 
   private static void look(Peer peer, long now) {
-    if (peer.isHere && now - peer.heardAt > GAP_MILLIS) {
-      peer.isHere = now - peer.heardAt <= SILENCE_MILLIS;
+    if (peer.isReachable && now - peer.heardAt > GAP_MILLIS) {
+      peer.isReachable = now - peer.heardAt <= SILENCE_MILLIS;
       peer.same.clear();
     }
   }
 
   /** Returns whether all peers are in contact. */
-  public synchronized boolean isWhole(long now) {
+  public synchronized boolean isInContactWithAll(long now) {
     peers.values().forEach(peer -> look(peer, now));
-    return active().allMatch(peer -> peer.isHere);
+    return active().allMatch(peer -> peer.isReachable);
   }
 
   /** Returns whether the bucket lacks nothing but writes currently in transit. */
-  public synchronized boolean isSure(int bucket) {
-    return active().allMatch(peer -> peer.isHere && peer.same.get(bucket));
+  public synchronized boolean isUpToDate(int bucket) {
+    return active().allMatch(peer -> peer.isReachable && peer.same.get(bucket));
   }
 }

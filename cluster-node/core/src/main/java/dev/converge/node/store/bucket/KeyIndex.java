@@ -15,10 +15,10 @@ public final class KeyIndex {
   private final AtomicInteger count = new AtomicInteger();
   private final Consumer<Set<String>> addAll;
 
-  /** The sorted keys, built on first use; complete once {@link #isWhole}. */
+  /** The sorted keys, built on first use; complete once {@link #isBuilt}. */
   private volatile @Nullable NavigableSet<String> order;
 
-  private volatile boolean isWhole;
+  private volatile boolean isBuilt;
 
   /** Creates the index; {@code addAll} adds the keys of each bucket to a set, under its lock. */
   public KeyIndex(Consumer<Set<String>> addAll) {
@@ -51,7 +51,7 @@ public final class KeyIndex {
   /** Returns all keys in order. The first call takes O(keys · log keys), later ones nothing. */
   public NavigableSet<String> inOrder() {
     NavigableSet<String> keys = order;
-    return keys != null && isWhole ? keys : built();
+    return keys != null && isBuilt ? keys : built();
   }
 
   private synchronized NavigableSet<String> built() {
@@ -61,7 +61,7 @@ public final class KeyIndex {
       // Later changes see the set, and earlier ones are copied from the buckets.
       order = keys;
       addAll.accept(keys);
-      isWhole = true;
+      isBuilt = true;
     }
     return keys;
   }

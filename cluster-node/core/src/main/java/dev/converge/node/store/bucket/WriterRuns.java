@@ -12,33 +12,33 @@ public final class WriterRuns {
   private WriterRuns() {}
 
   /**
-   * Adds the start of the run of {@code own} that begins at {@code life}; returns {@code context}
+   * Adds the start of the run of {@code own} that begins at {@code runStart}; returns {@code context}
    * itself if it has that already.
    */
   public static CausalContext begun(
-      CausalContext context, ReplicaId own, long life, boolean isSealed) {
-    if (life == 0 || context.next(own).sequence() > life) {
+      CausalContext context, ReplicaId own, long runStart, boolean isSealed) {
+    if (runStart == 0 || context.next(own).sequence() > runStart) {
       return context;
     }
     return isSealed && context.vector().next(own).equals(context.next(own))
-        ? context.withRange(own, context.vector().get(own) + 1, life)
-        : context.with(new Dot(own, life));
+        ? context.withRange(own, context.vector().get(own) + 1, runStart)
+        : context.with(new Dot(own, runStart));
   }
 
   /**
    * Closes the gap before this process run; returns {@code context} itself if there is no gap, or nothing
    * before it.
    */
-  public static CausalContext sealed(CausalContext context, ReplicaId own, long life) {
+  public static CausalContext sealed(CausalContext context, ReplicaId own, long runStart) {
     long seen = context.vector().get(own);
-    return seen >= life || context.next(own).sequence() == 1
+    return seen >= runStart || context.next(own).sequence() == 1
         ? context
-        : context.withRange(own, seen + 1, life);
+        : context.withRange(own, seen + 1, runStart);
   }
 
   /** Returns whether dots of an earlier process run were seen, and the gap after them is open. */
-  public static boolean hasGap(CausalContext context, ReplicaId own, long life) {
-    return context.vector().get(own) < life && context.next(own).sequence() > 1;
+  public static boolean hasGap(CausalContext context, ReplicaId own, long runStart) {
+    return context.vector().get(own) < runStart && context.next(own).sequence() > 1;
   }
 
   /** Returns the dots seen of {@code replica}, up to {@code last}. */

@@ -22,12 +22,12 @@ public final class StoreRows {
   public static final int STATE = 2;
 
   /** The format version of the tables, and the first that has a log. */
-  public static final int FORM = 3;
+  public static final int FORMAT_VERSION = 3;
 
   /**
    * Precedes all rows. Releases without a log read it as a bucket, and refuse the database.
    */
-  private static final byte[] MARK = {FORM, FORM};
+  private static final byte[] MARK = {FORMAT_VERSION, FORMAT_VERSION};
 
   /** Rows that a server sends at once. */
   private static final int FETCHED_ROWS = 32;

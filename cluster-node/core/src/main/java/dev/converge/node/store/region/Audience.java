@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class Audience {
   private final Map<String, Set<Watch>> byKey = new HashMap<>();
   private final Set<Watch> byPrefix = new LinkedHashSet<>();
-  private final NavigableMap<String, Long> told = new TreeMap<>();
+  private final NavigableMap<String, Long> reported = new TreeMap<>();
 
   boolean isEmpty() {
     return byKey.isEmpty() && byPrefix.isEmpty();
@@ -39,12 +39,12 @@ final class Audience {
       byKey.computeIfPresent(
           watch.name, (key, all) -> all.remove(watch) && all.isEmpty() ? null : all);
       if (!wants(watch.name)) {
-        told.remove(watch.name);
+        reported.remove(watch.name);
       }
       return;
     }
     byPrefix.remove(watch);
-    for (Iterator<String> keys = told.tailMap(watch.name, true).keySet().iterator();
+    for (Iterator<String> keys = reported.tailMap(watch.name, true).keySet().iterator();
         keys.hasNext(); ) {
       String key = keys.next();
       if (!key.startsWith(watch.name)) {
@@ -70,25 +70,25 @@ final class Audience {
 
   /** Returns the keys that are subscribed to by name, or were last reported to exist. */
   List<String> keys() {
-    return Stream.concat(byKey.keySet().stream(), told.keySet().stream()).toList();
+    return Stream.concat(byKey.keySet().stream(), reported.keySet().stream()).toList();
   }
 
   /**
    * Notifies all subscribers of a key if it has changed, and otherwise only the new ones.
    */
-  void tell(DistributedData.Change change, Collection<Watch> newcomers) {
+  void notifySubscribers(DistributedData.Change change, Collection<Watch> newcomers) {
     String key = change.key();
     if (!wants(key)) {
       return;
     }
     Optional<Long> version = change.entry().map(it -> Digest.of(it.value().causal().store()));
-    Long before = version.isPresent() ? told.put(key, version.get()) : told.remove(key);
+    Long before = version.isPresent() ? reported.put(key, version.get()) : reported.remove(key);
     boolean isChanged = !version.equals(Optional.ofNullable(before));
     Set<Watch> receivers = new LinkedHashSet<>(newcomers);
     if (isChanged) {
       receivers.addAll(byKey.getOrDefault(key, Set.of()));
       byPrefix.stream().filter(it -> key.startsWith(it.name)).forEach(receivers::add);
     }
-    receivers.forEach(watch -> watch.tell(change));
+    receivers.forEach(watch -> watch.deliver(change));
   }
 }

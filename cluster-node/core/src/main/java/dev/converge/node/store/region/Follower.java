@@ -46,12 +46,12 @@ final class Follower implements Subscription.Subscriber {
   private static final Wire<ChangeLog.Token> TOKEN =
       Wire.of(ChangeLog.Token.class, Wire.FIXED64.at("opening"), Wire.NATURAL.at("count"));
 
-  private static final Service<ChangeLog.Token, ChangeLog.News> CHANGES =
+  private static final Service<ChangeLog.Token, ChangeLog.Changes> CHANGES =
       Service.of(
               "store-changes/1",
               Delivery.POLL,
               TOKEN,
-              Wire.of(ChangeLog.News.class, TOKEN.at("next")))
+              Wire.of(ChangeLog.Changes.class, TOKEN.at("next")))
           .withTimeout(Region.DEFAULT_TIMEOUT.plus(POLL))
           .withErrors(StoreWire.ERRORS);
 
@@ -72,9 +72,9 @@ final class Follower implements Subscription.Subscriber {
   private final ShareLocator shares;
   private final RegionReads reads;
   private final RegionLists lists;
-  private final SerialExecutor lane;
+  private final SerialExecutor executor;
   private final Subscription polls;
-  private final Audience audience = new Audience();
+  private final Audience subscribers = new Audience();
 
   /** The keys to read, each with the subscriptions that wait for its first value. */
   private final Map<String, List<Watch>> due = new LinkedHashMap<>();
@@ -91,13 +91,13 @@ final class Follower implements Subscription.Subscriber {
       ShareLocator shares,
       RegionReads reads,
       RegionLists lists,
-      SerialExecutor lane) {
+      SerialExecutor executor) {
     this.partition = partition;
     this.shares = shares;
     this.reads = reads;
     this.lists = lists;
-    this.lane = lane;
-    polls = new Subscription(this, TIMING, lane);
+    this.executor = executor;
+    polls = new Subscription(this, TIMING, executor);
   }
 
   /** Registers the hosts' side of the poll. */
@@ -107,13 +107,13 @@ final class Follower implements Subscription.Subscriber {
         (share, token) ->
             share
                 .whileOpen(share.changes.await(token, POLL))
-                .thenApplyAsync(hasNews -> share.changes.after(token), shares.executor));
+                .thenApplyAsync(hasChanges -> share.changes.after(token), shares.executor));
   }
 
   void add(Watch watch) {
-    lane.execute(
+    executor.execute(
         () -> {
-          audience.add(watch);
+          subscribers.add(watch);
           if (watch.isPrefix) {
             scans.add(new Scan(watch.name, List.of(watch)));
           } else {
@@ -122,13 +122,13 @@ final class Follower implements Subscription.Subscriber {
           polls.start();
           startReading();
         });
-    watch.ended().thenRun(() -> lane.execute(() -> remove(watch)));
+    watch.ended().thenRun(() -> executor.execute(() -> remove(watch)));
   }
 
   private void remove(Watch watch) {
-    audience.remove(watch);
+    subscribers.remove(watch);
     scans.removeIf(scan -> scan.newcomers.contains(watch));
-    if (audience.isEmpty()) {
+    if (subscribers.isEmpty()) {
       scans.clear();
       due.clear();
     }
@@ -140,34 +140,34 @@ final class Follower implements Subscription.Subscriber {
 
   @Override
   public boolean isInterested() {
-    if (audience.isEmpty()) {
+    if (subscribers.isEmpty()) {
       token = ChangeLog.Token.NONE; // changes are missed until the next start
     }
-    return !audience.isEmpty();
+    return !subscribers.isEmpty();
   }
 
   @Override
   public CompletionStage<?> poll() {
-    return CHANGES.call(shares.region, partition, token).thenAcceptAsync(this::take, lane);
+    return CHANGES.call(shares.region, partition, token).thenAcceptAsync(this::take, executor);
   }
 
-  private void take(ChangeLog.News news) {
-    if (news.isComplete()) {
-      news.keys().stream().filter(audience::wants).forEach(this::mark);
+  private void take(ChangeLog.Changes changes) {
+    if (changes.isComplete()) {
+      changes.keys().stream().filter(subscribers::wants).forEach(this::mark);
     } else if (!token.equals(ChangeLog.Token.NONE)) {
-      audience.keys().forEach(this::mark);
+      subscribers.keys().forEach(this::mark);
       scans.removeIf(scan -> scan.newcomers.isEmpty());
-      audience.prefixes().forEach(prefix -> scans.add(new Scan(prefix, List.of())));
+      subscribers.prefixes().forEach(prefix -> scans.add(new Scan(prefix, List.of())));
     }
-    token = news.next();
+    token = changes.next();
     startReading();
   }
 
   private void startReading() {
     if (!isReading) {
       isReading = true;
-      readAt = lane.millis();
-      lane.execute(this::read);
+      readAt = executor.millis();
+      executor.execute(this::read);
     }
   }
 
@@ -181,11 +181,11 @@ final class Follower implements Subscription.Subscriber {
     try {
       report(due.keySet().stream().limit(PAGE).toList(), List.of());
       scan();
-      readAt = lane.millis();
-      lane.execute(this::read);
+      readAt = executor.millis();
+      executor.execute(this::read);
     } catch (RuntimeException e) {
-      failed(Failures.cause(e), lane.millis() - readAt > OUTAGE_LIMIT.toMillis());
-      lane.later(RETRY, this::read);
+      failed(Failures.cause(e), executor.millis() - readAt > OUTAGE_LIMIT.toMillis());
+      executor.later(RETRY, this::read);
     }
   }
 
@@ -216,7 +216,7 @@ final class Follower implements Subscription.Subscriber {
           Stages.join(reads.first(partition, keys.subList(done, keys.size())))) {
         List<Watch> waiting = new ArrayList<>(newcomers);
         waiting.addAll(Objects.requireNonNullElse(due.remove(change.key()), List.of()));
-        audience.tell(change, waiting);
+        subscribers.notifySubscribers(change, waiting);
         done++;
       }
     }
@@ -225,18 +225,18 @@ final class Follower implements Subscription.Subscriber {
   /** Reports a failed poll or read. */
   @Override
   public void failed(Throwable cause, boolean isPastDeadline) {
-    if (isPastDeadline && !audience.isEmpty()) {
+    if (isPastDeadline && !subscribers.isEmpty()) {
       LOG.warn(
           "ending the subscriptions to the store in partition {}: {}",
           partition,
           cause.getMessage());
-      audience.all().forEach(Watch::close);
+      subscribers.all().forEach(Watch::close);
     }
   }
 
   /** Stops reading. The caller ends the subscriptions. */
   void close() {
     polls.close();
-    lane.close();
+    executor.close();
   }
 }

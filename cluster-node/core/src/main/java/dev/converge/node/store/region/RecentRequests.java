@@ -62,7 +62,7 @@ public final class RecentRequests<T> {
       @Nullable T unfinished,
       long nanos,
       long bytes) {
-    Known<T> withoutAnswer() {
+    Known<T> withoutResult() {
       var evicted = new RepeatedRequestException(false);
       return new Known<T>(fingerprint, CompletableFuture.failedFuture(evicted), null, nanos, 0);
     }
@@ -75,7 +75,7 @@ public final class RecentRequests<T> {
   private final Map<String, Known<T>> known = new LinkedHashMap<>();
 
   /** The keys of those with a result, in the order in which they ended; guarded by this. */
-  private final Set<String> answered = new LinkedHashSet<>();
+  private final Set<String> completed = new LinkedHashSet<>();
 
   private long bytes;
 
@@ -153,22 +153,22 @@ public final class RecentRequests<T> {
 
   private void replace(String key, @Nullable Known<T> before, @Nullable Known<T> after) {
     bytes += (after == null ? 0 : after.bytes()) - (before == null ? 0 : before.bytes());
-    answered.remove(key);
+    completed.remove(key);
     if (after == null) {
       known.remove(key);
     } else {
       known.put(key, after);
       if (after.bytes() > 0) {
-        answered.add(key);
+        completed.add(key);
       }
     }
   }
 
   private void forgetOld(long now) {
     while (bytes >= MAX_BYTES) {
-      String key = answered.iterator().next();
+      String key = completed.iterator().next();
       Known<T> large = Objects.requireNonNull(known.get(key));
-      replace(key, large, large.withoutAnswer());
+      replace(key, large, large.withoutResult());
     }
     List<String> gone = new ArrayList<>();
     for (Map.Entry<String, Known<T>> oldest : known.entrySet()) {

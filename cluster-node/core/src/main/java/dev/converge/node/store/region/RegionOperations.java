@@ -142,21 +142,21 @@ final class RegionOperations {
             ? CompletableFuture.completedFuture(true)
             : Stages.all(byPartition.keySet().stream().map(it -> check(it, name)));
     byPartition.forEach(
-        (partition, places) -> {
+        (partition, offsets) -> {
           Write request =
               new Write(
                   Optional.ofNullable(name),
                   operations.size() > 1,
                   isAwaited,
                   valueChars,
-                  places.stream().map(place -> change(operations.get(place))).toList());
+                  offsets.stream().map(offset -> change(operations.get(offset))).toList());
           checked
               .thenCompose(done -> WRITE.call(shares.region, partition, request))
               .thenApply(Wire::reader)
-              .thenAccept(in -> places.forEach(place -> read(in, results.get(place))))
+              .thenAccept(in -> offsets.forEach(offset -> read(in, results.get(offset))))
               .exceptionally(
                   error -> {
-                    places.forEach(place -> fail(results.get(place), Failures.cause(error)));
+                    offsets.forEach(offset -> fail(results.get(offset), Failures.cause(error)));
                     return null;
                   });
         });

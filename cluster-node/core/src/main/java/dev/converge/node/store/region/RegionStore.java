@@ -131,9 +131,9 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     export = new RegionExport(locator);
     Follower.serve(locator);
     for (int partition = 0; partition < count; partition++) {
-      SerialExecutor lane =
+      SerialExecutor executor =
           threads.following("the store's subscriptions in partition " + partition);
-      followers.add(new Follower(partition, locator, reads, lists, lane));
+      followers.add(new Follower(partition, locator, reads, lists, executor));
     }
   }
 

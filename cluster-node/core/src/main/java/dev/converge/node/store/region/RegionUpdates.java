@@ -71,7 +71,7 @@ final class RegionUpdates {
    * @param reservation 0 if the bucket is not reserved
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Copy(Version version, long reservation, long life, byte[] value)
+  private record Copy(Version version, long reservation, long runStart, byte[] value)
       implements Verdict {}
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -96,7 +96,7 @@ final class RegionUpdates {
           Copy.class,
           VERSION.at("version"),
           Wire.NATURAL.at("reservation"),
-          Wire.FIXED64.at("life"));
+          Wire.FIXED64.at("runStart"));
 
   private static final Wire<Verdict> VERDICT =
       Wire.<Verdict>oneOf(
@@ -179,7 +179,7 @@ final class RegionUpdates {
               + MOST_ATTEMPTS
               + " attempts to update it; nothing was changed. Retry, or make the mutation faster");
     }
-    Writer writer = new Writer(ReplicaId.of(settings.region()), settings.clock(), copy.life());
+    Writer writer = new Writer(ReplicaId.of(settings.region()), settings.clock(), copy.runStart());
     V value = StoreWire.decode(key, copy.value());
     V delta = mutation.apply(value, writer);
     V after = value.merge(delta);
@@ -273,7 +273,7 @@ final class RegionUpdates {
     CompletableFuture<Verdict> response = new CompletableFuture<>();
     Reservation reservation = new Reservation(share.opening, lastReservation.incrementAndGet());
     share
-        .turns
+        .bucketQueue
         .run(
             Buckets.of(key.name()),
             () -> {

@@ -42,7 +42,7 @@ final class Watch implements DistributedData.Subscription {
     this.present = present;
   }
 
-  void tell(DistributedData.Change change) {
+  void deliver(DistributedData.Change change) {
     call(() -> listener.accept(change));
   }
 

@@ -32,7 +32,7 @@ public final class ChangeLog {
    *
    * @param isComplete false if the log does not reach back to it, so that any key may have changed
    */
-  public record News(Token next, boolean isComplete, Set<String> keys) {}
+  public record Changes(Token next, boolean isComplete, Set<String> keys) {}
 
   private final long opening;
   private final int capacity;
@@ -74,24 +74,24 @@ public final class ChangeLog {
     if (token.opening() != opening || token.count() != count) {
       return CompletableFuture.completedFuture(true);
     }
-    CompletableFuture<Boolean> news = new CompletableFuture<>();
-    waiting.add(news);
-    return news.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((hasNews, error) -> forget(news));
+    CompletableFuture<Boolean> changed = new CompletableFuture<>();
+    waiting.add(changed);
+    return changed.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((hasChanges, error) -> forget(changed));
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
-  private synchronized void forget(CompletableFuture<Boolean> news) {
-    waiting.remove(news);
+  private synchronized void forget(CompletableFuture<Boolean> changed) {
+    waiting.remove(changed);
   }
 
-  public synchronized News after(Token token) {
+  public synchronized Changes after(Token token) {
     isRead = true;
     boolean isComplete = token.opening() == opening && count - token.count() <= capacity;
     Set<String> keys = new LinkedHashSet<>();
     for (long at = token.count(); isComplete && at < count; at++) {
       keys.add(ring.get((int) (at % capacity)));
     }
-    return new News(new Token(opening, count), isComplete, keys);
+    return new Changes(new Token(opening, count), isComplete, keys);
   }
 }

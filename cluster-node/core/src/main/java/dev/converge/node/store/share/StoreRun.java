@@ -20,10 +20,10 @@ import java.sql.Statement;
  * <li>no other writer, such as a node or a restore, has claimed the tables in between;
  * <li>commits are synchronous.
  * </ul> Otherwise a new run begins, exactly as after the restart of a node.
- * @param life the sequence number at which the run starts; see {@code Writer.life}
+ * @param runStart the sequence number at which the run starts; see {@code Writer.life}
  * @param isSealed whether the gap before this run is closed in every bucket
  */
-public record StoreRun(long life, boolean isSealed) {
+public record StoreRun(long runStart, boolean isSealed) {
   public static final String TABLE =
       "CREATE TABLE IF NOT EXISTS store_run (id INTEGER PRIMARY KEY, life BIGINT NOT NULL,"
           + " sealed BOOLEAN NOT NULL, owner BIGINT NOT NULL, server TEXT NOT NULL,"
@@ -55,7 +55,7 @@ public record StoreRun(long life, boolean isSealed) {
                           + SERVER
                           + ", txid_current())")) {
             delete.executeUpdate("DELETE FROM store_run");
-            insert.setLong(1, run.life);
+            insert.setLong(1, run.runStart);
             insert.setBoolean(2, run.isSealed);
             insert.setLong(3, tables.owner());
             insert.executeUpdate();

@@ -54,7 +54,7 @@ public final class PeerQueue {
 
   private final Deque<Item> queue = new ArrayDeque<>();
   private long queuedBytes;
-  private @Nullable Batch underWay;
+  private @Nullable Batch inFlight;
   private long sentAt;
   private final LongSupplier numbers;
 
@@ -84,7 +84,7 @@ public final class PeerQueue {
 
   /** Returns whether nothing is in flight. */
   public boolean isIdle() {
-    return underWay == null;
+    return inFlight == null;
   }
 
   /**
@@ -92,11 +92,11 @@ public final class PeerQueue {
    * if it was not in flight.
    */
   public List<Item> confirmed(long number) {
-    Batch batch = underWay;
+    Batch batch = inFlight;
     if (batch == null || batch.number() != number) {
       return List.of();
     }
-    underWay = null;
+    inFlight = null;
     return batch.items();
   }
 
@@ -104,18 +104,18 @@ public final class PeerQueue {
    * Drops all items, including awaited ones.
    */
   public void clear() {
-    underWay = null;
+    inFlight = null;
     queue.clear();
     queuedBytes = 0;
   }
 
   /** Abandons a batch that has timed out, keeping only the awaited items of it and of the queue. */
   public void tick(long nowMillis) {
-    Batch lost = underWay;
+    Batch lost = inFlight;
     if (lost == null || nowMillis - sentAt < LOST_AFTER_MILLIS) {
       return;
     }
-    underWay = null;
+    inFlight = null;
     List<Item> kept = new ArrayList<>();
     lost.items().stream().filter(Item::isAwaited).forEach(kept::add);
     queue.stream().filter(Item::isAwaited).forEach(kept::add);
@@ -126,7 +126,7 @@ public final class PeerQueue {
 
   /** Returns the next batch, if none is in flight and items are queued. */
   public Optional<Batch> next(long nowMillis) {
-    if (underWay != null || queue.isEmpty()) {
+    if (inFlight != null || queue.isEmpty()) {
       return Optional.empty();
     }
     List<Item> items = new ArrayList<>();
@@ -142,7 +142,7 @@ public final class PeerQueue {
     queuedBytes -= bytes;
     sentAt = nowMillis;
     Batch batch = new Batch(numbers.getAsLong(), items);
-    underWay = batch;
+    inFlight = batch;
     return Optional.of(batch);
   }
 }

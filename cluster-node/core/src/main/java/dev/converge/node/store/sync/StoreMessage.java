@@ -71,35 +71,35 @@ public record StoreMessage(Sender from, Body body) {
    * @param pull the number of the sender's pull
    * @param buckets the buckets, each with the position to start from
    */
-  public record Ask(long pull, List<Place> buckets) implements Body {}
+  public record PageRequest(long pull, List<BucketPosition> buckets) implements Body {}
 
   /**
    * A position in a bucket.
    * @param bucket the bucket's number
    * @param after the preceding dot; null for the beginning
    */
-  public record Place(int bucket, @Nullable Dot after) {}
+  public record BucketPosition(int bucket, @Nullable Dot after) {}
 
   /**
    * The pages of some of the requested buckets.
    * @param pull the number from the request
    * @param pages at least one
    */
-  public record Pages(long pull, List<Page> pages) implements Body {}
+  public record PageResponse(long pull, List<Page> pages) implements Body {}
 
   /**
    * Requests the deltas of some dots.
    * @param pull the number of the sender's pull
    * @param dots the dots, by bucket
    */
-  public record Want(long pull, List<Wanted> dots) implements Body {}
+  public record DeltaRequest(long pull, List<BucketDots> dots) implements Body {}
 
   /**
    * Some dots of one bucket.
    * @param bucket the bucket's number
    * @param dots the dots
    */
-  public record Wanted(int bucket, DotRuns dots) {}
+  public record BucketDots(int bucket, DotRuns dots) {}
 
   /**
    * The deltas of some of the requested dots.
@@ -107,13 +107,13 @@ public record StoreMessage(Sender from, Body body) {
    * @param parts the deltas
    * @param isLast whether the response ends here; dots that are still missing must be requested again
    */
-  public record Given(long pull, List<Part> parts, boolean isLast) implements Body {}
+  public record DeltaResponse(long pull, List<Part> parts, boolean isLast) implements Body {}
 
   /**
    * Requests that the gap before the sender's process run be closed.
    * @param known the dots of its earlier runs that the sender has observed, by bucket
    */
-  public record Close(List<Wanted> known) implements Body {}
+  public record Close(List<BucketDots> known) implements Body {}
 
   /**
    * Reports that the gap is closed, and that this is saved.

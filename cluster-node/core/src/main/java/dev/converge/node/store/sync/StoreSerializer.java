@@ -10,22 +10,22 @@ import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
-import dev.converge.node.store.sync.StoreMessage.Ask;
+import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.Body;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Closed;
 import dev.converge.node.store.sync.StoreMessage.Compare;
 import dev.converge.node.store.sync.StoreMessage.Digests;
 import dev.converge.node.store.sync.StoreMessage.Equal;
-import dev.converge.node.store.sync.StoreMessage.Given;
-import dev.converge.node.store.sync.StoreMessage.Pages;
+import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
+import dev.converge.node.store.sync.StoreMessage.PageResponse;
 import dev.converge.node.store.sync.StoreMessage.Part;
-import dev.converge.node.store.sync.StoreMessage.Place;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Push;
 import dev.converge.node.store.sync.StoreMessage.PushAck;
 import dev.converge.node.store.sync.StoreMessage.Sender;
-import dev.converge.node.store.sync.StoreMessage.Want;
-import dev.converge.node.store.sync.StoreMessage.Wanted;
+import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import dev.converge.node.store.type.StoreForm;
 import dev.converge.node.store.type.WireFormatException;
 import java.util.ArrayList;
@@ -50,10 +50,10 @@ public final class StoreSerializer extends SerializerWithStringManifest {
   private static final int COMPARE = 3;
   private static final int EQUAL = 4;
   private static final int DIGESTS = 5;
-  private static final int ASK = 6;
-  private static final int PAGES = 7;
-  private static final int WANT = 8;
-  private static final int GIVEN = 9;
+  private static final int PAGE_REQUEST = 6;
+  private static final int PAGE_RESPONSE = 7;
+  private static final int DELTA_REQUEST = 8;
+  private static final int DELTA_RESPONSE = 9;
   private static final int CLOSE = 10;
   private static final int CLOSED = 11;
 
@@ -109,18 +109,18 @@ public final class StoreSerializer extends SerializerWithStringManifest {
         out.writeLong(digest);
       }
       out.writeBytes(digests.partial().toByteArray());
-    } else if (body instanceof Ask ask) {
-      out.writeByte(ASK).writeVarint(ask.pull());
+    } else if (body instanceof PageRequest request) {
+      out.writeByte(PAGE_REQUEST).writeVarint(request.pull());
       writeAll(
-          out, ask.buckets(), (o, place) -> writeDot(o.writeVarint(place.bucket()), place.after()));
-    } else if (body instanceof Pages pages) {
-      out.writeByte(PAGES).writeVarint(pages.pull());
+          out, request.buckets(), (o, position) -> writeDot(o.writeVarint(position.bucket()), position.after()));
+    } else if (body instanceof PageResponse pages) {
+      out.writeByte(PAGE_RESPONSE).writeVarint(pages.pull());
       writeAll(out, pages.pages(), StoreSerializer::writePage);
-    } else if (body instanceof Want want) {
-      out.writeByte(WANT).writeVarint(want.pull());
+    } else if (body instanceof DeltaRequest want) {
+      out.writeByte(DELTA_REQUEST).writeVarint(want.pull());
       writeAll(out, want.dots(), StoreSerializer::writeWanted);
-    } else if (body instanceof Given given) {
-      out.writeByte(GIVEN).writeVarint(given.pull()).writeBoolean(given.isLast());
+    } else if (body instanceof DeltaResponse given) {
+      out.writeByte(DELTA_RESPONSE).writeVarint(given.pull()).writeBoolean(given.isLast());
       writeAll(out, given.parts(), StoreSerializer::writePart);
     } else if (body instanceof Close close) {
       out.writeByte(CLOSE);
@@ -131,7 +131,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     }
   }
 
-  private static void writeWanted(BinaryWriter out, Wanted wanted) {
+  private static void writeWanted(BinaryWriter out, BucketDots wanted) {
     wanted.dots().write(out.writeVarint(wanted.bucket()));
   }
 
@@ -192,13 +192,13 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       case EQUAL -> new Equal(in.readBoolean());
       case DIGESTS -> digests(in, BucketRange.ALL);
       case RANGE_DIGESTS -> digests(in, new BucketRange(bucket(in), in.readInt(Buckets.COUNT)));
-      case ASK -> new Ask(in.readNatural(), readAll(in, 2, i -> new Place(bucket(i), dot(i))));
-      case PAGES -> new Pages(in.readNatural(), readAll(in, 4, StoreSerializer::page));
-      case WANT -> new Want(in.readNatural(), readAll(in, 2, StoreSerializer::wanted));
-      case GIVEN -> {
+      case PAGE_REQUEST -> new PageRequest(in.readNatural(), readAll(in, 2, i -> new BucketPosition(bucket(i), dot(i))));
+      case PAGE_RESPONSE -> new PageResponse(in.readNatural(), readAll(in, 4, StoreSerializer::page));
+      case DELTA_REQUEST -> new DeltaRequest(in.readNatural(), readAll(in, 2, StoreSerializer::wanted));
+      case DELTA_RESPONSE -> {
         long pull = in.readNatural();
         boolean isLast = in.readBoolean();
-        yield new Given(pull, readAll(in, 2, StoreSerializer::part), isLast);
+        yield new DeltaResponse(pull, readAll(in, 2, StoreSerializer::part), isLast);
       }
       case CLOSE -> new Close(readAll(in, 2, StoreSerializer::wanted));
       case CLOSED -> new Closed(readAll(in, 1, StoreSerializer::bucket));
@@ -225,8 +225,8 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     return all;
   }
 
-  private static Wanted wanted(BinaryReader in) {
-    return new Wanted(bucket(in), DotRuns.read(in));
+  private static BucketDots wanted(BinaryReader in) {
+    return new BucketDots(bucket(in), DotRuns.read(in));
   }
 
   private static Part part(BinaryReader in) {

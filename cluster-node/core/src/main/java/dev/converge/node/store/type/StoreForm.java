@@ -24,9 +24,9 @@ public final class StoreForm {
    * @throws WireFormatException if this node does not support the format version
    */
   public static <T> T read(BinaryReader in, String what, Function<BinaryReader, T> rest) {
-    int form = in.readByte();
-    int needed = form > WRITTEN ? in.readByte() : form;
-    if (form < WRITTEN || needed > WRITTEN) {
+    int version = in.readByte();
+    int needed = version > WRITTEN ? in.readByte() : version;
+    if (version < WRITTEN || needed > WRITTEN) {
       throw new WireFormatException(
           what
               + " requires format version "
@@ -36,7 +36,7 @@ public final class StoreForm {
               + "; upgrade this node");
     }
     T value = rest.apply(in);
-    if (form == WRITTEN) {
+    if (version == WRITTEN) {
       in.expectEnd();
     }
     return value;

@@ -84,9 +84,9 @@ final class ChangesPage {
       KeySelection behind,
       KeyPage listing,
       int room,
-      Duration patience,
+      Duration timeout,
       BooleanSupplier isBusy) {
-    this.deadline = System.nanoTime() + patience.toNanos();
+    this.deadline = System.nanoTime() + timeout.toNanos();
     this.isBusy = isBusy;
     this.states = states;
     this.reader = reader;
@@ -209,7 +209,7 @@ final class ChangesPage {
     int named = behind.keys().size();
     return next == keys.size()
         || (next > 0 && next != named && cost.get() >= MAX_COST)
-        || (next < named ? size >= ResponseLimits.USUAL.size() : next > named && size >= room);
+        || (next < named ? size >= ResponseLimits.DEFAULT.size() : next > named && size >= room);
   }
 
   private void add(String key, Encoded encoded) {
@@ -251,9 +251,9 @@ final class ChangesPage {
    * Returns the frame.
    *
    * @param upTo the token that holds after the last page
-   * @param question see {@link SyncCursor.Page#question}
+   * @param fingerprint see {@link SyncCursor.Page#fingerprint}
    */
-  Frame.Changes frame(long ask, SessionToken upTo, String question, long finalTo, long now) {
+  Frame.Changes frame(long ask, SessionToken upTo, String fingerprint, long finalTo, long now) {
     // While nothing happens the text stays the same, so that devices need not store it.
     long time = upTo.equals(from.token()) && from.time() >= open.since() ? from.time() : now;
     String last = next < keys.size() ? keys.get(Math.max(0, next - 1)) : end;
@@ -267,7 +267,7 @@ final class ChangesPage {
     } else {
       reached =
           new SyncCursor(
-              from.token(), new SyncCursor.Page(upTo, last, question), time, open.narrowedBy());
+              from.token(), new SyncCursor.Page(upTo, last, fingerprint), time, open.narrowedBy());
     }
     return new Frame.Changes(ask, items, reached.text(), finalTo, last != null);
   }

@@ -82,11 +82,11 @@ public final class DeviceDirectory {
 
   /** Returns the sessions of all workers in the format of one node's. */
   private CompletionStage<JsonNode> ofRegion(String name, JsonNode query) {
-    CompletionStage<List<JsonNode>> others = ask(peers, query, LIMIT.dividedBy(2));
+    CompletionStage<List<JsonNode>> others = collect(peers, query, LIMIT.dividedBy(2));
     JsonNode own = local(query);
     return others.thenApply(
-        answers -> {
-          List<JsonNode> reports = new ArrayList<>(answers);
+        responses -> {
+          List<JsonNode> reports = new ArrayList<>(responses);
           reports.add(own);
           ObjectNode report = Json.object().put("node", name).put("online", online(reports));
           latest(reports, Optional.empty()).values().stream()
@@ -99,16 +99,16 @@ public final class DeviceDirectory {
   /**
    * Returns the reports of the peers that respond in time.
    */
-  private static CompletionStage<List<JsonNode>> ask(
+  private static CompletionStage<List<JsonNode>> collect(
       PeerQuestions whom, JsonNode query, Duration limit) {
     List<CompletableFuture<Optional<JsonNode>>> reports = new ArrayList<>();
     for (String peer : whom.peers()) {
       reports.add(
           whom.ask(peer, TOPIC, FrameCodec.bytes(query), limit)
               .thenApply(
-                  answer ->
+                  response ->
                       Optional.of(
-                          FrameCodec.json(Compression.unpack(answer, Limits.DEFAULT.message()))))
+                          FrameCodec.json(Compression.unpack(response, Limits.DEFAULT.message()))))
               .exceptionally(silent -> Optional.empty())
               .toCompletableFuture());
     }
@@ -136,9 +136,9 @@ public final class DeviceDirectory {
     user.ifPresent(name -> query.put("user", name));
     JsonNode own = local(query);
     int names = onlineOnly || user.isPresent() ? 0 : limit + 1;
-    return ask(peers, query, LIMIT)
+    return collect(peers, query, LIMIT)
         .thenCombine(
-            ask(regions, query, LIMIT),
+            collect(regions, query, LIMIT),
             (near, far) -> Stream.of(List.of(own), near, far).flatMap(List::stream).toList())
         .thenCompose(
             reports ->

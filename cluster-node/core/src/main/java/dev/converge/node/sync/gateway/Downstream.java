@@ -141,7 +141,7 @@ final class Downstream {
                     .thenCompose(
                         later ->
                             until - System.nanoTime() > 0
-                                    && !open.state().hasNews()
+                                    && !open.state().hasNotifications()
                                     && !open.state().hasReplaced(want)
                                 ? poll(request, until)
                                 : completedFuture(changes));
@@ -150,7 +150,7 @@ final class Downstream {
                 open.activity().behind(0);
               }
               long left = until - System.nanoTime();
-              if (left <= 0 || hasContent(changes) || open.state().hasNews()) {
+              if (left <= 0 || hasContent(changes) || open.state().hasNotifications()) {
                 return completedFuture(changes);
               }
               UserPage user = page.user();
@@ -158,7 +158,7 @@ final class Downstream {
                   user != null
                       ? user.nextChange()
                       : wanted.nextChange(SyncCursor.parse(changes.from()).token().positions());
-              open.state().wakeOnNews(wake);
+              open.state().wakeOnNotification(wake);
               if (open.state().hasReplaced(want)) {
                 wake.complete(null);
               }
@@ -252,9 +252,9 @@ final class Downstream {
     Frame.Got got = request.got();
     SyncCursor from = user == null ? request.from() : user.resume(request.from());
     SyncCursor.Page page = from.page();
-    String question = wanted.question();
+    String fingerprint = wanted.fingerprint();
     // With another fingerprint the list restarts, since it may have skipped what is lacking now.
-    String after = page != null && page.question().equals(question) ? page.last() : "";
+    String after = page != null && page.fingerprint().equals(fingerprint) ? page.last() : "";
     SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from));
     CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);
     for (SelectedPartitions.Part part : wanted.parts()) {
@@ -275,12 +275,12 @@ final class Downstream {
                         wanted.behind(),
                         listing,
                         room,
-                        responseLimits.patience(),
+                        responseLimits.timeout(),
                         isBusy)
                     .fill())
         .<Page>thenCompose(
             filled -> {
-              Frame.Changes changes = filled.frame(got.ask(), upTo, question, finalTo, node.now());
+              Frame.Changes changes = filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
               if (user != null) {
                 return user.finish(got, changes)
                     .thenApply(
@@ -325,15 +325,15 @@ final class Downstream {
   }
 
   private CompletionStage<KeyPage> changed(
-      GatewayPartition partition, VersionVector place, KeySelection want, String after) {
+      GatewayPartition partition, VersionVector position, KeySelection want, String after) {
     Optional<KeyPage> inMemory =
-        partition.recent().since(place, want, after, responseLimits.entities());
+        partition.recent().since(position, want, after, responseLimits.entities());
     if (inMemory.isPresent()) {
       metrics.lookup("memory");
       return completedFuture(inMemory.get());
     }
     return partition
-        .changed(place, want, after, responseLimits.entities())
+        .changed(position, want, after, responseLimits.entities())
         .thenCompose(
             indexed -> {
               metrics.lookup(indexed.isPresent() ? "index" : "scan");
@@ -395,7 +395,7 @@ final class Downstream {
         .run(
             open.who().name(),
             0,
-            responseLimits.patience(),
+            responseLimits.timeout(),
             () -> shown(open, key, states.read(type, read.id(), level, open.hasCode(read.type()))),
             Encoded::size)
         .thenApply(
@@ -416,7 +416,7 @@ final class Downstream {
     // The reason of a lasting failure may describe the state.
     return read.exceptionallyCompose(
             error ->
-                EncodedStates.mayPass(Failures.cause(error))
+                EncodedStates.isTransient(Failures.cause(error))
                     ? CompletableFuture.failedFuture(error)
                     : completedFuture(EncodedStates.unavailable(key, Failures.cause(error))))
         .thenCompose(

@@ -189,7 +189,7 @@ final class EncodedStates {
             .thenApply(state -> state.orElseThrow(ReadDeferredException::new))
             .exceptionallyCompose(
                 error ->
-                    mayPass(Failures.cause(error))
+                    isTransient(Failures.cause(error))
                         ? CompletableFuture.failedFuture(error)
                         : completedFuture(unavailable(key, Failures.cause(error))))
             .toCompletableFuture();
@@ -205,7 +205,7 @@ final class EncodedStates {
   /**
    * Returns whether a read's failure may be transient, or specific to this node.
    */
-  static boolean mayPass(Throwable cause) {
+  static boolean isTransient(Throwable cause) {
     return cause instanceof ReadDeferredException
         || cause instanceof TimeoutException
         || cause instanceof JournalException
@@ -261,7 +261,7 @@ final class EncodedStates {
       boolean code) {
     return partition
         .read(type.type(), id, level, LIMIT)
-        .thenApply(answer -> withReaders(encode(type, id, answer, code), answer))
+        .thenApply(response -> withReaders(encode(type, id, response, code), response))
         .exceptionallyCompose(
             error -> {
               if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
@@ -279,34 +279,34 @@ final class EncodedStates {
             });
   }
 
-  private Encoded withReaders(Encoded encoded, EntityAnswer<?> answer) {
+  private Encoded withReaders(Encoded encoded, EntityAnswer<?> response) {
     AccessRules rules = node.rules();
     String type = encoded.state().type();
     return rules.types().contains(type)
             && rules.decidingType(type).equals(type)
-            && !answer.version().isEmpty()
+            && !response.version().isEmpty()
         ? encoded.withReaders(
-            rules.readers(type, encoded.state().id(), answer.state()),
-            AccessRules.isDeleted(answer.state()))
+            rules.readers(type, encoded.state().id(), response.state()),
+            AccessRules.isDeleted(response.state()))
         : encoded;
   }
 
   private static <S> Encoded encode(
-      HostedType<?, ?, S> type, String id, EntityAnswer<S> answer, boolean code) {
+      HostedType<?, ?, S> type, String id, EntityAnswer<S> response, boolean code) {
     String name = type.type().name();
-    String seen = answer.token().text();
-    long time = answer.time().millis();
-    S state = answer.state();
+    String seen = response.token().text();
+    long time = response.time().millis();
+    S state = response.state();
     @Nullable StateCodec<S> codec = type.type().states();
     if (!code || codec == null) {
       JsonNode shown = type.state(state);
       requireReadable(shown, 1);
       return new Encoded(
           EntityState.shown(name, id, seen, time, shown),
-          answer.token(),
+          response.token(),
           () -> shown,
           DecodedSize.ofJson(FrameCodec.bytes(shown)),
-          answer.parked() == 0);
+          response.parked() == 0);
     }
     String bytes;
     try {
@@ -314,14 +314,14 @@ final class EncodedStates {
     } catch (Throwable e) {
       throw UserCode.failure("the state codec of type '" + name + "'", e);
     }
-    String version = SessionToken.of(answer.version()).text();
+    String version = SessionToken.of(response.version()).text();
     return new Encoded(
         new EntityState(
             name, id, seen, time, TextNode.valueOf(bytes), codec.version(), version, null),
-        answer.token(),
+        response.token(),
         () -> type.state(state),
         bytes.length(),
-        answer.parked() == 0);
+        response.parked() == 0);
   }
 
   /** Refuses a state that would make devices refuse the whole message. */

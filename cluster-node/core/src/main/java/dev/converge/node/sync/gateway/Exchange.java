@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Exchange {
   final Principal who;
   final Consumer<OpenSession> onHello;
-  final List<Frame> answer = new ArrayList<>();
+  final List<Frame> response = new ArrayList<>();
 
   /** Completes when the response has been handed to the transport. */
-  final CompletableFuture<Void> answered = new CompletableFuture<>();
+  final CompletableFuture<Void> responded = new CompletableFuture<>();
 
   @Nullable OpenSession session;
 
@@ -56,7 +56,7 @@ final class Exchange {
     this.who = who;
     this.onHello = onHello;
     this.whileReading = reading.holding(who.name());
-    answered.thenRun(whileReading::release);
+    responded.thenRun(whileReading::release);
   }
 
   /** Reserves memory for the message and its response so far; returns false if there is none. */
@@ -69,9 +69,9 @@ final class Exchange {
   }
 
   /** Returns the bytes of the response so far; each frame is measured once. */
-  long answerBytes() {
-    for (; measuredFrames < answer.size(); measuredFrames++) {
-      byte[] frame = FrameCodec.write(List.of(answer.get(measuredFrames)));
+  long responseBytes() {
+    for (; measuredFrames < response.size(); measuredFrames++) {
+      byte[] frame = FrameCodec.write(List.of(response.get(measuredFrames)));
       measuredBytes += frame.length;
       decodedSize += DecodedSize.ofJson(frame);
     }
@@ -80,7 +80,7 @@ final class Exchange {
 
   /** A reset or a problem ends the exchange, unless that is about a frame of a newer version. */
   boolean isOver() {
-    Frame last = answer.isEmpty() ? null : answer.get(answer.size() - 1);
+    Frame last = response.isEmpty() ? null : response.get(response.size() - 1);
     return last instanceof Frame.Reset
         || (last instanceof Frame.Problem problem
             && !problem.code().equals(Frame.Problem.UNKNOWN_FRAME));

@@ -143,7 +143,7 @@ public final class Gateway implements AutoCloseable {
             sessions.node(),
             peers,
             (session, who, message) ->
-                answer(exchange(Optional.of(session), who, open -> {}), message),
+                respond(exchange(Optional.of(session), who, open -> {}), message),
             queuedBytes,
             executor);
   }
@@ -186,7 +186,7 @@ public final class Gateway implements AutoCloseable {
    * @param who the authenticated caller
    * @return the response; does not fail
    */
-  public CompletionStage<byte[]> answer(Optional<String> session, Principal who, byte[] message) {
+  public CompletionStage<byte[]> respond(Optional<String> session, Principal who, byte[] message) {
     String home = session.map(Sessions::nodeOf).orElse(sessions.node());
     boolean isElsewhere = !home.equals(sessions.node());
     if (isElsewhere && !isClosed && relay.reaches(home)) {
@@ -194,10 +194,10 @@ public final class Gateway implements AutoCloseable {
     }
     Exchange exchange = exchange(session, who, open -> {});
     exchange.noSession = isElsewhere ? Sessions.ELSEWHERE : Sessions.UNKNOWN;
-    return answer(exchange, message);
+    return respond(exchange, message);
   }
 
-  CompletionStage<byte[]> answer(Exchange exchange, byte[] message) {
+  CompletionStage<byte[]> respond(Exchange exchange, byte[] message) {
     List<Frame> taken = List.of();
     try {
       byte[] json = Compression.unpack(message, limits.message());
@@ -205,22 +205,22 @@ public final class Gateway implements AutoCloseable {
       exchange.size = DecodedSize.ofJson(json);
       taken = bounded(FrameCodec.read(json, limits));
     } catch (FrameProblem e) {
-      exchange.answer.add(e.problem());
+      exchange.response.add(e.problem());
     }
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     run(exchange, taken)
         .thenApply(FrameCodec::write)
         .whenComplete(
             (bytes, error) -> {
-              answer.complete(
+              response.complete(
                   error == null ? bytes : FrameCodec.write(List.of(failed(exchange, error))));
-              exchange.answered.complete(null);
+              exchange.responded.complete(null);
             });
-    return answer;
+    return response;
   }
 
-  CompletionStage<List<Frame>> answer(Exchange exchange, List<Frame> message) {
-    return run(exchange, message).whenComplete((answer, error) -> exchange.answered.complete(null));
+  CompletionStage<List<Frame>> respond(Exchange exchange, List<Frame> message) {
+    return run(exchange, message).whenComplete((response, error) -> exchange.responded.complete(null));
   }
 
   private static List<Frame> bounded(List<Frame> message) {
@@ -256,7 +256,7 @@ public final class Gateway implements AutoCloseable {
 
   private CompletionStage<List<Frame>> run(Exchange exchange, List<Frame> message) {
     if (isClosed) {
-      exchange.answer.add(STOPS);
+      exchange.response.add(STOPS);
     }
     exchange.stateRequests =
         message.stream()
@@ -266,24 +266,24 @@ public final class Gateway implements AutoCloseable {
     CompletionStage<Void> all = CompletableFuture.allOf();
     for (Frame frame : message) {
       all =
-          all.thenCompose(before -> exchange.isOver() ? say() : take(exchange, frame))
+          all.thenCompose(before -> exchange.isOver() ? reply() : take(exchange, frame))
               .exceptionally(
                   error ->
                       List.of(
                           frame instanceof Frame.Read read
                               ? new Frame.Answer(read.ask(), null, failed(exchange, error))
                               : failed(exchange, error)))
-              .thenAccept(exchange.answer::addAll);
+              .thenAccept(exchange.response::addAll);
     }
     return all.thenApply(
         done -> {
           report(exchange, message, began);
-          return exchange.answer;
+          return exchange.response;
         });
   }
 
   private void report(Exchange exchange, List<Frame> message, long began) {
-    for (Frame frame : exchange.answer) {
+    for (Frame frame : exchange.response) {
       if (frame instanceof Frame.Problem problem) {
         metrics.problem(problem.code());
         if (exchange.session != null && !isClosed) {
@@ -297,16 +297,16 @@ public final class Gateway implements AutoCloseable {
             recorder ->
                 recorder.offer(
                     new RecordedExchange(
-                        exchange.device, began, node.now(), message, exchange.answer)));
+                        exchange.device, began, node.now(), message, exchange.response)));
   }
 
-  private static CompletionStage<List<Frame>> say(Frame... frames) {
+  private static CompletionStage<List<Frame>> reply(Frame... frames) {
     return completedFuture(List.of(frames));
   }
 
   private CompletionStage<List<Frame>> take(Exchange exchange, Frame frame) {
-    if (exchange.answerBytes() > limits.message()) {
-      return say(
+    if (exchange.responseBytes() > limits.message()) {
+      return reply(
           Frame.Problem.of(
               Frame.Problem.TOO_LARGE,
               "the response has reached the limit of "
@@ -314,7 +314,7 @@ public final class Gateway implements AutoCloseable {
                   + " bytes; send fewer frames per message"));
     }
     if (frame instanceof Frame.Hello hello) {
-      return handshakes.answer(exchange, hello).thenApply(List::of);
+      return handshakes.respond(exchange, hello).thenApply(List::of);
     }
     OpenSession open = exchange.session;
     // A long poll shows that the device is idle, so no transfer is interrupted.
@@ -323,8 +323,8 @@ public final class Gateway implements AutoCloseable {
       sessions.end(open, Sessions.UNKNOWN);
     }
     return open == null || open.state().end() != null
-        ? say(exchange.noSession)
-        : frames.answer(exchange, open, frame);
+        ? reply(exchange.noSession)
+        : frames.respond(exchange, open, frame);
   }
 
   private static Frame.Problem failed(Exchange exchange, Throwable error) {

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of a sync cursor that follows the {@link SyncCursor} of a user under access rules. The device stores it together with its groups, so any gateway knows which groups to send and to list.
  * @param rules the hash of the rules under which the device got its states
- * @param told the hash of the groups that the device has; empty if it has none
+ * @param groupsHash the hash of the groups that the device has; empty if it has none
  * @param token the access token that came with them
  * @param listed the hashes of the groups whose entities were sent up to the cursor
  */
-record GroupCursor(String rules, String told, String token, Set<String> listed) {
+record GroupCursor(String rules, String groupsHash, String token, Set<String> listed) {
   /** Occurs in no sync cursor and in no token. */
   static final String MARK = "~";
 
@@ -39,7 +39,7 @@ record GroupCursor(String rules, String told, String token, Set<String> listed) 
 
   /** Returns the text to append to a sync cursor. */
   String text() {
-    return String.join(MARK, "", rules, told, token, String.join("", new TreeSet<>(listed)));
+    return String.join(MARK, "", rules, groupsHash, token, String.join("", new TreeSet<>(listed)));
   }
 
   /**

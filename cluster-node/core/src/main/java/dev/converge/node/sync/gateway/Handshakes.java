@@ -71,7 +71,7 @@ final class Handshakes {
     this.metrics = metrics;
   }
 
-  CompletionStage<Frame> answer(Exchange exchange, Frame.Hello hello) {
+  CompletionStage<Frame> respond(Exchange exchange, Frame.Hello hello) {
     if (exchange.onlyDevice != null && !exchange.onlyDevice.equals(hello.device())) {
       return completedFuture(
           Frame.Problem.of(
@@ -113,9 +113,9 @@ final class Handshakes {
             .findFirst();
     refusal.ifPresent(
         why -> {
-          SyncLog.turnedAway(hello, why);
+          SyncLog.rejected(hello, why);
           if (record.isOwner(hello.device(), who)) {
-            sessions.remember(SessionStatistics.turnedAway(who, hello, why, node.now()));
+            sessions.remember(SessionStatistics.rejected(who, hello, why, node.now()));
           }
         });
     return refusal;
@@ -178,10 +178,10 @@ final class Handshakes {
       review(open); // a revocation may have come since the record was read
     }
     open.denies(!scoped.denied().isEmpty());
-    open.history().greeted(history);
+    open.history().helloReceived(history);
     exchange.session = open;
     exchange.onHello.accept(open);
-    SyncLog.greeted(open);
+    SyncLog.helloReceived(open);
     Frame.Problem denial = scoped.firstRefusal().orElse(null);
     if (denial != null && !isRepeat) {
       SyncLog.denied(open, denial);

@@ -325,20 +325,20 @@ final class HistoryVerifier {
   /**
    * Prepends a mark to a response that gives the device positions, or that is for a write.
    */
-  List<Frame> marked(OpenSession open, Frame request, List<Frame> answer) {
+  List<Frame> marked(OpenSession open, Frame request, List<Frame> response) {
     if (!open.can(Capabilities.HISTORY)) {
-      return answer;
+      return response;
     }
     boolean hasRules = open.who().user().isPresent();
-    VersionVector given = merged(answer.stream().flatMap(frame -> tokens(frame, hasRules)));
+    VersionVector given = merged(response.stream().flatMap(frame -> tokens(frame, hasRules)));
     boolean isWrite = request instanceof Frame.Write;
     if (given.isEmpty() && !isWrite) {
-      return answer;
+      return response;
     }
     long now = node.now();
     List<Frame> marked = new ArrayList<>();
     marked.add(new Frame.Mark(open.history().give(given, now), isWrite ? now : 0));
-    marked.addAll(answer);
+    marked.addAll(response);
     return marked;
   }
 
@@ -349,7 +349,7 @@ final class HistoryVerifier {
     Stream<EntityState> states =
         frame instanceof Frame.Changes changes
             ? changes.items().stream()
-            : Stream.ofNullable(frame instanceof Frame.Answer answer ? answer.item() : null);
+            : Stream.ofNullable(frame instanceof Frame.Answer response ? response.item() : null);
     // The token of an erasure is the end of the logs, which may not be an event. So is that of a
     // notice that access rules hide an entity.
     return states

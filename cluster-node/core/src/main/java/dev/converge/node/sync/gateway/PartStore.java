@@ -123,7 +123,7 @@ final class PartStore {
    * Returns a command if all of it is here. It stays while there is room, as its verdict may be
    * lost.
    */
-  synchronized byte @Nullable [] whole(String sender, String sum) {
+  synchronized byte @Nullable [] assembled(String sender, String sum) {
     Content content = contents.get(new Address(sender, sum));
     if (content == null || content.bytes.size() < content.size) {
       return null;

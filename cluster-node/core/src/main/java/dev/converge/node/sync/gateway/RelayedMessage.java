@@ -89,15 +89,15 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
   }
 
   /** Returns a response: the request's id in eight bytes, then the response to the device. */
-  static byte[] response(long id, byte[] answer) {
-    return ByteBuffer.allocate(Long.BYTES + answer.length).putLong(id).put(answer).array();
+  static byte[] response(long id, byte[] body) {
+    return ByteBuffer.allocate(Long.BYTES + body.length).putLong(id).put(body).array();
   }
 
   static long idOf(byte[] response) {
     return ByteBuffer.wrap(response).getLong();
   }
 
-  static byte[] answerOf(byte[] response) {
+  static byte[] bodyOf(byte[] response) {
     return Arrays.copyOfRange(response, Long.BYTES, response.length);
   }
 }

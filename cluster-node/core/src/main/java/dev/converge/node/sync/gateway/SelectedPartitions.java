@@ -104,11 +104,11 @@ final class SelectedPartitions {
     return parts.stream().allMatch(part -> node.isOpen(part.partition()));
   }
 
-  /** Returns {@link SyncCursor.Page#question}: a list begins again if a partition was left out. */
-  String question() {
+  /** Returns {@link SyncCursor.Page#fingerprint}: a list begins again if a partition was left out. */
+  String fingerprint() {
     SortedSet<String> names = new TreeSet<>(behind.prefixes());
     closed.forEach(number -> names.add(Integer.toString(number)));
-    return SyncCursor.question(names);
+    return SyncCursor.fingerprint(names);
   }
 
   /** Returns the positions up to which the open partitions know their changes. */
@@ -177,13 +177,13 @@ final class SelectedPartitions {
   }
 
   /**
-   * Completes when a selected entity changes after {@code place}. The caller must complete it if it stops waiting.
+   * Completes when a selected entity changes after {@code position}. The caller must complete it if it stops waiting.
    */
-  CompletableFuture<Void> nextChange(VersionVector place) {
+  CompletableFuture<Void> nextChange(VersionVector position) {
     CompletableFuture<Void> any = new CompletableFuture<>();
     for (Part part : parts) {
       RecentChanges recent = part.partition().recent();
-      CompletableFuture<Void> changed = recent.next(place, part.want());
+      CompletableFuture<Void> changed = recent.next(position, part.want());
       changed.thenRun(() -> any.complete(null));
       any.thenRun(() -> recent.forget(changed, part.want()));
     }

@@ -56,55 +56,55 @@ final class SessionFrames {
     this.rules = rules;
   }
 
-  CompletionStage<List<Frame>> answer(Exchange exchange, OpenSession open, Frame frame) {
+  CompletionStage<List<Frame>> respond(Exchange exchange, OpenSession open, Frame frame) {
     return historyVerifier
         .objection(open, frame)
         .thenCompose(
             objection ->
                 objection.isPresent()
-                    ? say(objection.get())
+                    ? reply(objection.get())
                     : take(exchange, open, frame)
-                        .thenApply(answer -> historyVerifier.marked(open, frame, answer)));
+                        .thenApply(response -> historyVerifier.marked(open, frame, response)));
   }
 
-  private static CompletionStage<List<Frame>> say(Frame frame) {
+  private static CompletionStage<List<Frame>> reply(Frame frame) {
     return completedFuture(List.of(frame));
   }
 
   private CompletionStage<List<Frame>> take(Exchange exchange, OpenSession open, Frame frame) {
     if (frame instanceof Frame.Piece piece) {
-      return say(upstream.piece(open, piece));
+      return reply(upstream.piece(open, piece));
     }
     if (frame instanceof Frame.Presence presence) {
       return presence(open, presence);
     }
     Work work = open.with(session -> session.take(frame));
     if (work instanceof Work.Run run) {
-      open.lastBatch().begin(exchange.answered);
+      open.lastBatch().begin(exchange.responded);
       return upstream.write(open, run.write(), exchange.size);
     }
     if (work instanceof Work.Send send) {
       return got(exchange, open, send.got());
     }
-    if (work instanceof Work.Look look) {
+    if (work instanceof Work.ReadEntity look) {
       return exchange.mayWaitForStates()
           ? downstream.read(open, look.read()).thenApply(List::of)
-          : say(new Frame.Answer(look.read().ask(), null, NO_MEMORY));
+          : reply(new Frame.Answer(look.read().ask(), null, NO_MEMORY));
     }
-    return say(((Work.Say) work).frame());
+    return reply(((Work.Respond) work).frame());
   }
 
   private CompletionStage<List<Frame>> presence(OpenSession open, Frame.Presence presence) {
     if (!open.who().scopes().hasEntity(presence.type(), presence.id())) {
-      return say(new Frame.Peers(presence.type(), presence.id(), List.of(), true));
+      return reply(new Frame.Peers(presence.type(), presence.id(), List.of(), true));
     }
     // As with filters, an unknown type or a malformed id must not stop the sync.
     if (types.find(presence.type()) == null || !isId(presence.id())) {
-      return say(new Frame.Peers(presence.type(), presence.id(), List.of()));
+      return reply(new Frame.Peers(presence.type(), presence.id(), List.of()));
     }
     User user = open.who().user().orElse(null);
     return user == null
-        ? say(rooms.take(open, presence))
+        ? reply(rooms.take(open, presence))
         : roomAccess.take(open, user, presence).thenApply(List::of);
   }
 
@@ -119,7 +119,7 @@ final class SessionFrames {
 
   private CompletionStage<List<Frame>> got(Exchange exchange, OpenSession open, Frame.Got got) {
     if (!exchange.mayWaitForStates()) {
-      return say(NO_MEMORY);
+      return reply(NO_MEMORY);
     }
     if (got.delay() > 0) {
       exchange.onLongPoll.run();
@@ -159,7 +159,7 @@ final class SessionFrames {
   private CompletionStage<List<Frame>> reload(OpenSession open) {
     Frame.Reset reset = historyVerifier.reload(open);
     open.history().reset(reset);
-    return say(reset);
+    return reply(reset);
   }
 
   private CompletionStage<List<Frame>> changes(
@@ -174,25 +174,25 @@ final class SessionFrames {
             changes ->
                 // A state that overtakes the verdicts cannot be taken, and would be fetched again.
                 got.delay() > 0 && !changes.items().isEmpty()
-                    ? open.lastBatch().afterAnswer().thenApply(done -> changes)
+                    ? open.lastBatch().afterResponse().thenApply(done -> changes)
                     : completedFuture(changes))
-        .thenApply(changes -> withNews(open, changes, decisions));
+        .thenApply(changes -> withNotifications(open, changes, decisions));
   }
 
-  private List<Frame> withNews(OpenSession open, Frame.Changes changes, long decisionsBefore) {
+  private List<Frame> withNotifications(OpenSession open, Frame.Changes changes, long decisionsBefore) {
     Frame.Problem end = open.state().end();
     if (end != null && !end.equals(Gateway.STOPS)) {
       return List.of(end);
     }
-    List<Frame> answer = new ArrayList<>(open.state().hasLink() ? List.of() : rooms.news(open));
+    List<Frame> response = new ArrayList<>(open.state().hasLink() ? List.of() : rooms.takeChanges(open));
     boolean followsVerdicts = open.hasSentVerdicts();
     List<WriteName> safe =
         open.with(
-            session -> followsVerdicts ? session.takeNews() : session.takeNews(decisionsBefore));
+            session -> followsVerdicts ? session.takeNewlySafe() : session.takeNewlySafe(decisionsBefore));
     if (!safe.isEmpty()) {
-      answer.add(new Frame.Verdicts(0, List.of(), safe));
+      response.add(new Frame.Verdicts(0, List.of(), safe));
     }
-    answer.add(changes);
-    return answer;
+    response.add(changes);
+    return response;
   }
 }

@@ -42,7 +42,7 @@ final class SessionRelay {
 
   /** The local gateway. */
   interface Home {
-    CompletionStage<byte[]> answer(String session, Principal who, byte[] message);
+    CompletionStage<byte[]> respond(String session, Principal who, byte[] message);
   }
 
   private record Waiting(String node, CompletableFuture<byte[]> response) {}
@@ -88,7 +88,7 @@ final class SessionRelay {
         .orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
         // The message may have been executed, so this is not the problem that invites a retry.
         .exceptionally(error -> silent(node))
-        .whenComplete((answer, error) -> waiting.remove(id));
+        .whenComplete((body, error) -> waiting.remove(id));
   }
 
   private static byte[] silent(String node) {
@@ -109,17 +109,17 @@ final class SessionRelay {
     long id = request.id();
     String entry = request.node();
     var unused =
-        home.answer(request.session(), request.who(), request.message())
-            .whenComplete((answer, error) -> reservation.release())
+        home.respond(request.session(), request.who(), request.message())
+            .whenComplete((body, error) -> reservation.release())
             .thenCompose(
-                answer -> send(entry, RESPONSE, () -> RelayedMessage.response(id, answer)));
+                body -> send(entry, RESPONSE, () -> RelayedMessage.response(id, body)));
     return RECEIVED;
   }
 
   private byte[] deliver(byte[] response) {
     Waiting request = waiting.get(RelayedMessage.idOf(response));
     if (request != null) {
-      request.response().complete(RelayedMessage.answerOf(response));
+      request.response().complete(RelayedMessage.bodyOf(response));
     }
     return RECEIVED;
   }
@@ -137,11 +137,11 @@ final class SessionRelay {
     waiting.values().forEach(request -> request.response().complete(lastWord));
   }
 
-  private CompletionStage<byte[]> send(String node, String topic, Supplier<byte[]> question) {
+  private CompletionStage<byte[]> send(String node, String topic, Supplier<byte[]> payload) {
     Outbox outbox = outboxes.computeIfAbsent(node, first -> new Outbox());
     return outbox
         .acquire()
-        .thenCompose(turn -> peers.ask(node, topic, question.get(), SEND_LIMIT))
+        .thenCompose(turn -> peers.ask(node, topic, payload.get(), SEND_LIMIT))
         .whenCompleteAsync((received, error) -> outbox.release(), executor);
   }
 

@@ -52,14 +52,14 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
    * The progress within a list of several pages.
    * @param upTo the token that holds after the last page
    * @param last the last entity that was sent, in the order of keys
-   * @param question identifies what had to be sent regardless of the cursor, see {@link #question}. The list resumes only if that is unchanged
+   * @param fingerprint identifies what had to be sent regardless of the cursor, see {@link #fingerprint}. The list resumes only if that is unchanged
    */
-  public record Page(SessionToken upTo, String last, String question) {}
+  public record Page(SessionToken upTo, String last, String fingerprint) {}
 
   /**
    * Returns a short hash of the prefixes that a device lacks; empty if there are none.
    */
-  public static String question(SortedSet<String> prefixes) {
+  public static String fingerprint(SortedSet<String> prefixes) {
     return prefixes.isEmpty()
         ? ""
         : Integer.toUnsignedString(List.copyOf(prefixes).hashCode(), Character.MAX_RADIX);
@@ -128,7 +128,7 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
             .withoutPadding()
             .encodeToString(page.last().getBytes(StandardCharsets.UTF_8));
     String text = String.join(BETWEEN, token.text(), stamped(page.upTo()), last);
-    return page.question().isEmpty() ? text : text + BETWEEN + page.question();
+    return page.fingerprint().isEmpty() ? text : text + BETWEEN + page.fingerprint();
   }
 
   /**

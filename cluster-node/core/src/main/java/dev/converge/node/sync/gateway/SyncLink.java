@@ -51,17 +51,17 @@ public final class SyncLink {
   /**
    * Handles a message, which may be compressed. Does not fail.
    */
-  public CompletionStage<byte[]> answer(byte[] message) {
-    return gateway.answer(exchange(), message);
+  public CompletionStage<byte[]> respond(byte[] message) {
+    return gateway.respond(exchange(), message);
   }
 
   /**
    * Handles a message, and calls {@code onLongPoll} if the device allows the response to wait.
    */
-  public CompletionStage<byte[]> answer(byte[] message, Runnable onLongPoll) {
+  public CompletionStage<byte[]> respond(byte[] message, Runnable onLongPoll) {
     Exchange exchange = exchange();
     exchange.onLongPoll = onLongPoll;
-    return gateway.answer(exchange, message);
+    return gateway.respond(exchange, message);
   }
 
   /** Pushes an empty message, which tells the device that its response is still being worked on. */
@@ -78,17 +78,17 @@ public final class SyncLink {
   /**
    * Handles a frame that a transport creates on behalf of the device. Does not fail.
    */
-  public CompletionStage<List<Frame>> answer(Frame frame) {
+  public CompletionStage<List<Frame>> respond(Frame frame) {
     String remote = elsewhere;
     if (remote == null) {
-      return gateway.answer(exchange(), List.of(frame));
+      return gateway.respond(exchange(), List.of(frame));
     }
     return gateway
-        .answer(Optional.of(remote), who, FrameCodec.write(List.of(frame)))
-        .thenApply(answer -> FrameCodec.read(answer, RELAYED));
+        .respond(Optional.of(remote), who, FrameCodec.write(List.of(frame)))
+        .thenApply(response -> FrameCodec.read(response, RELAYED));
   }
 
-  /** Makes {@link #answer(Frame)} use a session at another gateway. */
+  /** Makes {@link #response(Frame)} use a session at another gateway. */
   void forwardTo(String id) {
     elsewhere = id;
   }
@@ -144,12 +144,12 @@ public final class SyncLink {
     if (isProgressDue.getAndSet(false)) {
       return completedFuture(Optional.of(PROGRESS));
     }
-    List<Frame> news = open == null ? List.of() : gateway.rooms().news(open);
+    List<Frame> changes = open == null ? List.of() : gateway.rooms().takeChanges(open);
     // An empty message makes the caller ask again; a chain of stages would grow with the link's
     // age.
-    return news.isEmpty()
-        ? wait.thenApply(done -> Optional.of(news))
-        : completedFuture(Optional.of(news));
+    return changes.isEmpty()
+        ? wait.thenApply(done -> Optional.of(changes))
+        : completedFuture(Optional.of(changes));
   }
 
   private void wake() {

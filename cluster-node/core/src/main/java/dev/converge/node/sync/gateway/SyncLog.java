@@ -20,7 +20,7 @@ final class SyncLog {
 
   private SyncLog() {}
 
-  static void greeted(OpenSession open) {
+  static void helloReceived(OpenSession open) {
     Frame.Hello hello = open.hello();
     of(open, LOG.atDebug())
         .log("{} hello: client={} pending={}", open, quoted(hello.client()), hello.pending());
@@ -63,7 +63,7 @@ final class SyncLog {
         .log("{} problem={} detail={}", open, problem.code(), quoted(problem.detail()));
   }
 
-  static void turnedAway(Frame.Hello hello, Frame.Problem problem) {
+  static void rejected(Frame.Hello hello, Frame.Problem problem) {
     LOG.atInfo()
         .addKeyValue("device", hello.device())
         .log(

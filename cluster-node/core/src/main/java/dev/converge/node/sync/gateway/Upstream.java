@@ -57,13 +57,13 @@ final class Upstream {
         .once(
             write,
             node.now(),
-            isRepeat ->
-                run(open, write, size, isRepeat)
+            isDuplicate ->
+                run(open, write, size, isDuplicate)
                     .thenApply(verdicts -> decided(open, write, verdicts)))
         .thenApply(
             verdicts ->
                 verdicts.items().stream()
-                    .filter(Upstream::isPutOff)
+                    .filter(Upstream::isDeferred)
                     .findFirst()
                     .map(
                         first ->
@@ -75,7 +75,7 @@ final class Upstream {
     return validator.piece(open, piece);
   }
 
-  private static boolean isPutOff(Verdict verdict) {
+  private static boolean isDeferred(Verdict verdict) {
     return verdict.is() == Verdict.Is.WAIT
         && (Frame.Problem.OVERLOADED.equals(verdict.rule())
             || Frame.Problem.TOO_MANY.equals(verdict.rule()));
@@ -85,35 +85,35 @@ final class Upstream {
    * Runs a batch. A duplicate may have been applied the first time, so its deferred writes are reported as undecided.
    */
   private CompletionStage<List<Verdict>> run(
-      OpenSession open, Frame.Write write, int size, boolean isRepeat) {
+      OpenSession open, Frame.Write write, int size, boolean isDuplicate) {
     List<WriteItem> items = write.items();
     CallerQuota.Holding reservation = bytes.holding(open.who().name());
     if (!reservation.growTo(size)) {
-      return completedFuture(deferred(items, isRepeat));
+      return completedFuture(deferred(items, isDuplicate));
     }
     return throttle
-        .run(items.size(), () -> withinQuota(open, write, isRepeat))
+        .run(items.size(), () -> withinQuota(open, write, isDuplicate))
         .whenComplete((verdicts, error) -> reservation.release())
-        .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isRepeat)));
+        .thenApply(verdicts -> verdicts.orElseGet(() -> deferred(items, isDuplicate)));
   }
 
-  private List<Verdict> deferred(List<WriteItem> items, boolean isRepeat) {
+  private List<Verdict> deferred(List<WriteItem> items, boolean isDuplicate) {
     metrics.deferred("writes", items.size());
-    return putOff(
+    return defer(
         items,
-        isRepeat ? Verdict.UNDECIDED : Frame.Problem.OVERLOADED,
+        isDuplicate ? Verdict.UNDECIDED : Frame.Problem.OVERLOADED,
         "the gateway is busy",
         throttle.pause(items.size()));
   }
 
   private CompletionStage<List<Verdict>> withinQuota(
-      OpenSession open, Frame.Write write, boolean isRepeat) {
+      OpenSession open, Frame.Write write, boolean isDuplicate) {
     List<WriteItem> items = validator.withParts(open, write.items());
     Quotas.Grant grant = quotas.take(WriteValidator.sender(open), items, node.now());
     List<Verdict> rest =
-        putOff(
+        defer(
             items.subList(grant.items(), items.size()),
-            isRepeat ? Verdict.UNDECIDED : Frame.Problem.TOO_MANY,
+            isDuplicate ? Verdict.UNDECIDED : Frame.Problem.TOO_MANY,
             "the device has exceeded its quota (converge.edge.quotas)",
             Math.max(SHORTEST_PAUSE, grant.after()));
     Frame.Write granted =
@@ -121,7 +121,7 @@ final class Upstream {
             write.batch(), write.until(), items.subList(0, grant.items()), write.access());
     long began = System.nanoTime();
     return validator
-        .run(open, granted, isRepeat)
+        .run(open, granted, isDuplicate)
         .thenApply(
             verdicts -> {
               metrics.applied(System.nanoTime() - began);
@@ -129,7 +129,7 @@ final class Upstream {
             });
   }
 
-  private static List<Verdict> putOff(List<WriteItem> items, String rule, String why, long after) {
+  private static List<Verdict> defer(List<WriteItem> items, String rule, String why, long after) {
     return items.stream()
         .map(item -> new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, after))
         .toList();
@@ -149,7 +149,7 @@ final class Upstream {
     SyncLog.decided(open, verdicts, now);
     open.state().decided(verdicts);
     watch(open);
-    return new Frame.Verdicts(write.batch(), verdicts, open.with(GatewaySession::takeNews));
+    return new Frame.Verdicts(write.batch(), verdicts, open.with(GatewaySession::takeNewlySafe));
   }
 
   /** Notifies the session when a majority has its writes, for as long as some are not safe. */

@@ -43,7 +43,7 @@ final class UserPage {
   private final VersionVector indexed;
   private final long version;
   private final long openings;
-  private final String told;
+  private final String groupsHash;
 
   /** The user's groups, divided by whether the device has their entities up to its cursor. */
   private final Set<String> listed = new HashSet<>();
@@ -69,8 +69,8 @@ final class UserPage {
     this.indexedIn = indexedIn;
     this.indexed = indexedIn.values().stream().reduce(VersionVector.empty(), VersionVector::merge);
     this.version = version;
-    this.openings = node.groups().news().openings();
-    this.told = GroupCursor.hashOfAll(member.user().groups());
+    this.openings = node.groups().notifier().openings();
+    this.groupsHash = GroupCursor.hashOfAll(member.user().groups());
     for (String group : member.user().groups()) {
       (held.listed().contains(GroupCursor.hash(group)) ? listed : unlisted).add(group);
     }
@@ -106,7 +106,7 @@ final class UserPage {
 
   /** Returns the sync cursor to resume from. With other groups, an interrupted list begins again. */
   SyncCursor resume(SyncCursor from) {
-    return told.equals(held.told())
+    return groupsHash.equals(held.groupsHash())
         ? from
         : new SyncCursor(from.token(), null, from.time(), from.scopes());
   }
@@ -120,12 +120,12 @@ final class UserPage {
   CompletionStage<KeyPage> list(
       SelectedPartitions.Part part, SyncCursor from, String after, int limit) {
     part.partition().requireConfirmed();
-    VersionVector place = from.token().positions();
+    VersionVector position = from.token().positions();
     KeySelection lacking = new KeySelection(KeySelection.NOTHING.keys(), part.lacking());
     List<String> ahead = open.comparisons().ahead().stream().filter(part.want()::has).toList();
     int number = part.partition().id().number();
     GroupQuery.Changed query =
-        new GroupQuery.Changed(listed, unlisted, place, part.want(), lacking, after, limit);
+        new GroupQuery.Changed(listed, unlisted, position, part.want(), lacking, after, limit);
     return node.groups()
         .read(number, query)
         .thenApply(
@@ -150,7 +150,7 @@ final class UserPage {
 
   /** Completes when the user's groups change, or an entity in one of them does. */
   CompletableFuture<Void> nextChange() {
-    return node.groups().news().next(user().groups(), version);
+    return node.groups().notifier().next(user().groups(), version);
   }
 
   /** Adds the groups to a frame and its cursor, and the comparisons to the last one of a list. */
@@ -163,7 +163,7 @@ final class UserPage {
               && !indexed.covers(SessionToken.parse(item.seen()).positions());
       open.comparisons().sent(key, isAhead);
     }
-    boolean isNew = !told.equals(held.told());
+    boolean isNew = !groupsHash.equals(held.groupsHash());
     String token =
         isNew
             ? TimedPositions.text(new TimedPositions(member.at(), node.now()), List.of())
@@ -175,7 +175,7 @@ final class UserPage {
         page.from()
             + new GroupCursor(
                     held.rules(),
-                    told,
+                    groupsHash,
                     token,
                     complete.stream().map(GroupCursor::hash).collect(Collectors.toSet()))
                 .text();

@@ -132,14 +132,14 @@ final class WriteChain {
 
   private @Nullable WriteName keep(
       Map<String, WriteName> highest, WriteName name, @Nullable WriteName last) {
-    if (cameToNothing(name) || highest.size() > MOST_RUNS) {
+    if (hadNoEffect(name) || highest.size() > MOST_RUNS) {
       return last;
     }
     highest.merge(name.run(), name, (a, b) -> a.number() > b.number() ? a : b);
     return name;
   }
 
-  private boolean cameToNothing(WriteName name) {
+  private boolean hadNoEffect(WriteName name) {
     Verdict verdict = verdicts.get(name);
     return verdict != null
         && (verdict.is() == Verdict.Is.NONE || verdict.is() == Verdict.Is.REFUSED);
@@ -147,7 +147,7 @@ final class WriteChain {
 
   private boolean isStuck(WriteName name) {
     Verdict verdict = verdicts.get(name);
-    return verdict != null && verdict.place() == null && !cameToNothing(name);
+    return verdict != null && verdict.place() == null && !hadNoEffect(name);
   }
 
   private CompletionStage<Void> again() {

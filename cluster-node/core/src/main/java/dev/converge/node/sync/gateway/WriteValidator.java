@@ -97,10 +97,10 @@ final class WriteValidator {
   /**
    * Returns a verdict for each write, in their order; never fails.
    *
-   * @param isRepeat whether the batch may have run before
+   * @param isDuplicate whether the batch may have run before
    */
-  CompletionStage<List<Verdict>> run(OpenSession open, Frame.Write write, boolean isRepeat) {
-    Batch batch = new Batch(open, write, isRepeat);
+  CompletionStage<List<Verdict>> run(OpenSession open, Frame.Write write, boolean isDuplicate) {
+    Batch batch = new Batch(open, write, isDuplicate);
     User user = open.who().user().orElse(null);
     CompletionStage<Void> done =
         user == null
@@ -115,17 +115,17 @@ final class WriteValidator {
   private final class Batch {
     private final OpenSession open;
     private final Frame.Write write;
-    private final boolean isRepeat;
+    private final boolean isDuplicate;
     private final Commands commands = node.commands(local);
     private final Map<List<String>, WriteChain> byEntity = new HashMap<>();
 
     /** The verdicts on the first writes. */
     private final List<Verdict> verdicts = new ArrayList<>();
 
-    Batch(OpenSession open, Frame.Write write, boolean isRepeat) {
+    Batch(OpenSession open, Frame.Write write, boolean isDuplicate) {
       this.open = open;
       this.write = write;
-      this.isRepeat = isRepeat;
+      this.isDuplicate = isDuplicate;
     }
 
     /** Runs the next writes concurrently. */
@@ -167,7 +167,7 @@ final class WriteValidator {
 
     private CompletionStage<Void> runStage(List<WriteItem> stage, User user) {
       if (verdicts.stream().anyMatch(verdict -> UNSETTLED.contains(verdict.is()))) {
-        return putOff(stage, "an earlier write that may affect the user's access has no verdict");
+        return defer(stage, "an earlier write that may affect the user's access has no verdict");
       }
       return node.groups()
           .member(user, accessToken())
@@ -175,7 +175,7 @@ final class WriteValidator {
               (member, error) ->
                   error == null
                       ? run(stage, member.user())
-                      : putOff(stage, String.valueOf(Failures.cause(error).getMessage())))
+                      : defer(stage, String.valueOf(Failures.cause(error).getMessage())))
           .thenCompose(next -> next);
     }
 
@@ -188,8 +188,8 @@ final class WriteValidator {
       }
     }
 
-    private CompletionStage<Void> putOff(List<WriteItem> items, String why) {
-      String rule = isRepeat ? Verdict.UNDECIDED : Verdict.ACCESS;
+    private CompletionStage<Void> defer(List<WriteItem> items, String why) {
+      String rule = isDuplicate ? Verdict.UNDECIDED : Verdict.ACCESS;
       for (WriteItem item : items) {
         verdicts.add(
             new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, ACCESS_PAUSE));
@@ -220,7 +220,7 @@ final class WriteValidator {
     List<WriteItem> whole = new ArrayList<>();
     for (WriteItem item : items) {
       String sum = Parts.referredTo(item.command());
-      byte[] command = sum == null || !used.add(sum) ? null : parts.whole(sender(open), sum);
+      byte[] command = sum == null || !used.add(sum) ? null : parts.assembled(sender(open), sum);
       try {
         whole.add(command == null ? item : item.withCommand(FrameCodec.json(command)));
       } catch (FrameProblem e) {

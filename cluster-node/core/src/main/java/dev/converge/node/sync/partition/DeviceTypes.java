@@ -62,7 +62,7 @@ public final class DeviceTypes {
   /** Returns the shortest deduplication window of any type, in milliseconds. */
   public long remember() {
     return types.values().stream()
-        .map(type -> ask(type, ReplicatedEntity::rememberRequestsMillis))
+        .map(type -> probe(type, ReplicatedEntity::rememberRequestsMillis))
         .filter(Objects::nonNull)
         .mapToLong(Long::longValue)
         .min()
@@ -73,17 +73,17 @@ public final class DeviceTypes {
   public int version(HostedType<?, ?, ?> type) {
     Integer version =
         versions.computeIfAbsent(
-            type.type().name(), name -> ask(type, ReplicatedEntity::schemaVersion));
+            type.type().name(), name -> probe(type, ReplicatedEntity::schemaVersion));
     return version == null ? 1 : version;
   }
 
   /**
    * Reads a property of a type from an entity with an arbitrary id. Returns null if the type's code fails, which must not keep devices from using the other types.
    */
-  private static <T> @Nullable T ask(
-      HostedType<?, ?, ?> type, Function<ReplicatedEntity<?, ?, ?>, T> question) {
+  private static <T> @Nullable T probe(
+      HostedType<?, ?, ?> type, Function<ReplicatedEntity<?, ?, ?>, T> property) {
     try {
-      return question.apply(type.type().factory().apply("any"));
+      return property.apply(type.type().factory().apply("any"));
     } catch (Throwable e) {
       String factory = "the factory of type '" + type.type().name() + "'";
       LOG.warn("{}", UserCode.failure(factory, e).getMessage());

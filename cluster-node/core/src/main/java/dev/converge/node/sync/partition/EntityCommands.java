@@ -104,11 +104,11 @@ public final class EntityCommands implements Commands {
       return write
           .apply(entity, options)
           .thenCompose(
-              answer ->
+              response ->
                   user == null || isNew.get()
-                      ? completedFuture(answer)
-                      : ifVisible(partition, item, user, options, answer))
-          .thenCompose(answer -> stands(type.type(), entity, item, answer))
+                      ? completedFuture(response)
+                      : ifVisible(partition, item, user, options, response))
+          .thenCompose(response -> committed(type.type(), entity, item, response))
           .thenCompose(verdict -> masked(verdict, item, user))
           .thenApply(Optional::of)
           .exceptionally(
@@ -128,20 +128,20 @@ public final class EntityCommands implements Commands {
       WriteItem item,
       User user,
       RunOptions options,
-      EntityAnswer<S> answer) {
-    if (answer.written().isEmpty()) {
-      return completedFuture(answer);
+      EntityAnswer<S> response) {
+    if (response.written().isEmpty()) {
+      return completedFuture(response);
     }
     return mayRead(item, user)
         .exceptionally(error -> false) // the write is stored, so its author must not be refused
         .thenCompose(
-            may -> may ? completedFuture(true) : isOwn(partition, answer, options.author()))
+            may -> may ? completedFuture(true) : isOwn(partition, response, options.author()))
         .thenApply(
             isVisible -> {
               if (!isVisible) {
                 throw AccessDeniedException.ofWrite(item.type(), item.id());
               }
-              return answer;
+              return response;
             });
   }
 
@@ -157,12 +157,12 @@ public final class EntityCommands implements Commands {
 
   /** Removes what a verdict says about concurrent writes if its user may not read the entity. */
   private CompletionStage<Verdict> masked(Verdict verdict, WriteItem item, @Nullable User user) {
-    String place = verdict.place();
-    if (user == null || place == null || verdict.why() == null) {
+    String position = verdict.place();
+    if (user == null || position == null || verdict.why() == null) {
       return completedFuture(verdict);
     }
     // The author must still learn that the write has lost, though not to what.
-    Verdict plain = applied(item, place, verdict.rule() == null ? null : LOST);
+    Verdict plain = applied(item, position, verdict.rule() == null ? null : LOST);
     return mayRead(item, user).handle((may, error) -> error == null && may ? verdict : plain);
   }
 
@@ -213,18 +213,18 @@ public final class EntityCommands implements Commands {
               Choice<C> none = new Choice.Side<>(NO_EVENT);
               if (refusal.mayRead()) {
                 return ref.decide(NO_EVENT, none, options)
-                    .thenCompose(answer -> stands(type.type(), ref, item, answer));
+                    .thenCompose(response -> committed(type.type(), ref, item, response));
               }
               // Comparing the hash would confirm a guess of the stored command.
               RunOptions withoutHash = options.withRequest(requireNonNull(options.request()));
               return ref.decide(NO_EVENT, none, withoutHash)
                   .thenCompose(
-                      answer ->
-                          isOwn(partition, answer, options.author())
+                      response ->
+                          isOwn(partition, response, options.author())
                               .thenApply(
                                   isOwn ->
                                       isOwn
-                                          ? Verdict.applied(item.name(), answer.place().text())
+                                          ? Verdict.applied(item.name(), response.place().text())
                                           : Refusals.at(node, item, rule, why, finalTo)));
             })
         .exceptionally(
@@ -244,12 +244,12 @@ public final class EntityCommands implements Commands {
    * device; an enrolled one has no author, and nobody else has its name.
    */
   private static CompletionStage<Boolean> isOwn(
-      HostedPartition partition, EntityAnswer<?> answer, @Nullable String author) {
-    if (answer.written().isEmpty() || author == null) {
-      return completedFuture(!answer.written().isEmpty());
+      HostedPartition partition, EntityAnswer<?> response, @Nullable String author) {
+    if (response.written().isEmpty() || author == null) {
+      return completedFuture(!response.written().isEmpty());
     }
     return partition
-        .isWrittenBy(answer.place().positions(), author)
+        .isWrittenBy(response.place().positions(), author)
         .exceptionally(
             error -> {
               // The write may be stored, so it must not be refused.
@@ -269,9 +269,9 @@ public final class EntityCommands implements Commands {
     return new Choice.Side<>(NO_EVENT);
   }
 
-  private <C, E, S> CompletionStage<Verdict> stands(
-      EntityType<C, E, S> type, EntityRef<C, E, S> ref, WriteItem item, EntityAnswer<S> answer) {
-    if (answer.written().isEmpty()) {
+  private <C, E, S> CompletionStage<Verdict> committed(
+      EntityType<C, E, S> type, EntityRef<C, E, S> ref, WriteItem item, EntityAnswer<S> response) {
+    if (response.written().isEmpty()) {
       return completedFuture(
           new Verdict(
               item.name(),
@@ -282,8 +282,8 @@ public final class EntityCommands implements Commands {
               null,
               0));
     }
-    String place = answer.place().text();
-    Verdict applied = applied(item, place, answer.lost());
+    String position = response.place().text();
+    Verdict applied = applied(item, position, response.lost());
     if (!type.escalates()) {
       return completedFuture(applied);
     }
@@ -291,13 +291,13 @@ public final class EntityCommands implements Commands {
         .thenApply(
             open ->
                 open.stream()
-                    .filter(one -> one.escalation().sides().contains(answer.written().get(0)))
+                    .filter(one -> one.escalation().sides().contains(response.written().get(0)))
                     .findFirst()
                     .map(
                         one ->
                             Verdict.conflict(
                                 item.name(),
-                                place,
+                                position,
                                 conflicts.name(type.name(), item.id(), one.escalation().id()),
                                 "the write conflicts with a concurrent write and needs"
                                     + " manual resolution"))
@@ -316,13 +316,13 @@ public final class EntityCommands implements Commands {
   /**
    * Builds the verdict for a stored write; a resolver's reason starts with the rule and a colon.
    */
-  private static Verdict applied(WriteItem item, String place, @Nullable String lost) {
+  private static Verdict applied(WriteItem item, String position, @Nullable String lost) {
     if (lost == null) {
-      return Verdict.applied(item.name(), place);
+      return Verdict.applied(item.name(), position);
     }
     int colon = lost.indexOf(": ");
     String rule = colon < 0 ? "concurrent" : lost.substring(0, colon);
-    return new Verdict(item.name(), Verdict.Is.APPLIED, place, rule, lost, null, 0);
+    return new Verdict(item.name(), Verdict.Is.APPLIED, position, rule, lost, null, 0);
   }
 
   private Verdict failed(

@@ -98,7 +98,7 @@ public interface GatewayPartition {
    * Works like {@link RecentChanges#since} on the scope index; empty if that cannot tell either.
    */
   default CompletionStage<Optional<KeyPage>> changed(
-      VersionVector place, KeySelection want, String after, int limit) {
+      VersionVector position, KeySelection want, String after, int limit) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 }

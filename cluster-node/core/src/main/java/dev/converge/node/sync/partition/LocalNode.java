@@ -89,8 +89,8 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
   private void attach(Partition partition, PartitionEvents gateway) {
     int number = partition.id().number();
     gateway.opening(number);
-    Path folder = NodeStorage.localDir(config, partition.id());
-    indexes.release(folder);
+    Path directory = NodeStorage.localDir(config, partition.id());
+    indexes.release(directory);
     LocalPartition local;
     synchronized (this) {
       if (isClosed) {
@@ -100,7 +100,7 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
           new LocalPartition(
               partition,
               newRecent(partition.database().held()),
-              indexes.create(folder, partition.database()),
+              indexes.create(directory, partition.database()),
               worker);
       local.records().follow(device -> executor.execute(() -> gateway.review(device::equals)));
       if (isTracking) {
@@ -112,7 +112,7 @@ public final class LocalNode implements GatewayNode, AutoCloseable {
     partition.onClose(
         () -> {
           detach(local, gateway);
-          indexes.release(folder);
+          indexes.release(directory);
         });
   }
 

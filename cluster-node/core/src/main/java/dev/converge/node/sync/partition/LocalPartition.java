@@ -89,9 +89,9 @@ public final class LocalPartition implements HostedPartition {
 
   /** Works like {@link RecentChanges#after} for a few rows from before this opening. */
   public CompletionStage<RecentChanges.Delta> changesInJournal(
-      VersionVector place, VersionVector upTo) {
+      VersionVector position, VersionVector upTo) {
     return CompletableFuture.supplyAsync(
-        () -> new RecentChanges.Delta(upTo, newestBetween(place, upTo)), worker);
+        () -> new RecentChanges.Delta(upTo, newestBetween(position, upTo)), worker);
   }
 
   private @Nullable Map<String, VersionVector> newestBetween(VersionVector from, VersionVector to) {
@@ -116,8 +116,8 @@ public final class LocalPartition implements HostedPartition {
       }
       for (LogRow row : rows) {
         if (row.entry() instanceof LogEntry.Event event) {
-          VersionVector place = VersionVector.empty().with(row.origin(), row.lsn());
-          newest.merge(event.key(), place, VersionVector::merge);
+          VersionVector position = VersionVector.empty().with(row.origin(), row.lsn());
+          newest.merge(event.key(), position, VersionVector::merge);
         }
       }
     }
@@ -255,8 +255,8 @@ public final class LocalPartition implements HostedPartition {
 
   @Override
   public CompletionStage<Optional<KeyPage>> changed(
-      VersionVector place, KeySelection want, String after, int limit) {
-    return index.since(place, want, after, limit);
+      VersionVector position, KeySelection want, String after, int limit) {
+    return index.since(position, want, after, limit);
   }
 
   @Override

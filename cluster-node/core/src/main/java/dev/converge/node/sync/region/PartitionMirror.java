@@ -42,7 +42,7 @@ final class PartitionMirror implements AutoCloseable {
 
   private final PartitionId id;
   private final Region region;
-  private final AnswerWires answers;
+  private final AnswerWires responseWires;
   private final NodeClock clock;
   private final Function<VersionVector, RecentChanges> newRecent;
   private final Executor executor;
@@ -68,14 +68,14 @@ final class PartitionMirror implements AutoCloseable {
   PartitionMirror(
       PartitionId id,
       Region region,
-      AnswerWires answers,
+      AnswerWires responseWires,
       NodeClock clock,
       Function<VersionVector, RecentChanges> newRecent,
       Executor executor,
       PartitionEvents events) {
     this.id = id;
     this.region = region;
-    this.answers = answers;
+    this.responseWires = responseWires;
     this.clock = clock;
     this.newRecent = newRecent;
     this.executor = executor;
@@ -153,10 +153,10 @@ final class PartitionMirror implements AutoCloseable {
         before == null
             ? new PartitionStatus.Request(0, new TimedPositions(none, 0), none, named, finality)
             : before.request(named, finality);
-    long askedAt = System.nanoTime();
+    long requestedAt = System.nanoTime();
     return PartitionServices.STATUS
         .call(region, id.number(), request)
-        .thenApply(reply -> apply(reply.header(), reply.body(), askedAt))
+        .thenApply(reply -> apply(reply.header(), reply.body(), requestedAt))
         .whenComplete(
             (partition, error) -> {
               if (error != null) {
@@ -165,16 +165,16 @@ final class PartitionMirror implements AutoCloseable {
             });
   }
 
-  private RemotePartition apply(Header header, PartitionStatus status, long askedAt) {
+  private RemotePartition apply(Header header, PartitionStatus status, long requestedAt) {
     observe(header);
     RemotePartition before = current;
-    if (before != null && before.update(header, status, askedAt)) {
+    if (before != null && before.update(header, status, requestedAt)) {
       review(status.changes().newest());
       return before;
     }
     RecentChanges recent = newRecent.apply(status.changes().upTo());
     RemotePartition next =
-        new RemotePartition(id, this, region, answers, recent, header, status, askedAt);
+        new RemotePartition(id, this, region, responseWires, recent, header, status, requestedAt);
     boolean isReopened = before != null || isDown;
     if (isReopened) {
       current = null;

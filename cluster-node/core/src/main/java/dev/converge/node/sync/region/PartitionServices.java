@@ -62,13 +62,13 @@ public final class PartitionServices {
 
   record Reply<R>(Header header, R body) {}
 
-  record NextChange(long opening, VersionVector place) {}
+  record NextChange(long opening, VersionVector position) {}
 
   record Match(ReplicaId origin, long lsn, long time) {}
 
   record Ids(String type, String prefix, String after, int limit) {}
 
-  record Changed(VersionVector place, KeySelection want, String after, int limit) {}
+  record Changed(VersionVector position, KeySelection want, String after, int limit) {}
 
   record Safe(SessionToken rows, Duration limit) {}
 
@@ -151,7 +151,7 @@ public final class PartitionServices {
   private final Region region;
   private final LocalNode node;
   private final DeviceTypes types;
-  private final AnswerWires answers = new AnswerWires();
+  private final AnswerWires responseWires = new AnswerWires();
 
   public PartitionServices(Region region, LocalNode node, DeviceTypes types) {
     this.region = region;
@@ -171,7 +171,7 @@ public final class PartitionServices {
     serve(NEXT_CHANGE, this::nextChange);
     serve(MATCH, (local, it) -> local.match(it.origin(), it.lsn(), it.time()));
     serve(IDS, (local, it) -> local.ids(typeOf(it.type()), it.prefix(), it.after(), it.limit()));
-    serve(CHANGED, (local, it) -> local.changed(it.place(), it.want(), it.after(), it.limit()));
+    serve(CHANGED, (local, it) -> local.changed(it.position(), it.want(), it.after(), it.limit()));
     serve(READ, (local, it) -> read(local, typeOf(it.type()), it));
     serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(done -> Empty.VALUE));
     serve(WRITE, (local, writes) -> write(commands, writes));
@@ -239,16 +239,16 @@ public final class PartitionServices {
       return CompletableFuture.completedFuture(
           new RecentChanges.Delta(local.recent().upTo(), null));
     }
-    RecentChanges.Delta recent = local.recent().after(request.place(), MOST_CHANGES);
+    RecentChanges.Delta recent = local.recent().after(request.position(), MOST_CHANGES);
     return recent.newest() != null || request.opening() == local.opening()
         ? CompletableFuture.completedFuture(recent)
-        : local.changesInJournal(request.place(), recent.upTo());
+        : local.changesInJournal(request.position(), recent.upTo());
   }
 
   private CompletionStage<Empty> nextChange(LocalPartition local, NextChange known) {
     boolean isSameOpening = known.opening() == local.opening();
     CompletableFuture<Void> changed =
-        isSameOpening ? local.recent().nextRow(known.place()) : CompletableFuture.allOf();
+        isSameOpening ? local.recent().nextRow(known.position()) : CompletableFuture.allOf();
     return changed
         .completeOnTimeout(null, SyncServices.POLL_WAIT.toMillis(), TimeUnit.MILLISECONDS)
         .thenApplyAsync(done -> Empty.VALUE, node.executor());
@@ -258,7 +258,7 @@ public final class PartitionServices {
       LocalPartition local, EntityType<?, ?, S> type, Read read) {
     return local
         .read(type, read.id(), read.level(), read.limit())
-        .<ReadResult>thenApply(answer -> new Found(answers.of(type).encode(answer)))
+        .<ReadResult>thenApply(answer -> new Found(responseWires.of(type).encode(answer)))
         .exceptionally(
             error -> {
               if (Failures.cause(error) instanceof EntityErasedException erased) {

@@ -66,13 +66,13 @@ record PartitionStatus(
    *
    * @param opening the one that the worker follows; 0 for none
    * @param seen the rows that the worker has seen of it, with the host's time
-   * @param place up to where the worker knows the changes
+   * @param position up to where the worker knows the changes
    * @param origins logs that devices have named
    */
   record Request(
       long opening,
       TimedPositions seen,
-      VersionVector place,
+      VersionVector position,
       List<ReplicaId> origins,
       boolean wantsFinality) {
     static final Wire<Request> WIRE =

@@ -56,14 +56,14 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   }
 
   public void serve(PartitionEvents events) {
-    AnswerWires answers = new AnswerWires();
+    AnswerWires responseWires = new AnswerWires();
     mirrors =
         IntStream.range(0, layout().count())
             .mapToObj(layout()::id)
             .map(
                 id ->
                     new PartitionMirror(
-                        id, region, answers, clock, host::newRecent, executor(), events))
+                        id, region, responseWires, clock, host::newRecent, executor(), events))
             .toList();
   }
 

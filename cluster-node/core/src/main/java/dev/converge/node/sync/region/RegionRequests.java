@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RegionRequests implements PeerQuestions {
   @SuppressWarnings("ArrayRecordComponent")
-  private record Ask(String peer, String topic, byte[] question) {}
+  private record PeerRequest(String peer, String topic, byte[] payload) {}
 
-  private static final Service<Ask, byte[]> ASK =
-      Service.of("gateway-ask-region/1", Delivery.POLL, Wire.of(Ask.class), Wire.REST);
+  private static final Service<PeerRequest, byte[]> ASK =
+      Service.of("gateway-ask-region/1", Delivery.POLL, Wire.of(PeerRequest.class), Wire.REST);
 
   private final Region region;
   private final Set<String> others;
@@ -35,7 +35,7 @@ public final class RegionRequests implements PeerQuestions {
     this.others = others;
     this.links = links;
     ASK.serve(
-        region, (call, it) -> links.ask(it.peer(), it.topic(), it.question(), call.timeout()));
+        region, (call, it) -> links.ask(it.peer(), it.topic(), it.payload(), call.timeout()));
   }
 
   @Override
@@ -44,8 +44,8 @@ public final class RegionRequests implements PeerQuestions {
   }
 
   @Override
-  public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
-    return ASK.withTimeout(limit).call(region, 0, new Ask(peer, topic, question));
+  public CompletionStage<byte[]> ask(String peer, String topic, byte[] payload, Duration limit) {
+    return ASK.withTimeout(limit).call(region, 0, new PeerRequest(peer, topic, payload));
   }
 
   @Override

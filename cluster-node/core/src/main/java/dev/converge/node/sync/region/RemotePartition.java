@@ -46,7 +46,7 @@ final class RemotePartition implements GatewayPartition {
   private final PartitionId id;
   private final PartitionMirror mirror;
   private final Region region;
-  private final AnswerWires answers;
+  private final AnswerWires responseWires;
   private final RecentChanges recent;
   private volatile PartitionStatus status;
   private volatile long confirmedAt;
@@ -60,26 +60,26 @@ final class RemotePartition implements GatewayPartition {
   /**
    * Creates the view from a first status.
    *
-   * @param askedAt {@link System#nanoTime} before the status was requested
+   * @param requestedAt {@link System#nanoTime} before the status was requested
    */
   RemotePartition(
       PartitionId id,
       PartitionMirror mirror,
       Region region,
-      AnswerWires answers,
+      AnswerWires responseWires,
       RecentChanges recent,
       Header header,
       PartitionStatus status,
-      long askedAt) {
+      long requestedAt) {
     this.id = id;
     this.mirror = mirror;
     this.region = region;
-    this.answers = answers;
+    this.responseWires = responseWires;
     this.recent = recent;
     this.opening = header.opening();
     this.seen = header.held();
     this.status = status.withoutChanges();
-    this.confirmedAt = askedAt;
+    this.confirmedAt = requestedAt;
   }
 
   synchronized PartitionStatus.Request request(List<ReplicaId> origins, boolean wantsFinality) {
@@ -87,7 +87,7 @@ final class RemotePartition implements GatewayPartition {
   }
 
   /** Applies the next status; returns false if it is of another history. */
-  boolean update(Header header, PartitionStatus next, long askedAt) {
+  boolean update(Header header, PartitionStatus next, long requestedAt) {
     synchronized (this) {
       // The former host may have responded to another call since the request was made.
       if (!next.isContinuous()
@@ -99,7 +99,7 @@ final class RemotePartition implements GatewayPartition {
     }
     recent.apply(next.changes());
     status = next.withoutChanges();
-    confirmedAt = askedAt;
+    confirmedAt = requestedAt;
     return true;
   }
 
@@ -107,7 +107,7 @@ final class RemotePartition implements GatewayPartition {
   CompletionStage<?> nextChange() {
     PartitionStatus.Request known = request(List.of(), false);
     return PartitionServices.NEXT_CHANGE.call(
-        region, id.number(), new NextChange(known.opening(), known.place()));
+        region, id.number(), new NextChange(known.opening(), known.position()));
   }
 
   /** Returns a response behind its header. One of a new host waits until its history is checked. */
@@ -225,8 +225,8 @@ final class RemotePartition implements GatewayPartition {
 
   @Override
   public CompletionStage<Optional<KeyPage>> changed(
-      VersionVector place, KeySelection want, String after, int limit) {
-    return call(PartitionServices.CHANGED, new Changed(place, want, after, limit));
+      VersionVector position, KeySelection want, String after, int limit) {
+    return call(PartitionServices.CHANGED, new Changed(position, want, after, limit));
   }
 
   @Override
@@ -238,7 +238,7 @@ final class RemotePartition implements GatewayPartition {
               if (result instanceof Erased erased) {
                 throw erased.notice();
               }
-              return answers.of(type).decode(((Found) result).answer());
+              return responseWires.of(type).decode(((Found) result).answer());
             });
   }
 }

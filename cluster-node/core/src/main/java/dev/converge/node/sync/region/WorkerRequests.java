@@ -27,13 +27,13 @@ public final class WorkerRequests implements PeerQuestions {
   }
 
   @Override
-  public CompletionStage<byte[]> ask(String peer, String topic, byte[] question, Duration limit) {
-    return service(topic).withTimeout(limit).callWorker(region, peer, question);
+  public CompletionStage<byte[]> ask(String peer, String topic, byte[] payload, Duration limit) {
+    return service(topic).withTimeout(limit).callWorker(region, peer, payload);
   }
 
   @Override
   public void answer(String topic, Answerer answerer) {
-    service(topic).serve(region, (call, question) -> answerer.answer(question));
+    service(topic).serve(region, (call, payload) -> answerer.answer(payload));
   }
 
   private static Service<byte[], byte[]> service(String topic) {

@@ -50,7 +50,7 @@ final class HostedRooms {
   /** Drops the members of sources that have stopped reporting here. */
   synchronized void expire(long now) {
     for (Map<Source, Members> sources : rooms.values()) {
-      sources.values().removeIf(members -> now - members.at() > Rooms.REPORT_LIFE);
+      sources.values().removeIf(members -> now - members.at() > Rooms.REPORT_TTL);
     }
     rooms.values().removeIf(Map::isEmpty);
   }

@@ -88,7 +88,7 @@ final class RoomReports<R> {
       var unused =
           transport
               .apply(recipient, report)
-              .whenCompleteAsync((answer, error) -> send(recipient), executor);
+              .whenCompleteAsync((response, error) -> send(recipient), executor);
     }
   }
 

@@ -32,7 +32,7 @@ public final class Rooms {
   public static final int SHOWN = 100;
 
   /** The milliseconds for which a gateway's report counts. */
-  public static final long REPORT_LIFE = 15_000;
+  public static final long REPORT_TTL = 15_000;
 
   /** The estimated heap of a member, and of each value in its state. */
   private static final int MEMBER_BYTES = 400;
@@ -106,7 +106,7 @@ public final class Rooms {
     if (session.state().end() != null) {
       leaveAll(session); // it has ended meanwhile, and nobody else would take it out
     }
-    tell(room, session);
+    notifyMembers(room, session);
     relay.accept(room);
     return others(session, room);
   }
@@ -147,7 +147,7 @@ public final class Rooms {
           room,
           (key, members) -> release(members.remove(session)) && members.isEmpty() ? null : members);
     }
-    tell(room, session);
+    notifyMembers(room, session);
     relay.accept(room);
   }
 
@@ -187,7 +187,7 @@ public final class Rooms {
     return List.copyOf(joined.getOrDefault(session, Set.of()));
   }
 
-  private void tell(String room, @Nullable OpenSession except) {
+  private void notifyMembers(String room, @Nullable OpenSession except) {
     List<OpenSession> members;
     synchronized (this) {
       members = List.copyOf(local.getOrDefault(room, Map.of()).keySet());
@@ -198,18 +198,18 @@ public final class Rooms {
   }
 
   /** Takes the rooms that have changed for a session. A slow reader gets the newest list only. */
-  public List<Frame> news(OpenSession session) {
-    List<Frame> news = new ArrayList<>();
+  public List<Frame> takeChanges(OpenSession session) {
+    List<Frame> changes = new ArrayList<>();
     session
         .state()
         .takeChangedRooms()
         .forEach(
             (room, isEvicted) ->
-                news.add(
+                changes.add(
                     isEvicted
                         ? new Frame.Peers(Keys.typeOf(room), Keys.idOf(room), List.of(), true)
                         : others(session, room)));
-    return news;
+    return changes;
   }
 
   private Frame.Peers others(OpenSession session, String room) {
@@ -249,7 +249,7 @@ public final class Rooms {
               .put(node, new Report(members.peers(), now));
     }
     if (before == null || !before.peers().equals(members.peers())) {
-      tell(room, null);
+      notifyMembers(room, null);
     }
   }
 
@@ -260,13 +260,13 @@ public final class Rooms {
       remote.forEach(
           (room, reports) -> {
             reports.values().removeIf(report -> report.peers().isEmpty());
-            if (reports.values().removeIf(report -> now - report.at() > REPORT_LIFE)) {
+            if (reports.values().removeIf(report -> now - report.at() > REPORT_TTL)) {
               changed.add(room);
             }
           });
       remote.values().removeIf(Map::isEmpty);
     }
-    changed.forEach(room -> tell(room, null));
+    changed.forEach(room -> notifyMembers(room, null));
   }
 
   private static String name(Peer peer) {

@@ -29,7 +29,7 @@ public final class DecidedBatches {
   public CompletionStage<Frame.Verdicts> once(
       Frame.Write write, long now, Function<Boolean, CompletionStage<Frame.Verdicts>> run) {
     CompletableFuture<Frame.Verdicts> result = new CompletableFuture<>();
-    boolean isRepeat;
+    boolean isDuplicate;
     synchronized (this) {
       boolean isFull = batches.size() >= MOST;
       batches
@@ -41,10 +41,10 @@ public final class DecidedBatches {
       if (before != null) {
         return before.result();
       }
-      isRepeat = write.batch() <= highest;
+      isDuplicate = write.batch() <= highest;
       highest = Math.max(highest, write.batch());
     }
-    run.apply(isRepeat)
+    run.apply(isDuplicate)
         .whenComplete(
             (verdicts, error) -> {
               if (error != null) {

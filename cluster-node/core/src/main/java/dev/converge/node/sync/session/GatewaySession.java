@@ -43,7 +43,7 @@ public final class GatewaySession {
   /**
    * The writes that a majority has, and that have not been reported to the device yet.
    */
-  private final List<WriteName> news = new ArrayList<>();
+  private final List<WriteName> newlySafe = new ArrayList<>();
 
   /**
    * Reports that may have overtaken their verdicts, in which case the device has ignored them.
@@ -57,7 +57,7 @@ public final class GatewaySession {
     /**
      * Respond with this frame.
      */
-    record Say(Frame frame) implements Work {}
+    record Respond(Frame frame) implements Work {}
 
     /** Run these commands. */
     record Run(Frame.Write write) implements Work {}
@@ -66,7 +66,7 @@ public final class GatewaySession {
     record Send(Frame.Got got) implements Work {}
 
     /** Read an entity. */
-    record Look(Frame.Read read) implements Work {}
+    record ReadEntity(Frame.Read read) implements Work {}
   }
 
   /** Creates a session that begins with {@code hello}. */
@@ -127,7 +127,7 @@ public final class GatewaySession {
 
   /** Returns the estimated heap of this session. O(1). */
   long bytes() {
-    return helloBytes + (long) ENTRY_BYTES * (bases.size() + unsafe.size() + news.size());
+    return helloBytes + (long) ENTRY_BYTES * (bases.size() + unsafe.size() + newlySafe.size());
   }
 
   /** Replaces the set of entities that the device wants. */
@@ -170,7 +170,7 @@ public final class GatewaySession {
   /** Returns the work for a frame other than {@link Frame.Hello}. */
   public Work take(Frame frame) {
     if (frame instanceof Frame.Write || frame instanceof Frame.Got) {
-      news.addAll(toRepeat);
+      newlySafe.addAll(toRepeat);
       toRepeat.clear();
     }
     if (frame instanceof Frame.Write write) {
@@ -180,15 +180,15 @@ public final class GatewaySession {
       return new Work.Send(got);
     }
     if (frame instanceof Frame.Read read) {
-      return new Work.Look(read);
+      return new Work.ReadEntity(read);
     }
     if (frame instanceof Frame.Unknown unknown) {
-      return new Work.Say(
+      return new Work.Respond(
           Frame.Problem.of(
               Frame.Problem.UNKNOWN_FRAME,
               "this gateway does not support the frame '" + unknown.name() + "'"));
     }
-    return new Work.Say(
+    return new Work.Respond(
         Frame.Problem.of(
             Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
   }
@@ -199,9 +199,9 @@ public final class GatewaySession {
   void decided(List<Verdict> verdicts) {
     decisions++;
     for (Verdict verdict : verdicts) {
-      String place = verdict.place();
-      if (place != null) {
-        unsafe.put(verdict.name(), SessionToken.parse(place));
+      String position = verdict.place();
+      if (position != null) {
+        unsafe.put(verdict.name(), SessionToken.parse(position));
       }
     }
   }
@@ -224,14 +224,14 @@ public final class GatewaySession {
             write -> {
               boolean is = rows.covers(write.getValue());
               if (is) {
-                news.add(write.getKey());
+                newlySafe.add(write.getKey());
               }
               return is;
             });
   }
 
-  boolean hasNews() {
-    return !news.isEmpty();
+  boolean hasNewlySafe() {
+    return !newlySafe.isEmpty();
   }
 
   /** Returns how many batches have been decided. */
@@ -243,8 +243,8 @@ public final class GatewaySession {
    * Takes the newly safe writes for the response to a {@code got}. If a batch was decided while that waited, the response can arrive before the verdicts, so these writes are reported again after the device's next request.
    * @param decisionsBefore {@link #decisions} when the {@code got} arrived
    */
-  public List<WriteName> takeNews(long decisionsBefore) {
-    List<WriteName> all = takeNews();
+  public List<WriteName> takeNewlySafe(long decisionsBefore) {
+    List<WriteName> all = takeNewlySafe();
     if (decisions != decisionsBefore) {
       toRepeat.addAll(all);
     }
@@ -254,10 +254,10 @@ public final class GatewaySession {
   /**
    * Takes the writes that have become safe and must be reported to the device.
    */
-  public List<WriteName> takeNews() {
-    List<WriteName> all = new ArrayList<>(news);
+  public List<WriteName> takeNewlySafe() {
+    List<WriteName> all = new ArrayList<>(newlySafe);
     all.sort(Comparator.naturalOrder());
-    news.clear();
+    newlySafe.clear();
     return all;
   }
 }

@@ -10,23 +10,23 @@ import java.util.concurrent.TimeUnit;
 public final class LastBatch {
   private static final long WAIT_MILLIS = 250;
 
-  private volatile CompletableFuture<Void> answered = CompletableFuture.allOf();
+  private volatile CompletableFuture<Void> responded = CompletableFuture.allOf();
 
   /**
    * Records a new batch, with the future that completes when its response has been sent.
    */
-  public void begin(CompletableFuture<Void> answer) {
-    answered = answer;
+  public void begin(CompletableFuture<Void> response) {
+    responded = response;
   }
 
-  boolean isAnswered() {
-    return answered.isDone();
+  boolean hasResponded() {
+    return responded.isDone();
   }
 
   /**
    * Completes when the batch's response has been sent, or after a short timeout.
    */
-  public CompletionStage<Void> afterAnswer() {
-    return answered.copy().completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+  public CompletionStage<Void> afterResponse() {
+    return responded.copy().completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

@@ -129,7 +129,7 @@ public final class OpenSession {
 
   /** Returns whether what is sent now arrives after all verdicts; only a link keeps the order. */
   public boolean hasSentVerdicts() {
-    return state.hasLink() && lastBatch.isAnswered();
+    return state.hasLink() && lastBatch.hasResponded();
   }
 
   public DecidedBatches batches() {

@@ -16,7 +16,7 @@ public final class SessionHistory {
   private Frame.@Nullable Reset reset;
 
   /** Begins again with what a hello has named. */
-  public synchronized void greeted(HistoryCheck check) {
+  public synchronized void helloReceived(HistoryCheck check) {
     if (reset != null) {
       known = VersionVector.empty();
       reset = null;

@@ -137,7 +137,7 @@ public final class SessionState {
     Runnable pushing;
     synchronized (this) {
       change.run();
-      woken = hasNews() ? List.copyOf(polls) : List.of();
+      woken = hasNotifications() ? List.copyOf(polls) : List.of();
       pushing = link;
     }
     if (pushing != null) {
@@ -149,17 +149,17 @@ public final class SessionState {
   /**
    * Returns whether a waiting {@code got} needs a response although no state has changed.
    */
-  public synchronized boolean hasNews() {
+  public synchronized boolean hasNotifications() {
     return end != null
         || activity.isDisconnected()
-        || session.hasNews()
+        || session.hasNewlySafe()
         || (link == null && !changedRooms.isEmpty());
   }
 
   /**
    * Completes {@code poll} when there are notifications, or when later polls displace it. The caller must {@linkplain #forget forget} it afterwards.
    */
-  public void wakeOnNews(CompletableFuture<Void> poll) {
+  public void wakeOnNotification(CompletableFuture<Void> poll) {
     announce(() -> polls.add(poll));
     CompletableFuture<Void> displaced;
     synchronized (this) {

@@ -83,7 +83,7 @@ public final class SessionStatistics {
   }
 
   /** Describes a device that was given no session. */
-  public static SessionStatistics turnedAway(
+  public static SessionStatistics rejected(
       Principal who, Frame.Hello hello, Frame.Problem why, long now) {
     SessionStatistics activity = new SessionStatistics("", "", who, hello, now);
     activity.failed(why);

@@ -28,9 +28,9 @@ class PartStoreTest {
   void pieces_count_once_in_their_order_and_for_their_sender_alone() {
     assertThat(List.of(send("a", 0, 100), send("a", 0, 100), send("a", 500, 100)))
         .containsOnly(have(100));
-    assertThat(store.whole("a", SUM)).isNull();
+    assertThat(store.assembled("a", SUM)).isNull();
     assertThat(send("a", 100, 20_000)).isEqualTo(have(20_000));
-    assertThat(store.whole("a", SUM)).isEqualTo(FrameCodec.bytes(COMMAND));
+    assertThat(store.assembled("a", SUM)).isEqualTo(FrameCodec.bytes(COMMAND));
     assertThat(send("b", 0, 0)).isEqualTo(have(0));
   }
 

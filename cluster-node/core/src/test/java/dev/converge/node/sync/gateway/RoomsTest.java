@@ -51,12 +51,12 @@ class RoomsTest {
     join(lost, "n", "old");
     join(session("ben"), "n", "new");
     sessions.end(lost, Sessions.UNKNOWN);
-    assertThat(rooms.news(anna)).containsExactly(benWith("new"));
-    assertThat(rooms.news(anna)).isEmpty();
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith("new"));
+    assertThat(rooms.takeChanges(anna)).isEmpty();
 
     anna.activity().spoke(SessionStatistics.ONLINE_FOR);
     sessions.expire(SessionStatistics.ONLINE_FOR);
-    assertThat(rooms.news(anna)).containsExactly(benWith());
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith());
   }
 
   @Test
@@ -80,10 +80,10 @@ class RoomsTest {
     rooms.reported("node-2", benWith("b"), 0);
     assertThat(join(anna, "n", "a")).isEqualTo(benWith("b"));
     rooms.reported("node-2", benWith("b"), 5);
-    rooms.expire(Rooms.REPORT_LIFE + 1);
-    assertThat(rooms.news(anna)).isEmpty();
-    rooms.expire(Rooms.REPORT_LIFE + 6);
-    assertThat(rooms.news(anna)).containsExactly(benWith());
+    rooms.expire(Rooms.REPORT_TTL + 1);
+    assertThat(rooms.takeChanges(anna)).isEmpty();
+    rooms.expire(Rooms.REPORT_TTL + 6);
+    assertThat(rooms.takeChanges(anna)).containsExactly(benWith());
   }
 
   @Test

@@ -61,7 +61,7 @@ class GatewaySessionTest {
     Frame.Read read = new Frame.Read(1, "note", "x", true, null);
     assertThat(session.take(write)).isEqualTo(new Work.Run(write));
     assertThat(session.take(got)).isEqualTo(new Work.Send(got));
-    assertThat(session.take(read)).isEqualTo(new Work.Look(read));
+    assertThat(session.take(read)).isEqualTo(new Work.ReadEntity(read));
     assertThat(problem(session.take(new Frame.Unknown("later")))).isEqualTo("unknown-frame");
     assertThat(problem(session.take(new Frame.Verdicts(1, List.of(), List.of()))))
         .isEqualTo("bad-frame");
@@ -70,7 +70,7 @@ class GatewaySessionTest {
   }
 
   private static String problem(Work work) {
-    return ((Frame.Problem) ((Work.Say) work).frame()).code();
+    return ((Frame.Problem) ((Work.Respond) work).frame()).code();
   }
 
   @Test
@@ -84,10 +84,10 @@ class GatewaySessionTest {
             Verdict.conflict(write(1), upTo(5).text(), "c", "a person decides"),
             Verdict.applied(write(5), upTo(9).text())));
     assertThat(session.unsafe().keySet()).containsExactly(write(1), write(2), write(5));
-    assertThat(session.hasNews()).isFalse();
+    assertThat(session.hasNewlySafe()).isFalse();
     session.safe(upTo(7));
-    assertThat(session.takeNews()).containsExactly(write(1), write(2));
-    assertThat(session.takeNews()).isEmpty();
+    assertThat(session.takeNewlySafe()).containsExactly(write(1), write(2));
+    assertThat(session.takeNewlySafe()).isEmpty();
     assertThat(session.unsafe().keySet()).containsExactly(write(5));
   }
 }

@@ -116,10 +116,10 @@ final class MqttGateway implements MqttProvider.Connection {
   /**
    * Logs a warning, unless it repeats the previous one.
    */
-  private void warn(String trouble) {
-    if (!trouble.equals(lastWarning)) {
-      lastWarning = trouble;
-      LOG.warn("MQTT broker {}: {}", broker, trouble);
+  private void warn(String warning) {
+    if (!warning.equals(lastWarning)) {
+      lastWarning = warning;
+      LOG.warn("MQTT broker {}: {}", broker, warning);
     }
   }
 

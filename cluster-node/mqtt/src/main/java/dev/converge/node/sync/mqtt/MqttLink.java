@@ -178,10 +178,10 @@ final class MqttLink {
     if (message != null) {
       ifStillAllowed(
           link ->
-              link.answer(message)
+              link.respond(message)
                   .thenAcceptAsync(
-                      answer -> {
-                        send(answer);
+                      response -> {
+                        send(response);
                         work(1);
                       },
                       context.scheduler()));

@@ -77,7 +77,7 @@ public class StoreRunTest {
                     url, "UPDATE store_run SET server = '1', written_by = txid_current()"),
             () -> StoreDatabase.at(address).close());
     PartitionTables tables = claim(journal);
-    long life = StoreRun.begin(tables, FIRST).life();
+    long life = StoreRun.begin(tables, FIRST).runStart();
     for (Runnable doubt : doubts) {
       StoreRun.markSealed(tables);
       tables = claim(journal);
@@ -87,9 +87,9 @@ public class StoreRunTest {
 
       StoreRun run = StoreRun.begin(tables, 1);
 
-      assertThat(run.life()).isGreaterThan(life + 1_000_000_000L);
+      assertThat(run.runStart()).isGreaterThan(life + 1_000_000_000L);
       assertThat(run.isSealed()).isFalse();
-      life = run.life();
+      life = run.runStart();
     }
   }
 

@@ -45,7 +45,7 @@ final class Caller {
   CompletableFuture<List<Frame>> send(Frame... frames) {
     return gateway
         .get()
-        .answer(Optional.ofNullable(session), who, FrameCodec.write(List.of(frames)))
+        .respond(Optional.ofNullable(session), who, FrameCodec.write(List.of(frames)))
         .thenApply(bytes -> noted(FrameCodec.read(bytes, Limits.DEFAULT)))
         .toCompletableFuture();
   }

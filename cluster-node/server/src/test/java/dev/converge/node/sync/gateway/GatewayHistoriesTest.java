@@ -312,7 +312,7 @@ class GatewayHistoriesTest {
       CompletableFuture<byte[]> answer =
           gateways
               .get(node)
-              .answer(Optional.ofNullable(sessions.get(link)), who, message)
+              .respond(Optional.ofNullable(sessions.get(link)), who, message)
               .toCompletableFuture();
       assertThat(answer).as("nothing is to be waited for").isCompleted();
       List<Frame> frames = FrameCodec.read(answer.join(), Limits.DEFAULT);

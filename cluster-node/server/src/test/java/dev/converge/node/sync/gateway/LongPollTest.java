@@ -37,7 +37,7 @@ class LongPollTest {
 
   private CompletableFuture<List<Frame>> ask(String session, Frame frame) {
     return gateway
-        .answer(
+        .respond(
             Optional.of(session).filter(id -> !id.isEmpty()),
             Principal.anybody(Role.WRITE),
             FrameCodec.write(List.of(frame)))
@@ -67,7 +67,7 @@ class LongPollTest {
   void aClosedSocketLeavesNoWaitThatHoldsItsMemory() {
     SyncLink link =
         gateway.link(Optional.of(session()), Principal.anybody(Role.WRITE), "websocket");
-    CompletionStage<List<Frame>> waiting = link.answer(new Frame.Got(1, null, List.of(), DELAY));
+    CompletionStage<List<Frame>> waiting = link.respond(new Frame.Got(1, null, List.of(), DELAY));
     assertThat(waiting).isNotDone();
     link.close();
     assertThat(waiting).isCompleted();

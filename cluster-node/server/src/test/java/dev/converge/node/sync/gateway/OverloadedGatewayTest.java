@@ -43,14 +43,14 @@ class OverloadedGatewayTest {
       new SimulatedGateway(
           () -> now,
           new MemoryBudget(8_000_000),
-          new ResponseLimits(Duration.ZERO, ResponseLimits.USUAL.size(), 1_000, SHORT, SHORT));
+          new ResponseLimits(Duration.ZERO, ResponseLimits.DEFAULT.size(), 1_000, SHORT, SHORT));
 
   private Principal caller = ANYBODY;
 
   private CompletableFuture<Frame> ask(@Nullable String session, Frame frame) {
     return simulated
         .gateway
-        .answer(Optional.ofNullable(session), caller, FrameCodec.write(List.of(frame)))
+        .respond(Optional.ofNullable(session), caller, FrameCodec.write(List.of(frame)))
         .thenApply(answer -> FrameCodec.read(answer, Limits.DEFAULT).get(0))
         .toCompletableFuture()
         .orTimeout(30, TimeUnit.SECONDS);

@@ -51,7 +51,7 @@ class RequestLimitsTest {
     byte[] answer =
         server
             .gateway
-            .answer(
+            .respond(
                 Optional.ofNullable(phone.session),
                 phone.who,
                 FrameCodec.write(List.of(reads(Gateway.MOST_FRAMES))))

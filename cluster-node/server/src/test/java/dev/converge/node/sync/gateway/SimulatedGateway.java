@@ -24,11 +24,11 @@ public final class SimulatedGateway {
   }
 
   public SimulatedGateway(MemoryBudget budget) {
-    this(() -> 1_000_000, budget, ResponseLimits.USUAL);
+    this(() -> 1_000_000, budget, ResponseLimits.DEFAULT);
   }
 
   SimulatedGateway(LongSupplier millis) {
-    this(millis, MemoryBudget.ofHeap(), ResponseLimits.USUAL);
+    this(millis, MemoryBudget.ofHeap(), ResponseLimits.DEFAULT);
   }
 
   SimulatedGateway(LongSupplier millis, MemoryBudget budget, ResponseLimits pace) {
@@ -45,7 +45,7 @@ public final class SimulatedGateway {
         node,
         MemoryBudget.ofHeap(),
         new ResponseLimits(
-            Duration.ZERO, ResponseLimits.USUAL.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
+            Duration.ZERO, ResponseLimits.DEFAULT.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
         EdgeConfig.DEFAULT,
         peers);
   }
@@ -54,7 +54,7 @@ public final class SimulatedGateway {
     this(
         new SimulatedNode("node-1", () -> 1_000_000, new ArrayList<>()),
         MemoryBudget.ofHeap(),
-        ResponseLimits.USUAL,
+        ResponseLimits.DEFAULT,
         config,
         PeerQuestions.NONE);
   }
