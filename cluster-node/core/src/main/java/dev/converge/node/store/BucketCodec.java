@@ -13,7 +13,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
-import dev.converge.node.store.type.StoreForm;
+import dev.converge.node.store.type.StoreFormat;
 import dev.converge.node.store.type.WireFormatException;
 import dev.converge.pekko.wire.SharedReplicaIds;
 import java.util.ArrayList;
@@ -23,14 +23,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Encodes a bucket's state or delta. The encoding consists of the {@link StoreForm} header, the sorted replicas with the lowest sequence number of each, the causal context as runs, and the dot store as {@link StoreCodec} writes it. Equal states have equal encodings. Decoding treats its input as untrusted, and throws a {@link WireFormatException} for anything unexpected. Thread-safe; O(bytes · log bytes).
+ * Encodes a bucket's state or delta. The encoding consists of the {@link StoreFormat} header, the
+ * sorted replicas with the lowest sequence number of each, the causal context as runs, and the dot
+ * store as {@link StoreCodec} writes it. Equal states have equal encodings. Decoding treats its
+ * input as untrusted, and throws a {@link WireFormatException} for anything unexpected.
+ * Thread-safe; O(bytes · log bytes).
  */
 final class BucketCodec {
   private static final int MAX_DEPTH = 32;
 
-  /**
-   * The maximum length of a run that does not begin at 1.
-   */
+  /** The maximum length of a run that does not begin at 1. */
   private static final long MAX_RUN = 10_000_000;
 
   private static final DecodingLimits LIMITS = DecodingLimits.DEFAULT.withMaxDepth(MAX_DEPTH);
@@ -43,7 +45,7 @@ final class BucketCodec {
     seen.forEachRun((replica, first, last) -> least.merge(replica, first, Math::min));
     StoreCodec.Table table = table(least);
     BinaryWriter out = new BinaryWriter(128);
-    StoreForm.write(out).writeVarint(least.size());
+    StoreFormat.write(out).writeVarint(least.size());
     least.forEach(
         (replica, first) ->
             out.writeString(replica.name()).writeVarint(replica.incarnation()).writeVarint(first));
@@ -57,9 +59,7 @@ final class BucketCodec {
     return out.toByteArray();
   }
 
-  /**
-   * Encodes a state's causal context without its values.
-   */
+  /** Encodes a state's causal context without its values. */
   public static byte[] encodeSeen(ORMap<String, Variant> state) {
     return encode(
         Buckets.TYPE.restoreUnchecked(
@@ -81,7 +81,7 @@ final class BucketCodec {
    */
   public static ORMap<String, Variant> decode(byte[] bytes) {
     try {
-      return StoreForm.read(new BinaryReader(bytes, LIMITS), "a bucket", BucketCodec::bucket);
+      return StoreFormat.read(new BinaryReader(bytes, LIMITS), "a bucket", BucketCodec::bucket);
     } catch (DecodingException
         | IllegalArgumentException
         | ArithmeticException

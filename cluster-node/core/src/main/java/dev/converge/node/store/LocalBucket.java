@@ -12,8 +12,8 @@ import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
+import dev.converge.node.store.bucket.ProcessRuns;
 import dev.converge.node.store.bucket.UnsentDeltas;
-import dev.converge.node.store.bucket.WriterRuns;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,21 +23,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copy of one bucket, which serves all its reads and writes. It belongs to the process rather than to the cluster's ActorSystem, so it survives a new ActorSystem and never uses a dot twice.
+ * This node's copy of one bucket, which serves all its reads and writes. It belongs to the process
+ * rather than to the cluster's ActorSystem, so it survives a new ActorSystem and never uses a dot
+ * twice.
  *
- * <p>In a durable store, peers see only the {@linkplain #shared saved} state, which lags behind the state that local reads see.
+ * <p>In a durable store, peers see only the {@linkplain #shared saved} state, which lags behind the
+ * state that local reads see.
  *
  * <p>Thread-safe: reads take no lock, and writes take the bucket's lock.
  */
 public final class LocalBucket {
-  /**
-   * The maximum length of a received run of dots that does not continue the causal context.
-   */
+  /** The maximum length of a received run of dots that does not continue the causal context. */
   private static final long MAX_LOOSE_RUN = 10_000_000;
 
   /**
    * A transition from one state to the next.
-   * @param delta the delta that was joined; for an awaited write, it includes all earlier unsent writes
+   *
+   * @param delta the delta that was joined; for an awaited write, it includes all earlier unsent
+   *     writes
    * @param base the writer's sequence number before that delta
    * @param after the resulting state
    * @param changed the keys whose value may have changed
@@ -68,6 +71,7 @@ public final class LocalBucket {
 
   /**
    * The delta sent to peers for an awaited write.
+   *
    * @param delta the delta to join
    * @param base the writer's sequence number before that delta
    */
@@ -75,6 +79,7 @@ public final class LocalBucket {
 
   /**
    * The state that peers may see.
+   *
    * @param state the values and their causal context
    * @param hash the hash of the values
    * @param isAll whether it is the entire local state
@@ -83,6 +88,7 @@ public final class LocalBucket {
 
   /**
    * The changes to send and save since the last call.
+   *
    * @param own the local writes to send to peers; null if there are none
    * @param base the writer's sequence number before those writes
    * @param other the other changes to save; null if there are none
@@ -116,18 +122,14 @@ public final class LocalBucket {
 
   private UnsentDeltas unsent = new UnsentDeltas();
 
-  /**
-   * The awaited writes that have not been sent yet, in order.
-   */
+  /** The awaited writes that have not been sent yet, in order. */
   private final Deque<OutgoingDelta> awaited = new ArrayDeque<>(0);
 
   private @Nullable ORMap<String, Variant> unsavedOther;
   private boolean isWidened;
   private @Nullable CompletableFuture<Void> whenSaved;
 
-  /**
-   * True once no write of an earlier process run can still be missing; see {@link #seal}.
-   */
+  /** True once no write of an earlier process run can still be missing; see {@link #seal}. */
   private boolean isSealed;
 
   private @Nullable CausalContext digested;
@@ -149,9 +151,7 @@ public final class LocalBucket {
         : new Shared(state, hash, true);
   }
 
-  /**
-   * Returns whether peers may see the entire local state.
-   */
+  /** Returns whether peers may see the entire local state. */
   public boolean isFullyShared() {
     return !isDurable || state == Buckets.EMPTY || shared().isAll();
   }
@@ -174,9 +174,7 @@ public final class LocalBucket {
     return Digest.mix(shared.hash()) + contextDigest;
   }
 
-  /**
-   * Applies a write that may use more memory.
-   */
+  /** Applies a write that may use more memory. */
   public <V extends CausalCrdt<V>> Step update(
       Key<V> key, Mutation<V> mutation, Writer writer, boolean isAwaited) {
     return update(key, mutation, writer, isAwaited, true);
@@ -184,6 +182,7 @@ public final class LocalBucket {
 
   /**
    * Applies a write.
+   *
    * @param isAwaited whether the caller sends the delta to the peers itself
    * @param mayGrow whether the write may use more memory
    * @throws KeyTypeMismatchException if the key's visible value has another type
@@ -195,7 +194,7 @@ public final class LocalBucket {
       ORMap<String, Variant> before =
           Buckets.widened(
               state,
-              WriterRuns.begun(Buckets.context(state), writer.replica(), writer.life(), isSealed));
+              ProcessRuns.begun(Buckets.context(state), writer.replica(), writer.life(), isSealed));
       NestedValues.requireType(before.get(key.name()), key.name(), key.type());
       boolean[] isDeletion = {false};
       ORMap<String, Variant> delta =
@@ -232,9 +231,7 @@ public final class LocalBucket {
     }
   }
 
-  /**
-   * Removes all observed values of {@code key}.
-   */
+  /** Removes all observed values of {@code key}. */
   public Step remove(String key, Writer writer, boolean isAwaited) {
     synchronized (this) {
       ORMap<String, Variant> before = state;
@@ -282,7 +279,13 @@ public final class LocalBucket {
     boolean was = before.containsKey(key);
     boolean is = after.containsKey(key);
     return new Step(
-        outgoing, base, after, one, is && !was ? one : List.of(), was && !is ? one : List.of(), true);
+        outgoing,
+        base,
+        after,
+        one,
+        is && !was ? one : List.of(),
+        was && !is ? one : List.of(),
+        true);
   }
 
   /**
@@ -307,15 +310,17 @@ public final class LocalBucket {
     return pending == null ? delta : pending.merge(delta);
   }
 
-  // Gaps between process runs: see WriterRuns
+  // Gaps between process runs: see ProcessRuns
 
   /**
-   * Closes the gap between the process runs of {@code writer}, making their sequence numbers contiguous in the context. Every node must have reported that it knows no further dot of an earlier run, so that the numbers in between were never used or are permanently lost.
+   * Closes the gap between the process runs of {@code writer}, making their sequence numbers
+   * contiguous in the context. Every node must have reported that it knows no further dot of an
+   * earlier run, so that the numbers in between were never used or are permanently lost.
    */
   public synchronized boolean seal(Writer writer) {
     isSealed = true;
     CausalContext context = Buckets.context(state);
-    CausalContext sealed = WriterRuns.sealed(context, writer.replica(), writer.life());
+    CausalContext sealed = ProcessRuns.sealed(context, writer.replica(), writer.life());
     widen(sealed);
     return sealed != context;
   }
@@ -328,12 +333,10 @@ public final class LocalBucket {
   public boolean hasGap(Writer writer) {
     ORMap<String, Variant> present = state;
     return present != Buckets.EMPTY
-        && WriterRuns.hasGap(Buckets.context(present), writer.replica(), writer.life());
+        && ProcessRuns.hasGap(Buckets.context(present), writer.replica(), writer.life());
   }
 
-  /**
-   * Removes the sequence parts whose roots were in a gap that has been closed. O(keys).
-   */
+  /** Removes the sequence parts whose roots were in a gap that has been closed. O(keys). */
   synchronized Step sweep() {
     List<Dot> garbage = new ArrayList<>(0);
     for (Map.Entry<String, DotStore> key : Buckets.store(state)) {
@@ -344,14 +347,16 @@ public final class LocalBucket {
 
   /** Returns the dots seen of {@code replica}, up to {@code last}. */
   public DotRuns known(ReplicaId replica, long last) {
-    return WriterRuns.known(Buckets.context(state), replica, last);
+    return ProcessRuns.known(Buckets.context(state), replica, last);
   }
 
   /**
-   * Marks all dots of {@code replica} up to {@code last}, the first of its current process run, as observed, provided that exactly {@code known} was observed of them. Returns whether the gap is closed now.
+   * Marks all dots of {@code replica} up to {@code last}, the first of its current process run, as
+   * observed, provided that exactly {@code known} was observed of them. Returns whether the gap is
+   * closed now.
    */
   synchronized boolean close(ReplicaId replica, long last, DotRuns known) {
-    CausalContext closed = WriterRuns.closed(Buckets.context(state), replica, last, known);
+    CausalContext closed = ProcessRuns.closed(Buckets.context(state), replica, last, known);
     if (closed != null) {
       widen(closed);
     }
@@ -368,8 +373,11 @@ public final class LocalBucket {
   // Changes from peers
 
   /**
-   * Joins a peer's delta, and removes the parts of deleted sequences that it leaves. O(delta · log n).
-   * @throws dev.converge.crdt.causal.DotConflictException if a dot identifies two different writes; nothing has changed then
+   * Joins a peer's delta, and removes the parts of deleted sequences that it leaves. O(delta · log
+   * n).
+   *
+   * @throws dev.converge.crdt.causal.DotConflictException if a dot identifies two different writes;
+   *     nothing has changed then
    */
   public synchronized Step join(ORMap<String, Variant> delta) {
     ORMap<String, Variant> before = state;
@@ -414,7 +422,11 @@ public final class LocalBucket {
   }
 
   /**
-   * Joins the missing dots of {@code page}, removes those that it reports as dead, and adopts its causal context. This is one atomic step, so that no value is removed before its replacement arrives, and no dot arrives without the removals that it implies. It does not close the gap before the current process run of {@code own}; only {@link #seal} does.
+   * Joins the missing dots of {@code page}, removes those that it reports as dead, and adopts its
+   * causal context. This is one atomic step, so that no value is removed before its replacement
+   * arrives, and no dot arrives without the removals that it implies. It does not close the gap
+   * before the current process run of {@code own}; only {@link #seal} does.
+   *
    * @param given the delta with all missing dots
    */
   public synchronized Step finish(Page page, ORMap<String, Variant> given, Writer own) {
@@ -525,17 +537,13 @@ public final class LocalBucket {
     }
   }
 
-  /**
-   * Marks the entire bucket as unsaved; returns false if it is empty.
-   */
+  /** Marks the entire bucket as unsaved; returns false if it is empty. */
   synchronized boolean saveAgain() {
     isWidened |= state != Buckets.EMPTY;
     return isWidened;
   }
 
-  /**
-   * Completes when the current state is saved; immediately if the store is not durable.
-   */
+  /** Completes when the current state is saved; immediately if the store is not durable. */
   synchronized CompletableFuture<Void> whenSaved() {
     if (!isDurable || savedState == state) {
       return CompletableFuture.completedFuture(null);

@@ -8,12 +8,12 @@ import dev.converge.crdt.causal.DotStore;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.bucket.Contact;
 import dev.converge.node.store.bucket.DotRuns;
-import dev.converge.node.store.bucket.HeapRoom;
+import dev.converge.node.store.bucket.HeapCheck;
 import dev.converge.node.store.bucket.IdleKeys;
 import dev.converge.node.store.bucket.KeyIndex;
 import dev.converge.node.store.bucket.Page;
+import dev.converge.node.store.bucket.PeerTracker;
 import dev.converge.pekko.sql.IdOrder;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -33,7 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's copy of the store: all buckets, a sorted index of their keys, and the subscribers to changes. It does no replication. Thread-safe.
+ * This node's copy of the store: all buckets, a sorted index of their keys, and the subscribers to
+ * changes. It does no replication. Thread-safe.
  */
 public final class LocalStore {
   private static final Logger LOG = LoggerFactory.getLogger(LocalStore.class);
@@ -44,17 +45,13 @@ public final class LocalStore {
   private final List<LocalBucket> buckets;
   private final Subscriptions subscriptions;
   private final IdleKeys idle;
-  private final Contact peerTracker;
+  private final PeerTracker peerTracker;
   private final BooleanSupplier isFull;
 
-  /**
-   * The existing keys. Changed under the lock of the key's bucket.
-   */
+  /** The existing keys. Changed under the lock of the key's bucket. */
   private final KeyIndex keys;
 
-  /**
-   * The buckets with changes to send or save, each once; {@link #isChanged} is 1 for these.
-   */
+  /** The buckets with changes to send or save, each once; {@link #isChanged} is 1 for these. */
   private final ConcurrentLinkedQueue<Integer> changed = new ConcurrentLinkedQueue<>();
 
   private final AtomicIntegerArray isChanged = new AtomicIntegerArray(Buckets.COUNT);
@@ -67,15 +64,14 @@ public final class LocalStore {
 
   /**
    * Creates an empty store.
+   *
    * @param isDurable whether the store is saved, in which case peers see only saved changes
    */
   public LocalStore(StoreLimits limits, boolean isDurable, Subscriptions subscriptions) {
     this(limits, isDurable, subscriptions, StoreExpiry.NONE);
   }
 
-  /**
-   * Creates an empty store with key expiry.
-   */
+  /** Creates an empty store with key expiry. */
   public LocalStore(
       StoreLimits limits, boolean isDurable, Subscriptions subscriptions, StoreExpiry expiry) {
     this(limits, isDurable, subscriptions, expiry, null);
@@ -83,7 +79,9 @@ public final class LocalStore {
 
   /**
    * Creates an empty store with key expiry and a custom check for a full heap.
-   * @param isFull returns whether the heap is too full for the store to grow; null to check the JVM's
+   *
+   * @param isFull returns whether the heap is too full for the store to grow; null to check the
+   *     JVM's
    */
   public LocalStore(
       StoreLimits limits,
@@ -103,12 +101,12 @@ public final class LocalStore {
       @Nullable BooleanSupplier isFull,
       BucketRange range) {
     this.range = range;
-    this.isFull = isFull != null ? isFull : new HeapRoom(this::dropCaches);
+    this.isFull = isFull != null ? isFull : new HeapCheck(this::dropCaches);
     this.idle =
         new IdleKeys(
             expiry.rules().stream().map(it -> Map.entry(it.prefix(), it.after())).toList(),
             isDurable);
-    this.peerTracker = new Contact(expiry.peers());
+    this.peerTracker = new PeerTracker(expiry.peers());
     this.limits = limits;
     this.isDurable = isDurable;
     LocalBucket absent = new LocalBucket(limits, isDurable);
@@ -151,7 +149,7 @@ public final class LocalStore {
   }
 
   /** Returns the tracker of peer contact that expiry depends on. */
-  public Contact peerTracker() {
+  public PeerTracker peerTracker() {
     return peerTracker;
   }
 
@@ -201,9 +199,7 @@ public final class LocalStore {
                 : LocalBucket.Step.none(Buckets.EMPTY, bucket.state()));
   }
 
-  /**
-   * Joins a peer's delta.
-   */
+  /** Joins a peer's delta. */
   public void join(int index, ORMap<String, Variant> delta) {
     changeByOther(index, bucket -> bucket.join(delta));
   }
@@ -300,9 +296,7 @@ public final class LocalStore {
     }
   }
 
-  /**
-   * The pending changes of one bucket.
-   */
+  /** The pending changes of one bucket. */
   public record BucketChanges(int bucket, LocalBucket.Unsaved unsaved) {}
 
   /** Returns the changes since the last call, each bucket once. */
@@ -347,9 +341,7 @@ public final class LocalStore {
     return buckets.get(index).whenSaved();
   }
 
-  /**
-   * Loads a bucket's saved state into an empty store.
-   */
+  /** Loads a bucket's saved state into an empty store. */
   public void load(int index, ORMap<String, Variant> state) {
     if (!range.contains(index)) {
       throw new StoreDatabaseException(
@@ -372,7 +364,8 @@ public final class LocalStore {
   }
 
   /**
-   * Returns the first {@code limit} keys after {@code after} that start with {@code prefix}. O(log keys + limit), except for the first call, which builds the index.
+   * Returns the first {@code limit} keys after {@code after} that start with {@code prefix}. O(log
+   * keys + limit), except for the first call, which builds the index.
    */
   public List<Entry> keys(String prefix, String after, int limit) {
     List<Entry> page = new ArrayList<>();

@@ -57,9 +57,9 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
   private final int nodes;
   private final LocalStore local;
   private final Subscriptions subscriptions;
-  private final @Nullable Saver saver;
+  private final @Nullable StoreSaver saver;
   private final StoreCondition condition;
-  private final @Nullable Expirer expirer;
+  private final @Nullable KeyExpirer expirer;
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
   private final AtomicLong numbers = new AtomicLong();
 
@@ -159,7 +159,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
       this.saver = null;
       local.onChange(loop::written);
     } else {
-      this.saver = new Saver(local, database, writer.replica().name(), loop::push, resources);
+      this.saver = new StoreSaver(local, database, writer.replica().name(), loop::push, resources);
       saver.ended().thenAccept(ended::complete);
       local.onChange(saver::wake);
     }
@@ -167,7 +167,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     if (expiry.rules().isEmpty()) {
       this.expirer = null;
     } else {
-      this.expirer = new Expirer(local, writer, database, loop::millis, resources);
+      this.expirer = new KeyExpirer(local, writer, database, loop::millis, resources);
       expirer.ended().thenAccept(ended::complete);
       expirer.start();
     }
@@ -337,9 +337,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
         });
   }
 
-  /**
-   * Applies an update in memory; see {@link LocalBucket#update}.
-   */
+  /** Applies an update in memory; see {@link LocalBucket#update}. */
   <V extends CausalCrdt<V>> LocalBucket.Step apply(
       Key<V> key, Mutation<V> mutation, boolean isAwaited) {
     if (!Key.isForNew(key.name()) && local.entry(key.name()).isEmpty()) {
@@ -349,9 +347,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
     return local.update(key, mutation, writer, isAwaited);
   }
 
-  /**
-   * Applies a deletion in memory.
-   */
+  /** Applies a deletion in memory. */
   LocalBucket.Step remove(String key, boolean isAwaited) {
     Key.check(key);
     condition.checkRemoval();
@@ -414,9 +410,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
         });
   }
 
-  /**
-   * Waits until a write is saved, and the required number of nodes have it.
-   */
+  /** Waits until a write is saved, and the required number of nodes have it. */
   private <T> CompletionStage<T> replicate(
       int bucket, LocalBucket.Step step, int required, Consistency consistency, T result) {
     CompletableFuture<Void> saved = local.whenSaved(bucket);
@@ -462,9 +456,7 @@ public final class ReplicatedStore implements DistributedData, AutoCloseable {
             });
   }
 
-  /**
-   * Waits for a write's quorum. After a timeout, the exception lets the caller resume the wait.
-   */
+  /** Waits for a write's quorum. After a timeout, the exception lets the caller resume the wait. */
   private CompletionStage<Void> confirmed(Supplier<Quorum> write, Duration timeout, Object result) {
     var applied = new AppliedWrite(result, longer -> confirmed(write, longer, result));
     return await(

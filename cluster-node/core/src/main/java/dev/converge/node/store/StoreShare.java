@@ -7,9 +7,9 @@ import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.disk.IdleTable;
 import dev.converge.node.store.disk.StoreRows;
 import dev.converge.node.store.share.ChangeLog;
+import dev.converge.node.store.share.KeyedTaskQueue;
 import dev.converge.node.store.share.StoreResources;
 import dev.converge.node.store.share.StoreRun;
-import dev.converge.node.store.share.Turns;
 import dev.converge.node.store.share.WorkerThreads;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.Partition;
@@ -34,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One partition's share of a region's store, from the opening of the partition on this worker to its closing. It serves only committed data, and only under the partition's lease. Thread-safe.
+ * One partition's share of a region's store, from the opening of the partition on this worker to
+ * its closing. It serves only committed data, and only under the partition's lease. Thread-safe.
  */
 public final class StoreShare {
   /**
@@ -67,7 +68,7 @@ public final class StoreShare {
   public final ChangeLog changes;
 
   /** Orders the writes to each bucket, so that a caller can reserve one. */
-  public final Turns<Integer> bucketQueue;
+  public final KeyedTaskQueue<Integer> bucketQueue;
 
   private final Partition partition;
   private final Partitions partitions;
@@ -98,7 +99,7 @@ public final class StoreShare {
     opening = settings.incarnations().getAsLong();
     buckets = BucketRange.of(partition.id().number(), partition.id().count());
     changes = new ChangeLog(opening, partition.id().count());
-    bucketQueue = new Turns<>(threads.calls());
+    bucketQueue = new KeyedTaskQueue<>(threads.calls());
     tables =
         new PartitionTables(
             partition.database(),
@@ -128,9 +129,7 @@ public final class StoreShare {
     return partition.replicas().olderMembers();
   }
 
-  /**
-   * A process run can span several hosts, so each host numbers its requests from a new base.
-   */
+  /** A process run can span several hosts, so each host numbers its requests from a new base. */
   private record Resources(
       BucketRange buckets, WorkerThreads threads, BooleanSupplier heap, long firstRequest)
       implements StoreResources {

@@ -3,27 +3,27 @@ package dev.converge.node.store;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.bucket.Contact;
 import dev.converge.node.store.bucket.Page;
+import dev.converge.node.store.bucket.PeerTracker;
 import dev.converge.node.store.sync.PeerQueue;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage;
-import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.Body;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Closed;
 import dev.converge.node.store.sync.StoreMessage.Compare;
+import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
+import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
 import dev.converge.node.store.sync.StoreMessage.Digests;
 import dev.converge.node.store.sync.StoreMessage.Equal;
-import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
+import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.PageResponse;
 import dev.converge.node.store.sync.StoreMessage.Part;
-import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Push;
 import dev.converge.node.store.sync.StoreMessage.PushAck;
 import dev.converge.node.store.sync.StoreMessage.Sender;
-import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
-import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -34,7 +34,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol by which the nodes' stores converge. Writes are pushed immediately, and anti-entropy repairs whatever a push has missed.
+ * The protocol by which the nodes' stores converge. Writes are pushed immediately, and anti-entropy
+ * repairs whatever a push has missed.
  *
  * <table>
  * <caption>Anti-entropy, driven by the node that lacks data</caption>
@@ -47,9 +48,13 @@ import org.jspecify.annotations.Nullable;
  *     <td>{@link DeltaResponse} with deltas, in pieces</td></tr>
  * </table>
  *
- * <p>The requesting node sets the pace, with one pull of limited size in flight for each peer. {@link Answers} implements the responding side. Joined data is kept even if a pull fails. A bucket is requested only if it is empty locally or differs in several consecutive comparisons, because pushes in flight also cause differences.
+ * <p>The requesting node sets the pace, with one pull of limited size in flight for each peer.
+ * {@link SyncResponder} implements the responding side. Joined data is kept even if a pull fails. A
+ * bucket is requested only if it is empty locally or differs in several consecutive comparisons,
+ * because pushes in flight also cause differences.
  *
- * <p>This is a state machine: it takes inputs and the time, updates the {@link LocalStore}, and returns the messages to send. Not thread-safe.
+ * <p>This is a state machine: it takes inputs and the time, updates the {@link LocalStore}, and
+ * returns the messages to send. Not thread-safe.
  */
 final class StoreSync {
   /** Time between two comparisons with a peer. */
@@ -58,13 +63,13 @@ final class StoreSync {
   /** The comparison interval for a silent peer, which only probes whether it is back. */
   private static final long SILENT_COMPARE_MILLIS = 2_000;
 
-  /**
-   * The interval at which a read repeats its request.
-   */
+  /** The interval at which a read repeats its request. */
   private static final long RETRY_MILLIS = 1_000;
 
   /**
-   * A differing bucket is requested after two comparisons. If the peer keeps pushing to it, that peer's writes are all here and the other nodes push their own. It is then requested after 32 comparisons, or after eight while another node is silent.
+   * A differing bucket is requested after two comparisons. If the peer keeps pushing to it, that
+   * peer's writes are all here and the other nodes push their own. It is then requested after 32
+   * comparisons, or after eight while another node is silent.
    */
   private static final int STRIKES = 32;
 
@@ -79,29 +84,22 @@ final class StoreSync {
 
   /**
    * A peer is reachable, or its connection has changed so that recent messages may be lost.
+   *
    * @param peer its name
    * @param system a number that differs for each connection
    */
   public record Up(String peer, long system) implements Input {}
 
-  /**
-   * A peer is unreachable. Ignored if it has reconnected since.
-   */
+  /** A peer is unreachable. Ignored if it has reconnected since. */
   record Down(String peer, long system) implements Input {}
 
-  /**
-   * A message has arrived.
-   */
+  /** A message has arrived. */
   public record Received(String peer, StoreMessage message) implements Input {}
 
-  /**
-   * Local writes are ready to be pushed.
-   */
+  /** Local writes are ready to be pushed. */
   public record Written(List<Part> parts) implements Input {}
 
-  /**
-   * A write or a read waits for its quorum.
-   */
+  /** A write or a read waits for its quorum. */
   record Await(Quorum quorum) implements Input {}
 
   /** Time has passed. */
@@ -112,6 +110,7 @@ final class StoreSync {
 
   /**
    * A message to send.
+   *
    * @param peer the receiver
    * @param body the content
    * @param whenSaved the buckets whose current state must be saved before it is sent
@@ -148,20 +147,14 @@ final class StoreSync {
     /** The start of the current round of pulls. */
     long roundSince;
 
-    /**
-     * The buckets to request, each with the position to start from.
-     */
+    /** The buckets to request, each with the position to start from. */
     final TreeMap<Integer, BucketPosition> todo = new TreeMap<>();
 
-    /**
-     * The anti-entropy pull in flight.
-     */
-    @Nullable Pull pull;
+    /** The anti-entropy pull in flight. */
+    @Nullable BucketPull pull;
 
-    /**
-     * The pulls of quorum reads, by number.
-     */
-    final Map<Long, Pull> reads = new HashMap<>();
+    /** The pulls of quorum reads, by number. */
+    final Map<Long, BucketPull> reads = new HashMap<>();
 
     Peer(String at, long system, PeerQueue queue, long nowMillis) {
       this.queue = queue;
@@ -177,13 +170,11 @@ final class StoreSync {
   private final LocalStore store;
   private final Writer writer;
   private final int nodes;
-  private final RestartGaps restartGaps;
-  private final Answers responder;
+  private final RestartGapCloser restartGaps;
+  private final SyncResponder responder;
   private final Map<String, Peer> peers = new TreeMap<>();
 
-  /**
-   * The latest process run of each node. Messages from earlier runs are ignored.
-   */
+  /** The latest process run of each node. Messages from earlier runs are ignored. */
   private final Map<String, Long> processes = new HashMap<>();
 
   private final Map<Long, Quorum> open = new TreeMap<>();
@@ -193,6 +184,7 @@ final class StoreSync {
 
   /**
    * Creates the state machine.
+   *
    * @param nodes the number of configured nodes
    */
   public StoreSync(LocalStore store, Writer writer, int nodes) {
@@ -205,8 +197,8 @@ final class StoreSync {
     this.store = store;
     this.writer = writer;
     this.nodes = nodes;
-    this.restartGaps = new RestartGaps(store, writer, nodes);
-    this.responder = new Answers(store);
+    this.restartGaps = new RestartGapCloser(store, writer, nodes);
+    this.responder = new SyncResponder(store);
   }
 
   /** Returns whether there are peers, and this node has caught up with all that are not silent. */
@@ -221,16 +213,15 @@ final class StoreSync {
   }
 
   /**
-   * Returns whether new writes should be taken now. While every peer has a batch in flight, they are left to accumulate.
+   * Returns whether new writes should be taken now. While every peer has a batch in flight, they
+   * are left to accumulate.
    */
   boolean wantsWrites() {
     List<Peer> there = peers.values().stream().filter(peer -> !peer.isSilent).toList();
     return there.isEmpty() || there.stream().anyMatch(peer -> peer.queue.isIdle());
   }
 
-  /**
-   * Processes one input, and returns the messages to send.
-   */
+  /** Processes one input, and returns the messages to send. */
   public List<Outgoing> step(Input input, long nowMillis) {
     out = new ArrayList<>();
     if (input instanceof Received received) {
@@ -271,7 +262,7 @@ final class StoreSync {
     boolean isRetry = now >= retryAt;
     retryAt = isRetry ? now + RETRY_MILLIS : retryAt;
     for (Peer peer : peers.values()) {
-      if (now - peer.heardAt > Contact.SILENCE_MILLIS) {
+      if (now - peer.heardAt > PeerTracker.SILENCE_MILLIS) {
         silent(peer, now);
         continue;
       }
@@ -317,7 +308,7 @@ final class StoreSync {
     }
   }
 
-  private static boolean done(Pull pull) {
+  private static boolean done(BucketPull pull) {
     return pull.reading != null && pull.reading.done().isDone();
   }
 
@@ -359,7 +350,7 @@ final class StoreSync {
       return;
     }
     if (quorum.isRead()) {
-      Pull pull = new Pull(++lastNumber, quorum, store, writer, now);
+      BucketPull pull = new BucketPull(++lastNumber, quorum, store, writer, now);
       peer.reads.put(pull.number, pull);
       send(peer, new PageRequest(pull.number, List.of(new BucketPosition(quorum.bucket(), null))));
     } else {
@@ -421,7 +412,9 @@ final class StoreSync {
   }
 
   /**
-   * Joins the deltas that continue the sender's dots without a gap (the causal delta-merging condition of Almeida, Shoker, Baquero 2018). Otherwise a counter's sum could arrive without the lost delta that removed an earlier sum. Anti-entropy delivers the skipped deltas.
+   * Joins the deltas that continue the sender's dots without a gap (the causal delta-merging
+   * condition of Almeida, Shoker, Baquero 2018). Otherwise a counter's sum could arrive without the
+   * lost delta that removed an earlier sum. Anti-entropy delivers the skipped deltas.
    */
   private void pushed(Peer peer, Sender sender, Push push) {
     List<Integer> buckets = new ArrayList<>();
@@ -501,16 +494,16 @@ final class StoreSync {
       }
       positions.add(position);
     }
-    peer.pull = new Pull(++lastNumber, null, store, writer, now);
+    peer.pull = new BucketPull(++lastNumber, null, store, writer, now);
     send(peer, new PageRequest(peer.pull.number, positions));
   }
 
-  private static @Nullable Pull pull(Peer peer, long number) {
+  private static @Nullable BucketPull pull(Peer peer, long number) {
     return peer.pull != null && peer.pull.number == number ? peer.pull : peer.reads.get(number);
   }
 
   private void pages(Peer peer, PageResponse pages, long now) {
-    Pull pull = pull(peer, pages.pull());
+    BucketPull pull = pull(peer, pages.pull());
     if (pull == null) {
       return;
     }
@@ -528,7 +521,7 @@ final class StoreSync {
     continuePull(peer, pull, true, now);
   }
 
-  private void continuePull(Peer peer, Pull pull, boolean isFirst, long now) {
+  private void continuePull(Peer peer, BucketPull pull, boolean isFirst, long now) {
     List<BucketDots> wanted = pull.wanted(isFirst);
     if (!wanted.isEmpty()) {
       send(peer, new DeltaRequest(pull.number, wanted));
@@ -554,7 +547,7 @@ final class StoreSync {
   }
 
   private void given(Peer peer, DeltaResponse given, long now) {
-    Pull pull = pull(peer, given.pull());
+    BucketPull pull = pull(peer, given.pull());
     if (pull == null) {
       return;
     }

@@ -60,26 +60,26 @@ public final class StoreType<V extends CausalCrdt<V>> {
 
   /** A grow-only counter. */
   public static final StoreType<CausalGCounter> GCOUNTER =
-      of(CausalGCounter.type(), v -> JsonForms.integer(v.value()), Schemas::integer)
+      of(CausalGCounter.type(), v -> JsonMapping.integer(v.value()), Schemas::integer)
           .holding(BigInteger.class)
           .with("increment", f -> by(f, (v, w, by) -> v.increment(w.replica(), by)));
 
   /** A counter that can be incremented and decremented. */
   public static final StoreType<CausalPNCounter> PNCOUNTER =
-      of(CausalPNCounter.type(), v -> JsonForms.integer(v.value()), Schemas::integer)
+      of(CausalPNCounter.type(), v -> JsonMapping.integer(v.value()), Schemas::integer)
           .holding(BigInteger.class)
           .with("increment", f -> by(f, (v, w, by) -> v.increment(w.replica(), by)))
           .with("decrement", f -> by(f, (v, w, by) -> v.decrement(w.replica(), by)));
 
   /** A grow-only set. */
   public static final StoreType<CausalGSet<Element>> GSET =
-      of(CausalGSet.<Element>type(), v -> JsonForms.sorted(v.elements()), JsonForms::elements)
+      of(CausalGSet.<Element>type(), v -> JsonMapping.sorted(v.elements()), JsonMapping::elements)
           .keyedBy(Element.class)
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), e)));
 
   /** An observed-remove set, in which an add wins over a concurrent removal. */
   public static final StoreType<ORSet<Element>> ORSET =
-      of(ORSet.<Element>type(), v -> JsonForms.sorted(v.elements()), JsonForms::elements)
+      of(ORSet.<Element>type(), v -> JsonMapping.sorted(v.elements()), JsonMapping::elements)
           .keyedBy(Element.class)
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), e)))
           .with("remove", f -> element(f, (v, w, e) -> v.remove(e)));
@@ -88,8 +88,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
   public static final StoreType<RWSet<Element>> RWSET =
       of(
               RWSet.<Element>type(),
-              v -> JsonForms.sorted(v.causal().store(), v::contains),
-              JsonForms::elements)
+              v -> JsonMapping.sorted(v.causal().store(), v::contains),
+              JsonMapping::elements)
           .keyedBy(Element.class)
           .holding(Boolean.class)
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), e)))
@@ -99,8 +99,8 @@ public final class StoreType<V extends CausalCrdt<V>> {
   public static final StoreType<LWWElementSet<Element>> LWWSET =
       of(
               LWWElementSet.<Element>type(),
-              v -> JsonForms.sorted(v.causal().store(), v::contains),
-              JsonForms::elements)
+              v -> JsonMapping.sorted(v.causal().store(), v::contains),
+              JsonMapping::elements)
           .keyedBy(Element.class)
           .holding(Boolean.class)
           .with("add", f -> element(f, (v, w, e) -> v.add(w.replica(), after(v, e, w), e)))
@@ -116,27 +116,27 @@ public final class StoreType<V extends CausalCrdt<V>> {
   public static final StoreType<MVRegister<JsonValue>> MVREGISTER =
       of(
               MVRegister.<JsonValue>type(),
-              v -> JsonForms.siblings(v.values()),
+              v -> JsonMapping.siblings(v.values()),
               () -> Schemas.array(Schemas.any()))
           .holding(JsonValue.class)
           .with("set", f -> value(f, (v, w, json) -> v.set(w.replica(), json)));
 
   /** A flag in which enabling wins over concurrent disabling. */
   public static final StoreType<EnableWinsFlag> EWFLAG =
-      of(EnableWinsFlag.type(), v -> JsonForms.flag(v.isEnabled()), Schemas::flag)
+      of(EnableWinsFlag.type(), v -> JsonMapping.flag(v.isEnabled()), Schemas::flag)
           .with("enable", f -> (v, w) -> v.enable(w.replica()))
           .with("disable", f -> (v, w) -> v.disable());
 
   /** A flag in which disabling wins over concurrent enabling. */
   public static final StoreType<DisableWinsFlag> DWFLAG =
-      of(DisableWinsFlag.type(), v -> JsonForms.flag(v.isEnabled()), Schemas::flag)
+      of(DisableWinsFlag.type(), v -> JsonMapping.flag(v.isEnabled()), Schemas::flag)
           .holding(Boolean.class)
           .with("enable", f -> (v, w) -> v.enable(w.replica()))
           .with("disable", f -> (v, w) -> v.disable(w.replica()));
 
   /** A map of JSON values, in which the last writer wins for each entry. */
   public static final StoreType<LWWMap<String, JsonValue>> LWWMAP =
-      of(LWWMap.<String, JsonValue>type(), JsonForms::object, () -> Schemas.map(Schemas.any()))
+      of(LWWMap.<String, JsonValue>type(), JsonMapping::object, () -> Schemas.map(Schemas.any()))
           .keyedBy(String.class)
           .holding(JsonValue.class)
           .with("put", StoreType::put)
@@ -154,7 +154,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
 
   /** A counter that never falls below 0, because each node can only spend its own rights. */
   public static final StoreType<BoundedCounterValue> BOUNDEDCOUNTER =
-      of(BoundedCounterValue.type(), v -> JsonForms.integer(v.value()), Schemas::integer)
+      of(BoundedCounterValue.type(), v -> JsonMapping.integer(v.value()), Schemas::integer)
           .holding(RightsRow.class)
           .with("increment", f -> by(f, (v, w, by) -> v.increment(w.replica(), by)))
           .with("decrement", f -> by(f, (v, w, by) -> v.decrement(w.replica(), by)))
@@ -165,7 +165,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
   public static final StoreType<SequenceValue<RGA<JsonValue>, List<JsonValue>>> RGA =
       of(
               SequenceValue.type(SequenceValue.LIST),
-              v -> JsonForms.list(v.parts()),
+              v -> JsonMapping.list(v.parts()),
               () -> Schemas.array(Schemas.any()))
           .holding(SequencePart.class)
           .onlyAsKey()
@@ -200,9 +200,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
               })
           .with("delete", StoreType::deleteText);
 
-  /**
-   * Parses the fields of one operation into its mutation.
-   */
+  /** Parses the fields of one operation into its mutation. */
   interface Reader<V> {
     /** Throws a {@link BadInputException} for fields that are not the operation's. */
     Mutation<V> read(Fields fields);
@@ -324,7 +322,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
   }
 
   private static <V> Mutation<V> element(Fields fields, Step<V, Element> step) {
-    Element element = JsonForms.element("element", fields.any("element", Schemas::textOrNumber));
+    Element element = JsonMapping.element("element", fields.any("element", Schemas::textOrNumber));
     return (value, writer) -> step.apply(value, writer, element);
   }
 
@@ -365,7 +363,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
   private static LazyJson shown(CausalLWWRegister<JsonValue> register) {
     return register
         .value()
-        .map(JsonForms::any)
+        .map(JsonMapping::any)
         .orElseGet(() -> LazyJson.of(JsonNodeFactory.instance.nullNode()));
   }
 
@@ -476,6 +474,7 @@ public final class StoreType<V extends CausalCrdt<V>> {
 
   /**
    * Validates a dot store that was received from a peer. O(n).
+   *
    * @throws IllegalArgumentException if it is invalid for this type; the message gives the reason
    */
   void check(DotStore store) {

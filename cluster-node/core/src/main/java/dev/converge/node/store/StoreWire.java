@@ -91,9 +91,7 @@ public final class StoreWire {
     return Variant.type().at(BucketCodec.decode(bucket).causal(), key);
   }
 
-  /**
-   * Returns the failure of a write whose outcome is unknown.
-   */
+  /** Returns the failure of a write whose outcome is unknown. */
   public static CompletionStage<Void> unknownOutcome(Object result) {
     return CompletableFuture.failedFuture(
         QuorumNotReachedException.ofUnknown(
@@ -143,7 +141,7 @@ public final class StoreWire {
       out.writeByte(BAD_INPUT).writeString(Objects.requireNonNullElse(e.field(), ""));
     } else if (cause instanceof QuorumNotReachedException e) {
       out.writeByte(QUORUM).writeVarint(e.reached()).writeVarint(e.required());
-    } else if (cause instanceof RepeatedRequestException e) {
+    } else if (cause instanceof DuplicateRequestException e) {
       out.writeByte(REPEATED).writeBoolean(e.isMismatch());
     } else if (cause instanceof StoreDatabaseException
         || cause instanceof PartitionUnavailableException) {
@@ -169,7 +167,7 @@ public final class StoreWire {
       case QUORUM ->
           new QuorumNotReachedException(
               message, in.readInt(Integer.MAX_VALUE), in.readInt(Integer.MAX_VALUE), null);
-      case REPEATED -> new RepeatedRequestException(in.readBoolean());
+      case REPEATED -> new DuplicateRequestException(in.readBoolean());
       case UNAVAILABLE -> new StoreDatabaseException(message);
       default -> new IllegalStateException("the store failed at the partition's host: " + message);
     };

@@ -8,7 +8,7 @@
  * deleted key leaves no tombstone. Nodes compare and exchange <em>ranges of dots</em> from these
  * contexts, so deletions and values of any size are replicated in small messages. The local copy of
  * the buckets outlives the cluster's ActorSystem. {@code StoreSync} decides what to send, {@code
- * StoreLoop} sends it, and {@code Saver} persists the buckets in a database.
+ * StoreLoop} sends it, and {@code StoreSaver} persists the buckets in a database.
  *
  * <p>The subpackages {@code type}, {@code bucket}, {@code sync} and {@code disk} are internal. They
  * contain the parts that need none of this package's types, and must not depend on it. The rest of

@@ -48,7 +48,7 @@ class ExpiryTest {
     final String name;
     final LocalStore store;
     final Writer writer;
-    final Expirer expirer;
+    final KeyExpirer expirer;
     final StoreSync exchange;
     boolean expires = true;
     int removals;
@@ -64,7 +64,7 @@ class ExpiryTest {
               new Subscriptions(Runnable::run),
               new StoreExpiry(RULES, others));
       this.writer = new Writer(ReplicaId.of(name), new NodeClock(() -> now), 1 << 20);
-      this.expirer = new Expirer(store, writer, null, () -> now);
+      this.expirer = new KeyExpirer(store, writer, null, () -> now);
       this.exchange = new StoreSync(store, writer, all.size());
     }
 
@@ -342,8 +342,8 @@ class ExpiryTest {
     final StoreDatabase database;
     final LocalStore store;
     final Writer writer;
-    final Saver saver;
-    final Expirer expirer;
+    final StoreSaver saver;
+    final KeyExpirer expirer;
 
     Kept(Path folder, long life) {
       database = StoreDatabase.open(folder, false);
@@ -355,9 +355,9 @@ class ExpiryTest {
               new StoreExpiry(RULES, Set.of()));
       writer = new Writer(ReplicaId.of("n1"), new NodeClock(() -> now), life << 20);
       database.load(store);
-      saver = new Saver(store, database, "n1", parts -> {});
+      saver = new StoreSaver(store, database, "n1", parts -> {});
       store.onChange(saver::wake);
-      expirer = new Expirer(store, writer, database, () -> now);
+      expirer = new KeyExpirer(store, writer, database, () -> now);
     }
 
     void increment(String key) {

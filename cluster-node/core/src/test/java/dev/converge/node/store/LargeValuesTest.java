@@ -223,7 +223,7 @@ class LargeValuesTest {
 
     LocalStore store = new LocalStore(StoreLimits.DEFAULT, true, new Subscriptions(Runnable::run));
     try (StoreDatabase database = StoreDatabase.open(folder, false)) {
-      try (Saver saver = new Saver(store, database, "n1", parts -> {})) {
+      try (StoreSaver saver = new StoreSaver(store, database, "n1", parts -> {})) {
         store.onChange(saver::wake);
         for (ORMap<String, Variant> delta : List.of(all, less)) {
           store.join(Buckets.of("set"), delta);

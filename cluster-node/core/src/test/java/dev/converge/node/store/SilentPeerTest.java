@@ -3,7 +3,7 @@ package dev.converge.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.node.store.bucket.Contact;
+import dev.converge.node.store.bucket.PeerTracker;
 import dev.converge.node.store.sync.Quorum;
 import dev.converge.node.store.sync.StoreMessage;
 import dev.converge.node.store.sync.StoreMessage.Part;
@@ -45,7 +45,7 @@ class SilentPeerTest {
       }
       List<StoreMessage.Body> more = new ArrayList<>(step(StoreSync.Tick.TICK));
       more.addAll(step(new StoreSync.Written(List.of(new Part(1, 0, DELTA)))));
-      if (now > ANSWERS_UNTIL + Contact.SILENCE_MILLIS) {
+      if (now > ANSWERS_UNTIL + PeerTracker.SILENCE_MILLIS) {
         sent.addAll(more);
       }
     }

@@ -7,9 +7,9 @@ import dev.converge.node.http.Call;
 import dev.converge.node.json.LazyJson;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.DistributedData;
+import dev.converge.node.store.DuplicateRequestException;
 import dev.converge.node.store.Key;
 import dev.converge.node.store.QuorumNotReachedException;
-import dev.converge.node.store.RepeatedRequestException;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.node.store.region.RecentRequests.Name;
 import dev.converge.node.store.region.RegionStore;
@@ -136,7 +136,7 @@ final class HostedWrites {
                       return result.complete(applied);
                     }
                     if (number == 0
-                        && Failures.cause(error) instanceof RepeatedRequestException repeated
+                        && Failures.cause(error) instanceof DuplicateRequestException repeated
                         && refused.incrementAndGet() == ends.length) {
                       throw repeated;
                     }

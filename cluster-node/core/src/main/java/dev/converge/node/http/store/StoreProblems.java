@@ -3,10 +3,10 @@ package dev.converge.node.http.store;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
+import dev.converge.node.store.DuplicateRequestException;
 import dev.converge.node.store.KeyTypeMismatchException;
 import dev.converge.node.store.NoRightsException;
 import dev.converge.node.store.QuorumNotReachedException;
-import dev.converge.node.store.RepeatedRequestException;
 import dev.converge.node.store.StoreDatabaseException;
 import dev.converge.node.store.StoreLimitException;
 import dev.converge.pekko.threads.Failures;
@@ -45,7 +45,7 @@ final class StoreProblems {
     if (e instanceof KeyTypeMismatchException) {
       return Problem.conflict(detail);
     }
-    if (e instanceof RepeatedRequestException repeated) {
+    if (e instanceof DuplicateRequestException repeated) {
       return repeated.isMismatch()
           ? new Problem(ProblemType.KEY_REUSED, detail)
           : new Problem(ProblemType.DONE_ALREADY, detail).with("stands", BooleanNode.TRUE);

@@ -1,6 +1,6 @@
 package dev.converge.node.store.region;
 
-import dev.converge.node.store.RepeatedRequestException;
+import dev.converge.node.store.DuplicateRequestException;
 import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class RecentRequests<T> {
       long nanos,
       long bytes) {
     Known<T> withoutResult() {
-      var evicted = new RepeatedRequestException(false);
+      var evicted = new DuplicateRequestException(false);
       return new Known<T>(fingerprint, CompletableFuture.failedFuture(evicted), null, nanos, 0);
     }
   }
@@ -91,7 +91,7 @@ public final class RecentRequests<T> {
    *
    * @param run gets the unfinished result to resume from, or null for a new request
    * @param size returns the bytes that a result occupies
-   * @return may fail with a {@link RepeatedRequestException}
+   * @return may fail with a {@link DuplicateRequestException}
    */
   public CompletionStage<T> once(
       Name name, Function<@Nullable T, CompletionStage<T>> run, ToLongFunction<T> size) {
@@ -125,12 +125,12 @@ public final class RecentRequests<T> {
         : new Known<T>(mine.fingerprint(), mine.outcome(), unfinished, mine.nanos(), size);
   }
 
-  /** Throws a {@link RepeatedRequestException} if the key belongs to another request. */
+  /** Throws a {@link DuplicateRequestException} if the key belongs to another request. */
   synchronized void check(Name name) {
     forgetOld(nanoTime.getAsLong());
     Known<T> before = known.get(name.key());
     if (before != null && !before.fingerprint().equals(name.fingerprint())) {
-      throw new RepeatedRequestException(true);
+      throw new DuplicateRequestException(true);
     }
   }
 

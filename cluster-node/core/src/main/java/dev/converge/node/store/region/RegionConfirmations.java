@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * it neither delays a handover nor fails because of one. Thread-safe.
  */
 final class RegionConfirmations {
-  private record Confirm(Receipt receipt, Consistency consistency) {}
+  private record Confirm(WriteReceipt receipt, Consistency consistency) {}
 
   private static final Service<Confirm, Empty> CONFIRM =
       Service.of(
@@ -24,7 +24,7 @@ final class RegionConfirmations {
               Delivery.POLL,
               Wire.of(
                   Confirm.class,
-                  Receipt.WIRE.at("receipt"),
+                  WriteReceipt.WIRE.at("receipt"),
                   StoreWire.CONSISTENCY.at("consistency")),
               Wire.EMPTY)
           .withErrors(StoreWire.ERRORS);
@@ -37,14 +37,14 @@ final class RegionConfirmations {
   }
 
   private static CompletionStage<Empty> serve(StoreShare share, Confirm request) {
-    Receipt write = request.receipt();
+    WriteReceipt write = request.receipt();
     return share
         .confirm(write.bucket(), write.base(), write.delta(), request.consistency())
         .thenApply(done -> Empty.VALUE);
   }
 
   /** Returns a write's result once it has reached its level, as {@code DistributedData} does. */
-  <T> CompletionStage<T> complete(Receipt receipt, Consistency consistency, T result) {
+  <T> CompletionStage<T> complete(WriteReceipt receipt, Consistency consistency, T result) {
     if (!receipt.isSaved()) {
       return StoreWire.unknownOutcome(result).thenApply(done -> result);
     }
@@ -53,7 +53,8 @@ final class RegionConfirmations {
         : confirm(receipt, consistency, result).thenApply(done -> result);
   }
 
-  private CompletionStage<Void> confirm(Receipt receipt, Consistency consistency, Object result) {
+  private CompletionStage<Void> confirm(
+      WriteReceipt receipt, Consistency consistency, Object result) {
     int partition = Buckets.partitionOf(receipt.bucket(), shares.count);
     return CONFIRM
         .withTimeout(CONFIRM.timeout().plus(consistency.timeout()))

@@ -8,8 +8,8 @@ import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.LazyJson;
+import dev.converge.node.store.DuplicateRequestException;
 import dev.converge.node.store.Key;
-import dev.converge.node.store.RepeatedRequestException;
 import dev.converge.node.store.StoreShare;
 import dev.converge.node.store.StoreType;
 import dev.converge.node.store.StoreWire;
@@ -37,16 +37,18 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs serializable writes at their hosts: deletions, and operations in the JSON of the HTTP API. Each partition gets its operations in one call, and runs them in order.
+ * Runs serializable writes at their hosts: deletions, and operations in the JSON of the HTTP API.
+ * Each partition gets its operations in one call, and runs them in order.
  *
- * <p>A host caches its responses to requests with an idempotency key, so that a retry through any worker gets the same results and receipts. The cache does not move with a partition. Thread-safe.
+ * <p>A host caches its responses to requests with an idempotency key, so that a retry through any
+ * worker gets the same results and receipts. The cache does not move with a partition. Thread-safe.
  */
 final class RegionOperations {
   /** How long a partition without a host can delay the rest of a named batch. */
   private static final long CHECK_MILLIS = 1_000;
 
   /** An operation that was applied, or whose outcome is unknown. */
-  record Done(RegionStore.Applied result, Receipt receipt) {}
+  record Done(RegionStore.Applied result, WriteReceipt receipt) {}
 
   /** An operation at its host, with either its failure or the other components. */
   private record Outcome(
@@ -54,7 +56,7 @@ final class RegionOperations {
       @Nullable Throwable failure,
       boolean isChange,
       @Nullable LazyJson value,
-      Receipt receipt) {}
+      WriteReceipt receipt) {}
 
   /**
    * A host's encoded response.
@@ -76,12 +78,12 @@ final class RegionOperations {
 
   /** An applied operation in a response. The JSON is empty if the value is left out. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Reply(boolean isChange, byte[] json, Receipt receipt) {}
+  private record Reply(boolean isChange, byte[] json, WriteReceipt receipt) {}
 
   /** The components of {@link Name} define a message format. */
   private static final Wire<Name> NAME = Wire.of(Name.class);
 
-  private static final Wire<Reply> REPLY = Wire.of(Reply.class, Receipt.WIRE.at("receipt"));
+  private static final Wire<Reply> REPLY = Wire.of(Reply.class, WriteReceipt.WIRE.at("receipt"));
 
   /** Responds with bytes that the host can remember: each operation's exception or result. */
   private static final Service<Write, byte[]> WRITE =
@@ -172,7 +174,7 @@ final class RegionOperations {
         .call(shares.region, partition, name)
         .handle(
             (done, error) -> {
-              if (error != null && Failures.cause(error) instanceof RepeatedRequestException e) {
+              if (error != null && Failures.cause(error) instanceof DuplicateRequestException e) {
                 throw e;
               }
               return true;
@@ -207,10 +209,11 @@ final class RegionOperations {
 
   private static void fail(CompletableFuture<Done> result, Throwable cause) {
     if (cause instanceof PartitionUnavailableException
-        || cause instanceof RepeatedRequestException) {
+        || cause instanceof DuplicateRequestException) {
       result.completeExceptionally(cause);
     } else {
-      result.complete(new Done(new RegionStore.Applied(true, Optional.empty()), Receipt.UNKNOWN));
+      result.complete(
+          new Done(new RegionStore.Applied(true, Optional.empty()), WriteReceipt.UNKNOWN));
     }
   }
 
@@ -256,7 +259,7 @@ final class RegionOperations {
                   share, Key.of(key, StoreType.named(fields.text("type"))), fields, isAwaited);
             })
         .thenCompose(Function.identity())
-        .exceptionally(error -> new Outcome(key, error, false, null, Receipt.UNKNOWN));
+        .exceptionally(error -> new Outcome(key, error, false, null, WriteReceipt.UNKNOWN));
   }
 
   private static <V extends CausalCrdt<V>> CompletionStage<Outcome> update(
@@ -272,7 +275,7 @@ final class RegionOperations {
       StoreShare.Write write,
       @Nullable LazyJson value,
       boolean isAwaited) {
-    return Receipt.of(share, write, isAwaited)
+    return WriteReceipt.of(share, write, isAwaited)
         .thenApply(receipt -> new Outcome(key, null, write.step().isChange(), value, receipt));
   }
 

@@ -17,7 +17,7 @@ import dev.converge.node.store.StoreSession;
 import dev.converge.node.store.StoreShare;
 import dev.converge.node.store.Takeover;
 import dev.converge.node.store.TakeoverAttempt;
-import dev.converge.node.store.share.Turns;
+import dev.converge.node.store.share.KeyedTaskQueue;
 import dev.converge.node.store.share.WorkerThreads;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
@@ -96,11 +96,11 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
   private final RegionOperations operations;
   private final RegionConfirmations confirmations;
   private final RegionExport export;
-  private final List<Follower> followers = new ArrayList<>();
-  private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+  private final List<SubscriptionFollower> followers = new ArrayList<>();
+  private final Set<RegionSubscription> watches = ConcurrentHashMap.newKeySet();
 
   /** Keeps this worker's Java writes to a key in the order of their calls. */
-  private final Turns<String> order;
+  private final KeyedTaskQueue<String> order;
 
   private volatile boolean isClosed;
 
@@ -122,18 +122,18 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
     shares = new StoreShares(partitions, settings, threads, ended);
     int count = partitions.layout().count();
     locator = new ShareLocator(region, count, shares, threads.calls());
-    order = new Turns<>(threads.calls());
+    order = new KeyedTaskQueue<>(threads.calls());
     reads = new RegionReads(locator);
     lists = new RegionLists(locator, reads);
     updates = new RegionUpdates(locator, settings);
     operations = new RegionOperations(locator);
     confirmations = new RegionConfirmations(locator);
     export = new RegionExport(locator);
-    Follower.serve(locator);
+    SubscriptionFollower.serve(locator);
     for (int partition = 0; partition < count; partition++) {
       SerialExecutor executor =
           threads.following("the store's subscriptions in partition " + partition);
-      followers.add(new Follower(partition, locator, reads, lists, executor));
+      followers.add(new SubscriptionFollower(partition, locator, reads, lists, executor));
     }
   }
 
@@ -229,7 +229,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
    * @param valueChars the approximate limit for the values from one partition. If they exceed it,
    *     only the last of each key is returned, or none
    * @param name if present, a host that has run its part under this name returns the same results
-   *     again, or fails them with a {@code RepeatedRequestException}
+   *     again, or fails them with a {@code DuplicateRequestException}
    */
   public List<CompletionStage<Applied>> apply(
       List<Operation> all,
@@ -296,7 +296,7 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
   @Override
   public Subscription subscribe(String key, Consumer<Change> listener) {
     Key.check(key);
-    return follow(new Watch(key, listener), List.of(followers.get(partitionOf(key))));
+    return follow(new RegionSubscription(key, listener), List.of(followers.get(partitionOf(key))));
   }
 
   @Override
@@ -307,10 +307,10 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
   @Override
   public Subscription subscribePrefix(
       String prefix, Consumer<Change> listener, IntConsumer present) {
-    return follow(new Watch(prefix, followers.size(), listener, present), followers);
+    return follow(new RegionSubscription(prefix, followers.size(), listener, present), followers);
   }
 
-  private Subscription follow(Watch watch, List<Follower> from) {
+  private Subscription follow(RegionSubscription watch, List<SubscriptionFollower> from) {
     watches.add(watch);
     watch.ended().thenRun(() -> watches.remove(watch));
     from.forEach(follower -> follower.add(watch));
@@ -324,8 +324,8 @@ public final class RegionStore implements DistributedData, NodeStore, AutoClosea
   @Override
   public void close() {
     isClosed = true;
-    followers.forEach(Follower::close);
-    watches.forEach(Watch::close);
+    followers.forEach(SubscriptionFollower::close);
+    watches.forEach(RegionSubscription::close);
     shares.close();
     threads.close();
   }

@@ -46,7 +46,7 @@ final class RegionUpdates {
   private static final Duration RESERVATION = Duration.ofMillis(500);
 
   /** An update that was applied, or whose outcome is unknown. */
-  record Done<V>(V value, CompletionStage<Receipt> receipt) {}
+  record Done<V>(V value, CompletionStage<WriteReceipt> receipt) {}
 
   /**
    * Identifies a copy.
@@ -63,7 +63,7 @@ final class RegionUpdates {
   /** The response to a {@link Commit}: a receipt, or a new copy if the value has changed. */
   private sealed interface Verdict permits Accepted, Copy {}
 
-  private record Accepted(Receipt receipt) implements Verdict {}
+  private record Accepted(WriteReceipt receipt) implements Verdict {}
 
   /**
    * What a mutation would be given at the host.
@@ -102,7 +102,7 @@ final class RegionUpdates {
       Wire.<Verdict>oneOf(
           List.of(
               COPIED.tagged(0, Copy.class),
-              Receipt.WIRE.as(Accepted::new, Accepted::receipt).tagged(1, Accepted.class)));
+              WriteReceipt.WIRE.as(Accepted::new, Accepted::receipt).tagged(1, Accepted.class)));
 
   private static final Service<Key<?>, Copy> COPY =
       Service.of("store-copy/1", Delivery.REPEATABLE, KEY, COPIED).withErrors(StoreWire.ERRORS);
@@ -163,7 +163,8 @@ final class RegionUpdates {
             key.name(),
             () -> {
               StoreShare.Write write = share.update(key, mutation);
-              return new Done<>(write.step().valueOf(key), Receipt.of(share, write, isAwaited));
+              return new Done<>(
+                  write.step().valueOf(key), WriteReceipt.of(share, write, isAwaited));
             });
     applied.thenCompose(Done::receipt).whenComplete((receipt, error) -> hold.close());
     return applied;
@@ -193,7 +194,7 @@ final class RegionUpdates {
             (verdict, error) -> {
               if (error != null) {
                 return Failures.cause(error) instanceof CallException
-                    ? done(after, Receipt.UNKNOWN)
+                    ? done(after, WriteReceipt.UNKNOWN)
                     : CompletableFuture.failedFuture(error);
               }
               return verdict instanceof Accepted accepted
@@ -204,7 +205,7 @@ final class RegionUpdates {
         .thenCompose(Function.identity());
   }
 
-  private static <V> CompletionStage<Done<V>> done(V value, Receipt receipt) {
+  private static <V> CompletionStage<Done<V>> done(V value, WriteReceipt receipt) {
     return CompletableFuture.completedFuture(
         new Done<>(value, CompletableFuture.completedFuture(receipt)));
   }
@@ -259,7 +260,7 @@ final class RegionUpdates {
       reserved.complete(true);
     }
     return written
-        .thenCompose(write -> Receipt.of(share, write, request.isAwaited()))
+        .thenCompose(write -> WriteReceipt.of(share, write, request.isAwaited()))
         .<Verdict>thenApply(Accepted::new)
         .exceptionallyCompose(
             error ->

@@ -4,7 +4,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreCondition;
 import dev.converge.node.store.StoreDatabaseException;
 import dev.converge.node.store.StoreShare;
-import dev.converge.node.store.bucket.HeapRoom;
+import dev.converge.node.store.bucket.HeapCheck;
 import dev.converge.node.store.share.WorkerThreads;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
@@ -32,8 +32,8 @@ final class StoreShares implements AutoCloseable {
   private final CompletableFuture<Throwable> ended;
   private final Map<Integer, StoreShare> open = new ConcurrentHashMap<>();
   private final Set<Opening> openings = ConcurrentHashMap.newKeySet();
-  private final HeapRoom heap =
-      new HeapRoom(
+  private final HeapCheck heap =
+      new HeapCheck(
           () -> open.values().stream().mapToLong(share -> share.local().dropCaches()).sum());
   private volatile boolean isClosed;
 

@@ -8,18 +8,28 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * The process run of a partition's writer (see {@code WriterRuns}), which can span several hosts. It is the only row of the table {@code store_run}.
+ * The process run of a partition's writer (see {@code ProcessRuns}), which can span several hosts.
+ * It is the only row of the table {@code store_run}.
  *
- * <p>A node begins a new run at each start, because it may have lost writes that its peers hold. Until all of them have responded, it cannot use its earlier rights to bounded counters. A move does not need a new run. A dot leaves a host, to a peer or in an acknowledgement, only after it was committed, and the new host's claim fences the old one before the rows are read. The rows therefore contain every dot that anyone else can know, and the new host continues the run as if it were the same process. It may reuse a dot that the old host never committed, which is harmless because no copy of it remains.
+ * <p>A node begins a new run at each start, because it may have lost writes that its peers hold.
+ * Until all of them have responded, it cannot use its earlier rights to bounded counters. A move
+ * does not need a new run. A dot leaves a host, to a peer or in an acknowledgement, only after it
+ * was committed, and the new host's claim fences the old one before the rows are read. The rows
+ * therefore contain every dot that anyone else can know, and the new host continues the run as if
+ * it were the same process. It may reuse a dot that the old host never committed, which is harmless
+ * because no copy of it remains.
  *
  * <p>This holds only if the database has lost nothing, so the run is continued only if:
  *
  * <ul>
- * <li>the server has not restarted, which excludes a failover and restored files;
- * <li>the row is from the transaction that it names, which excludes a restored dump or a copy;
- * <li>no other writer, such as a node or a restore, has claimed the tables in between;
- * <li>commits are synchronous.
- * </ul> Otherwise a new run begins, exactly as after the restart of a node.
+ *   <li>the server has not restarted, which excludes a failover and restored files;
+ *   <li>the row is from the transaction that it names, which excludes a restored dump or a copy;
+ *   <li>no other writer, such as a node or a restore, has claimed the tables in between;
+ *   <li>commits are synchronous.
+ * </ul>
+ *
+ * Otherwise a new run begins, exactly as after the restart of a node.
+ *
  * @param runStart the sequence number at which the run starts; see {@code Writer.life}
  * @param isSealed whether the gap before this run is closed in every bucket
  */

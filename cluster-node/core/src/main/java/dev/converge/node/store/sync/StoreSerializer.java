@@ -10,23 +10,23 @@ import dev.converge.node.store.bucket.BucketRange;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
-import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.Body;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Closed;
 import dev.converge.node.store.sync.StoreMessage.Compare;
+import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
+import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
 import dev.converge.node.store.sync.StoreMessage.Digests;
 import dev.converge.node.store.sync.StoreMessage.Equal;
-import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
+import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.PageResponse;
 import dev.converge.node.store.sync.StoreMessage.Part;
-import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Push;
 import dev.converge.node.store.sync.StoreMessage.PushAck;
 import dev.converge.node.store.sync.StoreMessage.Sender;
-import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
-import dev.converge.node.store.sync.StoreMessage.BucketDots;
-import dev.converge.node.store.type.StoreForm;
+import dev.converge.node.store.type.StoreFormat;
 import dev.converge.node.store.type.WireFormatException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -38,7 +38,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serializer of the store's messages, which Pekko instantiates from {@code converge-store.conf}. It uses one manifest. A message consists of the {@link StoreForm} header, the sender, a tag for the kind of body, and the body's fields in order. Thread-safe.
+ * The serializer of the store's messages, which Pekko instantiates from {@code
+ * converge-store.conf}. It uses one manifest. A message consists of the {@link StoreFormat} header,
+ * the sender, a tag for the kind of body, and the body's fields in order. Thread-safe.
  */
 public final class StoreSerializer extends SerializerWithStringManifest {
   /** Part of the wire format: never change it. */
@@ -83,7 +85,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     StoreMessage message = (StoreMessage) o;
     BinaryWriter out = new BinaryWriter(256);
     Sender from = message.from();
-    StoreForm.write(out).writeString(from.name()).writeVarint(from.process());
+    StoreFormat.write(out).writeString(from.name()).writeVarint(from.process());
     out.writeLong(from.system());
     write(out, message.body(), buckets);
     return out.toByteArray();
@@ -112,7 +114,9 @@ public final class StoreSerializer extends SerializerWithStringManifest {
     } else if (body instanceof PageRequest request) {
       out.writeByte(PAGE_REQUEST).writeVarint(request.pull());
       writeAll(
-          out, request.buckets(), (o, position) -> writeDot(o.writeVarint(position.bucket()), position.after()));
+          out,
+          request.buckets(),
+          (o, position) -> writeDot(o.writeVarint(position.bucket()), position.after()));
     } else if (body instanceof PageResponse pages) {
       out.writeByte(PAGE_RESPONSE).writeVarint(pages.pull());
       writeAll(out, pages.pages(), StoreSerializer::writePage);
@@ -162,6 +166,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
 
   /**
    * Decodes a message.
+   *
    * @throws IllegalArgumentException if the bytes are malformed or the manifest is unknown
    */
   @Override
@@ -171,7 +176,7 @@ public final class StoreSerializer extends SerializerWithStringManifest {
           "unknown serializer manifest '" + manifest + "'; upgrade this node");
     }
     try {
-      return StoreForm.read(
+      return StoreFormat.read(
           new BinaryReader(bytes, DecodingLimits.DEFAULT),
           "a message",
           in ->
@@ -192,9 +197,13 @@ public final class StoreSerializer extends SerializerWithStringManifest {
       case EQUAL -> new Equal(in.readBoolean());
       case DIGESTS -> digests(in, BucketRange.ALL);
       case RANGE_DIGESTS -> digests(in, new BucketRange(bucket(in), in.readInt(Buckets.COUNT)));
-      case PAGE_REQUEST -> new PageRequest(in.readNatural(), readAll(in, 2, i -> new BucketPosition(bucket(i), dot(i))));
-      case PAGE_RESPONSE -> new PageResponse(in.readNatural(), readAll(in, 4, StoreSerializer::page));
-      case DELTA_REQUEST -> new DeltaRequest(in.readNatural(), readAll(in, 2, StoreSerializer::wanted));
+      case PAGE_REQUEST ->
+          new PageRequest(
+              in.readNatural(), readAll(in, 2, i -> new BucketPosition(bucket(i), dot(i))));
+      case PAGE_RESPONSE ->
+          new PageResponse(in.readNatural(), readAll(in, 4, StoreSerializer::page));
+      case DELTA_REQUEST ->
+          new DeltaRequest(in.readNatural(), readAll(in, 2, StoreSerializer::wanted));
       case DELTA_RESPONSE -> {
         long pull = in.readNatural();
         boolean isLast = in.readBoolean();

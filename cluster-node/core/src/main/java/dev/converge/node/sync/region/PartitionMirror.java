@@ -42,7 +42,7 @@ final class PartitionMirror implements AutoCloseable {
 
   private final PartitionId id;
   private final Region region;
-  private final AnswerWires responseWires;
+  private final ResponseWires responseWires;
   private final NodeClock clock;
   private final Function<VersionVector, RecentChanges> newRecent;
   private final Executor executor;
@@ -68,7 +68,7 @@ final class PartitionMirror implements AutoCloseable {
   PartitionMirror(
       PartitionId id,
       Region region,
-      AnswerWires responseWires,
+      ResponseWires responseWires,
       NodeClock clock,
       Function<VersionVector, RecentChanges> newRecent,
       Executor executor,

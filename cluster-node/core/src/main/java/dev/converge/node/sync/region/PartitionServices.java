@@ -76,7 +76,7 @@ public final class PartitionServices {
 
   sealed interface ReadResult {}
 
-  /** An entity, in the format that {@link AnswerWires} has for its type. */
+  /** An entity, in the format that {@link ResponseWires} has for its type. */
   @SuppressWarnings("ArrayRecordComponent")
   record Found(byte[] answer) implements ReadResult {}
 
@@ -151,7 +151,7 @@ public final class PartitionServices {
   private final Region region;
   private final LocalNode node;
   private final DeviceTypes types;
-  private final AnswerWires responseWires = new AnswerWires();
+  private final ResponseWires responseWires = new ResponseWires();
 
   public PartitionServices(Region region, LocalNode node, DeviceTypes types) {
     this.region = region;
@@ -221,9 +221,7 @@ public final class PartitionServices {
                                 changes)));
   }
 
-  /**
-   * A move loses nothing, but the database may have been restored while no host had it.
-   */
+  /** A move loses nothing, but the database may have been restored while no host had it. */
   private static CompletionStage<Boolean> isContinuous(
       LocalPartition local, PartitionStatus.Request request) {
     if (request.opening() == 0 || request.opening() == local.opening()) {

@@ -56,7 +56,7 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   }
 
   public void serve(PartitionEvents events) {
-    AnswerWires responseWires = new AnswerWires();
+    ResponseWires responseWires = new ResponseWires();
     mirrors =
         IntStream.range(0, layout().count())
             .mapToObj(layout()::id)
@@ -124,7 +124,8 @@ public final class RegionNode implements GatewayNode, AutoCloseable {
   }
 
   /**
-   * Is never behind an event that a host has reported. The hosts' clocks are not advanced in return, so that one worker with a wrong clock does not affect every partition.
+   * Is never behind an event that a host has reported. The hosts' clocks are not advanced in
+   * return, so that one worker with a wrong clock does not affect every partition.
    */
   @Override
   public long now() {

@@ -37,7 +37,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A proxy for a partition at whichever worker hosts it. Queries are remote calls; everything else is served from the last {@link PartitionStatus}. An instance outlasts moves, and ends if the partition becomes unreachable or has lost history. Thread-safe; nothing blocks.
+ * A proxy for a partition at whichever worker hosts it. Queries are remote calls; everything else
+ * is served from the last {@link PartitionStatus}. An instance outlasts moves, and ends if the
+ * partition becomes unreachable or has lost history. Thread-safe; nothing blocks.
  */
 final class RemotePartition implements GatewayPartition {
   /** Several polls; an older status means that this worker was paused or is cut off. */
@@ -46,7 +48,7 @@ final class RemotePartition implements GatewayPartition {
   private final PartitionId id;
   private final PartitionMirror mirror;
   private final Region region;
-  private final AnswerWires responseWires;
+  private final ResponseWires responseWires;
   private final RecentChanges recent;
   private volatile PartitionStatus status;
   private volatile long confirmedAt;
@@ -66,7 +68,7 @@ final class RemotePartition implements GatewayPartition {
       PartitionId id,
       PartitionMirror mirror,
       Region region,
-      AnswerWires responseWires,
+      ResponseWires responseWires,
       RecentChanges recent,
       Header header,
       PartitionStatus status,

@@ -18,10 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the keys that have not been written for their expiry time. Every node runs one. For each key, rendezvous hashing (Thaler, Ravishankar 1996) ranks the nodes, and each node waits longer than those ahead of it. Usually only the first node deletes the key, and the next one steps in if it does not.
+ * Deletes the keys that have not been written for their expiry time. Every node runs one. For each
+ * key, rendezvous hashing (Thaler, Ravishankar 1996) ranks the nodes, and each node waits longer
+ * than those ahead of it. Usually only the first node deletes the key, and the next one steps in if
+ * it does not.
  */
-final class Expirer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
+final class KeyExpirer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyExpirer.class);
   private static final int MOST_AT_ONCE = 10_000;
 
   /** The longest step that is not treated as a pause during which peers went unheard. */
@@ -44,15 +47,16 @@ final class Expirer implements AutoCloseable {
 
   /**
    * Creates an expirer for a store that has been loaded.
+   *
    * @param database the store's database; null for an in-memory store
    * @param millis a monotonic clock
    */
-  public Expirer(
+  public KeyExpirer(
       LocalStore store, Writer writer, @Nullable StoreDatabase database, LongSupplier millis) {
     this(store, writer, database, millis, StoreResources.OWN);
   }
 
-  Expirer(
+  KeyExpirer(
       LocalStore store,
       Writer writer,
       @Nullable StoreDatabase database,
@@ -68,18 +72,14 @@ final class Expirer implements AutoCloseable {
     this.storedAt = lookedAt;
   }
 
-  /**
-   * Starts the periodic checks.
-   */
+  /** Starts the periodic checks. */
   public void start() {
     Duration tick =
         Duration.ofMillis(Math.max(50, Math.min(1_000, store.idle().time(Math::min) / 20)));
     timer.repeat(tick, tick, this::tick);
   }
 
-  /**
-   * Completes if the expirer's thread fails with an {@link Error}.
-   */
+  /** Completes if the expirer's thread fails with an {@link Error}. */
   public CompletionStage<Throwable> ended() {
     return ended;
   }
@@ -141,9 +141,7 @@ final class Expirer implements AutoCloseable {
     return Digest.mix(name.hashCode() * 0x9E3779B97F4A7C15L + key.hashCode());
   }
 
-  /**
-   * Stops deleting keys.
-   */
+  /** Stops deleting keys. */
   public void stop() {
     timer.close();
     if (!timer.awaitIdle(Duration.ofSeconds(10))) {
@@ -151,9 +149,7 @@ final class Expirer implements AutoCloseable {
     }
   }
 
-  /**
-   * Stops, and saves the write times. Call it after everything else has been saved.
-   */
+  /** Stops, and saves the write times. Call it after everything else has been saved. */
   @Override
   public void close() {
     stop();

@@ -11,15 +11,17 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What a host reports of a write that it has applied. With it, any later host of the partition can wait until other regions have the write. The components define a message format.
+ * What a host reports of a write that it has applied. With it, any later host of the partition can
+ * wait until other regions have the write. The components define a message format.
+ *
  * @param isSaved false if it is unknown whether the write was committed
  * @param regions the size of the replica set; 1 if the write waits for no other region
  * @param base the writer's sequence number in the bucket before the write
  */
-record Receipt(boolean isSaved, int regions, int bucket, long base, ByteString delta) {
-  static final Wire<Receipt> WIRE =
+record WriteReceipt(boolean isSaved, int regions, int bucket, long base, ByteString delta) {
+  static final Wire<WriteReceipt> WIRE =
       Wire.of(
-          Receipt.class,
+          WriteReceipt.class,
           Wire.COUNT.at("regions"),
           StoreWire.BUCKET.at("bucket"),
           Wire.NATURAL.at("base"),
@@ -27,16 +29,19 @@ record Receipt(boolean isSaved, int regions, int bucket, long base, ByteString d
               .<ByteString>as(ByteString::fromArrayUnsafe, ByteString::toArrayUnsafe)
               .at("delta"));
 
-  static final Receipt UNKNOWN = new Receipt(false, 1, 0, 0, ByteString.emptyByteString());
-  private static final Receipt SAVED = new Receipt(true, 1, 0, 0, ByteString.emptyByteString());
+  static final WriteReceipt UNKNOWN =
+      new WriteReceipt(false, 1, 0, 0, ByteString.emptyByteString());
+  private static final WriteReceipt SAVED =
+      new WriteReceipt(true, 1, 0, 0, ByteString.emptyByteString());
 
   /** Returns the receipt of a write once its commit has ended. */
-  static CompletionStage<Receipt> of(StoreShare share, StoreShare.Write write, boolean isAwaited) {
+  static CompletionStage<WriteReceipt> of(
+      StoreShare share, StoreShare.Write write, boolean isAwaited) {
     int regions = isAwaited ? share.store().nodes() : 1;
-    Receipt saved =
+    WriteReceipt saved =
         regions == 1
             ? SAVED
-            : new Receipt(
+            : new WriteReceipt(
                 true,
                 regions,
                 write.bucket(),

@@ -15,18 +15,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A worker's subscriptions in one partition, and the version of each key that was last reported to them. It has one entry for each key that exists and is subscribed to, however many subscribers there are. Not thread-safe.
+ * A worker's subscriptions in one partition, and the version of each key that was last reported to
+ * them. It has one entry for each key that exists and is subscribed to, however many subscribers
+ * there are. Not thread-safe.
  */
-final class Audience {
-  private final Map<String, Set<Watch>> byKey = new HashMap<>();
-  private final Set<Watch> byPrefix = new LinkedHashSet<>();
+final class SubscriberIndex {
+  private final Map<String, Set<RegionSubscription>> byKey = new HashMap<>();
+  private final Set<RegionSubscription> byPrefix = new LinkedHashSet<>();
   private final NavigableMap<String, Long> reported = new TreeMap<>();
 
   boolean isEmpty() {
     return byKey.isEmpty() && byPrefix.isEmpty();
   }
 
-  void add(Watch watch) {
+  void add(RegionSubscription watch) {
     if (watch.isPrefix) {
       byPrefix.add(watch);
     } else {
@@ -34,7 +36,7 @@ final class Audience {
     }
   }
 
-  void remove(Watch watch) {
+  void remove(RegionSubscription watch) {
     if (!watch.isPrefix) {
       byKey.computeIfPresent(
           watch.name, (key, all) -> all.remove(watch) && all.isEmpty() ? null : all);
@@ -60,7 +62,7 @@ final class Audience {
     return byKey.containsKey(key) || byPrefix.stream().anyMatch(it -> key.startsWith(it.name));
   }
 
-  List<Watch> all() {
+  List<RegionSubscription> all() {
     return Stream.concat(byPrefix.stream(), byKey.values().stream().flatMap(Set::stream)).toList();
   }
 
@@ -73,10 +75,8 @@ final class Audience {
     return Stream.concat(byKey.keySet().stream(), reported.keySet().stream()).toList();
   }
 
-  /**
-   * Notifies all subscribers of a key if it has changed, and otherwise only the new ones.
-   */
-  void notifySubscribers(DistributedData.Change change, Collection<Watch> newcomers) {
+  /** Notifies all subscribers of a key if it has changed, and otherwise only the new ones. */
+  void notifySubscribers(DistributedData.Change change, Collection<RegionSubscription> newcomers) {
     String key = change.key();
     if (!wants(key)) {
       return;
@@ -84,7 +84,7 @@ final class Audience {
     Optional<Long> version = change.entry().map(it -> Digest.of(it.value().causal().store()));
     Long before = version.isPresent() ? reported.put(key, version.get()) : reported.remove(key);
     boolean isChanged = !version.equals(Optional.ofNullable(before));
-    Set<Watch> receivers = new LinkedHashSet<>(newcomers);
+    Set<RegionSubscription> receivers = new LinkedHashSet<>(newcomers);
     if (isChanged) {
       receivers.addAll(byKey.getOrDefault(key, Set.of()));
       byPrefix.stream().filter(it -> key.startsWith(it.name)).forEach(receivers::add);

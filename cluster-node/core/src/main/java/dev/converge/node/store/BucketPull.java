@@ -7,8 +7,8 @@ import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.DotRuns;
 import dev.converge.node.store.bucket.Page;
 import dev.converge.node.store.sync.Quorum;
-import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.BucketDots;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,15 +18,15 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of fetching buckets from a peer. It requests pages, and then the missing dots until none remain. Each page is joined once it is complete, and is kept even if the round fails later. Not thread-safe.
+ * One round of fetching buckets from a peer. It requests pages, and then the missing dots until
+ * none remain. Each page is joined once it is complete, and is kept even if the round fails later.
+ * Not thread-safe.
  */
-final class Pull {
+final class BucketPull {
   /** The silence after which a pull is abandoned. */
   static final long TIMEOUT_MILLIS = 3_000;
 
-  /**
-   * The maximum number of dots in one request.
-   */
+  /** The maximum number of dots in one request. */
   private static final long MAX_DOTS = 50_000;
 
   final long number;
@@ -40,7 +40,8 @@ final class Pull {
   private @Nullable BucketPosition next;
 
   /**
-   * A page with missing dots, and the deltas received for them so far. It is joined atomically, since a part of it would add dots without removing those that they have replaced.
+   * A page with missing dots, and the deltas received for them so far. It is joined atomically,
+   * since a part of it would add dots without removing those that they have replaced.
    */
   private static final class Incoming {
     final Page page;
@@ -58,7 +59,8 @@ final class Pull {
    *
    * @param reading the read that waits for it; null if none does
    */
-  Pull(long number, @Nullable Quorum reading, LocalStore store, Writer writer, long nowMillis) {
+  BucketPull(
+      long number, @Nullable Quorum reading, LocalStore store, Writer writer, long nowMillis) {
     this.writer = writer;
     this.number = number;
     this.reading = reading;
@@ -66,9 +68,7 @@ final class Pull {
     this.lastMillis = nowMillis;
   }
 
-  /**
-   * Handles a page from the peer; returns the position to continue from, or null at the end.
-   */
+  /** Handles a page from the peer; returns the position to continue from, or null at the end. */
   @Nullable BucketPosition page(Page page, long nowMillis) {
     lastMillis = nowMillis;
     Incoming incoming = new Incoming(page);
@@ -78,18 +78,14 @@ final class Pull {
     return next;
   }
 
-  /**
-   * Returns the position to continue from once all earlier pages are complete; otherwise null.
-   */
+  /** Returns the position to continue from once all earlier pages are complete; otherwise null. */
   @Nullable BucketPosition takeNext() {
     BucketPosition position = open.isEmpty() ? next : null;
     next = position == null ? next : null;
     return position;
   }
 
-  /**
-   * Handles a requested delta.
-   */
+  /** Handles a requested delta. */
   void given(int bucket, ByteString delta, long nowMillis) {
     lastMillis = nowMillis;
     Incoming incoming = open.get(bucket);
@@ -136,9 +132,7 @@ final class Pull {
     return wanted;
   }
 
-  /**
-   * Returns whether all requested data has arrived.
-   */
+  /** Returns whether all requested data has arrived. */
   boolean isComplete() {
     return open.isEmpty() && next == null;
   }

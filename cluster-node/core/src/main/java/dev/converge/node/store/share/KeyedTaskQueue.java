@@ -10,19 +10,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/**
- * Runs asynchronous tasks with the same key one at a time, in submission order. Thread-safe.
- */
-public final class Turns<K> {
+/** Runs asynchronous tasks with the same key one at a time, in submission order. Thread-safe. */
+public final class KeyedTaskQueue<K> {
   private final Executor executor;
 
   /** Has an entry for each key with a running task. Guarded by this. */
   private final Map<K, Queue<Runnable>> waiting = new HashMap<>();
 
-  /**
-   * Creates an empty queue; {@code executor} starts the tasks that had to wait.
-   */
-  public Turns(Executor executor) {
+  /** Creates an empty queue; {@code executor} starts the tasks that had to wait. */
+  public KeyedTaskQueue(Executor executor) {
     this.executor = executor;
   }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Caches the format of each entity type's responses, which is costly to create. Thread-safe. */
-final class AnswerWires {
+final class ResponseWires {
   private final Map<String, Wire<?>> wires = new ConcurrentHashMap<>();
 
   @SuppressWarnings("unchecked") // a name stands for one type

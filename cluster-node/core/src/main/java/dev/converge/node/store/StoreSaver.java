@@ -26,10 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the store's changes to its database with group commit: all changes that arrive during one transaction go into the next. Changes that cannot be saved stay in memory and are retried, and are not replicated until they are saved.
+ * Saves the store's changes to its database with group commit: all changes that arrive during one
+ * transaction go into the next. Changes that cannot be saved stay in memory and are retried, and
+ * are not replicated until they are saved.
  */
-final class Saver implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Saver.class);
+final class StoreSaver implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreSaver.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final long CLOSE_MILLIS = 10_000;
 
@@ -60,14 +62,16 @@ final class Saver implements AutoCloseable {
 
   /**
    * Starts saving.
+   *
    * @param name the node's name
    * @param sender receives this node's writes once they are saved, to send them to peers
    */
-  public Saver(LocalStore store, StoreDatabase database, String name, Consumer<List<Part>> sender) {
+  public StoreSaver(
+      LocalStore store, StoreDatabase database, String name, Consumer<List<Part>> sender) {
     this(store, database, name, sender, StoreResources.OWN);
   }
 
-  Saver(
+  StoreSaver(
       LocalStore store,
       StoreDatabase database,
       String name,
@@ -92,7 +96,8 @@ final class Saver implements AutoCloseable {
   }
 
   /**
-   * Completes when saving has stopped permanently: with an {@link Error}, or with a {@link FencedException} if another process has opened the database.
+   * Completes when saving has stopped permanently: with an {@link Error}, or with a {@link
+   * FencedException} if another process has opened the database.
    */
   public CompletionStage<Throwable> ended() {
     return ended;
@@ -229,9 +234,7 @@ final class Saver implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Encodes a bucket's changes, and adds the deltas to send to {@code own}.
-   */
+  /** Encodes a bucket's changes, and adds the deltas to send to {@code own}. */
   private static StoreDatabase.Change change(LocalStore.BucketChanges each, List<Part> own) {
     List<byte[]> deltas = new ArrayList<>(2);
     List<ORMap<String, Variant>> large = new ArrayList<>(0);
@@ -262,9 +265,7 @@ final class Saver implements AutoCloseable {
         });
   }
 
-  /**
-   * Makes one last attempt to save the remaining changes, and stops.
-   */
+  /** Makes one last attempt to save the remaining changes, and stops. */
   public void stop() {
     isClosing = true;
     executor.execute(() -> run(this::lastRound));

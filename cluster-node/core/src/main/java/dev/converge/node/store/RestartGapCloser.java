@@ -1,7 +1,7 @@
 package dev.converge.node.store;
 
 import dev.converge.node.store.bucket.Buckets;
-import dev.converge.node.store.bucket.Contact;
+import dev.converge.node.store.bucket.PeerTracker;
 import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -13,19 +13,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Closes the gap that a restart leaves in this node's sequence numbers, bucket by bucket; see {@code WriterRuns}.
+ * Closes the gap that a restart leaves in this node's sequence numbers, bucket by bucket; see
+ * {@code ProcessRuns}.
  *
  * <ol>
- * <li>During this process run, each peer's copy of the bucket is found equal to the local one. This node therefore knows every surviving dot of its earlier runs.
- * <li>Each peer is requested to {@linkplain LocalBucket#close close} the gap, and does so if it has observed the same dots of this writer.
- * <li>When all peers have done so, the gap is {@linkplain LocalBucket#seal closed} locally.
+ *   <li>During this process run, each peer's copy of the bucket is found equal to the local one.
+ *       This node therefore knows every surviving dot of its earlier runs.
+ *   <li>Each peer is requested to {@linkplain LocalBucket#close close} the gap, and does so if it
+ *       has observed the same dots of this writer.
+ *   <li>When all peers have done so, the gap is {@linkplain LocalBucket#seal closed} locally.
  * </ol>
  *
- * <p>SUBTLE: the local step is last, because from then on a counter absorbs its earlier sum. If this node closed the gap first and then crashed, a later sum of the earlier run could appear that also includes that sum.
+ * <p>SUBTLE: the local step is last, because from then on a counter absorbs its earlier sum. If
+ * this node closed the gap first and then crashed, a later sum of the earlier run could appear that
+ * also includes that sum.
  *
- * <p>Retired nodes are not waited for, so dots of an earlier run that only they hold are lost. Not thread-safe.
+ * <p>Retired nodes are not waited for, so dots of an earlier run that only they hold are lost. Not
+ * thread-safe.
  */
-final class RestartGaps {
+final class RestartGapCloser {
   private static final int MOST_AT_ONCE = 512;
 
   private final LocalStore store;
@@ -38,9 +44,7 @@ final class RestartGaps {
   /** The buckets in which each node has closed the gap. */
   private final Map<String, BitSet> closed = new HashMap<>();
 
-  /**
-   * The buckets that were found equal on all nodes.
-   */
+  /** The buckets that were found equal on all nodes. */
   private final BitSet known = new BitSet();
 
   /** The nodes that must be among those that agree. */
@@ -59,7 +63,7 @@ final class RestartGaps {
    *
    * @param nodes how many nodes are configured, this one included; used until there is a set
    */
-  RestartGaps(LocalStore store, Writer writer, int nodes) {
+  RestartGapCloser(LocalStore store, Writer writer, int nodes) {
     this.store = store;
     this.writer = writer;
     this.others = nodes - 1;
@@ -68,7 +72,7 @@ final class RestartGaps {
 
   /** Takes note of retirements and joins. */
   void refresh() {
-    Contact tracker = store.peerTracker();
+    PeerTracker tracker = store.peerTracker();
     Optional<Set<String>> members = tracker.members();
     awaited = tracker.awaited();
     retired = tracker.retired();

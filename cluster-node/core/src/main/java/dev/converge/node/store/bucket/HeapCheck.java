@@ -8,11 +8,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Checks whether the heap is too full for the in-memory store to grow. A node that runs out of heap spends its time in garbage collection, crashes, and cannot reload its data, so it rejects growth before that.
+ * Checks whether the heap is too full for the in-memory store to grow. A node that runs out of heap
+ * spends its time in garbage collection, crashes, and cannot reload its data, so it rejects growth
+ * before that.
  *
- * <p>The JVM reports the usage after the last collection of the old generation, and data may have been deleted since. If that figure indicates a full heap, this class forces a collection to confirm it, at a limited rate. Thread-safe.
+ * <p>The JVM reports the usage after the last collection of the old generation, and data may have
+ * been deleted since. If that figure indicates a full heap, this class forces a collection to
+ * confirm it, at a limited rate. Thread-safe.
  */
-public final class HeapRoom implements BooleanSupplier {
+public final class HeapCheck implements BooleanSupplier {
   /** The part of the old generation that may be in use. */
   private static final double MOST = 0.85;
 
@@ -23,9 +27,7 @@ public final class HeapRoom implements BooleanSupplier {
 
   private static final int COLLECT_TIMES = 20;
 
-  /**
-   * The fraction of the heap above which dropped caches count as large.
-   */
+  /** The fraction of the heap above which dropped caches count as large. */
   private static final double MUCH = 0.02;
 
   private final BooleanSupplier isFull;
@@ -41,9 +43,9 @@ public final class HeapRoom implements BooleanSupplier {
    *
    * @param dropCaches drops what is held softly, which the JVM counts as in use; returns its bytes
    */
-  public HeapRoom(LongSupplier dropCaches) {
+  public HeapCheck(LongSupplier dropCaches) {
     this(
-        HeapRoom::isOldFull,
+        HeapCheck::isOldFull,
         () -> dropCaches.getAsLong() > MUCH * Runtime.getRuntime().maxMemory(),
         System::gc,
         System::nanoTime);
@@ -55,7 +57,7 @@ public final class HeapRoom implements BooleanSupplier {
    * @param isFull whether it was full after the last collection
    * @param dropCaches drops caches; returns whether they were large
    */
-  HeapRoom(
+  HeapCheck(
       BooleanSupplier isFull, BooleanSupplier dropCaches, Runnable collect, LongSupplier nanos) {
     this.isFull = isFull;
     this.dropCaches = dropCaches;
@@ -65,9 +67,7 @@ public final class HeapRoom implements BooleanSupplier {
     this.nextCollect = nextLook;
   }
 
-  /**
-   * Returns whether the heap is full.
-   */
+  /** Returns whether the heap is full. */
   @Override
   public boolean getAsBoolean() {
     return nanos.getAsLong() - nextLook < 0 ? isKnownFull : look();

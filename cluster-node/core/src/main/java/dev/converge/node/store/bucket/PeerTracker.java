@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks whether this node is up to date with all peers. It is up to date in a bucket if it has been in continuous contact with each peer since their two copies were last equal. The peers are the other members of the replica set, and the configured nodes that are not retired. Thread-safe.
+ * Tracks whether this node is up to date with all peers. It is up to date in a bucket if it has
+ * been in continuous contact with each peer since their two copies were last equal. The peers are
+ * the other members of the replica set, and the configured nodes that are not retired. Thread-safe.
  */
-public final class Contact {
-  /**
-   * Nodes compare twice a second, so a peer that is silent for longer is unreachable.
-   */
+public final class PeerTracker {
+  /** Nodes compare twice a second, so a peer that is silent for longer is unreachable. */
   public static final long SILENCE_MILLIS = 5_000;
 
   /** After a longer silence, pushed writes may be missing until the copies are equal again. */
@@ -27,9 +27,7 @@ public final class Contact {
     long heardAt;
     boolean isReachable;
 
-    /**
-     * The buckets that were found equal since the last gap in contact.
-     */
+    /** The buckets that were found equal since the last gap in contact. */
     final BitSet same = new BitSet();
   }
 
@@ -40,7 +38,7 @@ public final class Contact {
   private volatile Supplier<Optional<Set<String>>> otherMembers = Optional::empty;
 
   /** Creates a tracker for which all peers are absent. */
-  public Contact(Set<String> configured) {
+  public PeerTracker(Set<String> configured) {
     this.configured = Set.copyOf(configured);
   }
 
@@ -83,7 +81,10 @@ public final class Contact {
     return peers.computeIfAbsent(name, absent -> new Peer());
   }
 
-  /** Returns the longest time for which a peer has been silent; valid if {@link #isInContactWithAll}. */
+  /**
+   * Returns the longest time for which a peer has been silent; valid if {@link
+   * #isInContactWithAll}.
+   */
   public synchronized long silence(long now) {
     return Math.max(0, active().mapToLong(peer -> now - peer.heardAt).max().orElse(0));
   }

@@ -6,14 +6,17 @@ import dev.converge.crdt.clock.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations on a writer's process runs, as recorded in a bucket's causal context. Each run starts its sequence numbers above any that an earlier run can have used, so it never reuses a dot even if it has lost its state. This leaves a gap between runs, which stays open until its numbers are known to be unused; see {@code RestartGaps}.
+ * Operations on a writer's process runs, as recorded in a bucket's causal context. Each run starts
+ * its sequence numbers above any that an earlier run can have used, so it never reuses a dot even
+ * if it has lost its state. This leaves a gap between runs, which stays open until its numbers are
+ * known to be unused; see {@code RestartGapCloser}.
  */
-public final class WriterRuns {
-  private WriterRuns() {}
+public final class ProcessRuns {
+  private ProcessRuns() {}
 
   /**
-   * Adds the start of the run of {@code own} that begins at {@code runStart}; returns {@code context}
-   * itself if it has that already.
+   * Adds the start of the run of {@code own} that begins at {@code runStart}; returns {@code
+   * context} itself if it has that already.
    */
   public static CausalContext begun(
       CausalContext context, ReplicaId own, long runStart, boolean isSealed) {
@@ -26,8 +29,8 @@ public final class WriterRuns {
   }
 
   /**
-   * Closes the gap before this process run; returns {@code context} itself if there is no gap, or nothing
-   * before it.
+   * Closes the gap before this process run; returns {@code context} itself if there is no gap, or
+   * nothing before it.
    */
   public static CausalContext sealed(CausalContext context, ReplicaId own, long runStart) {
     long seen = context.vector().get(own);
@@ -56,8 +59,8 @@ public final class WriterRuns {
   }
 
   /**
-   * Adds all dots of {@code replica} up to {@code last}, the first of its current process run; returns
-   * null unless exactly {@code known} was seen of them.
+   * Adds all dots of {@code replica} up to {@code last}, the first of its current process run;
+   * returns null unless exactly {@code known} was seen of them.
    */
   public static @Nullable CausalContext closed(
       CausalContext context, ReplicaId replica, long last, DotRuns known) {
@@ -71,7 +74,10 @@ public final class WriterRuns {
         : null;
   }
 
-  /** Removes the dot that starts a process run, which only nodes that have seen more of that process run know. */
+  /**
+   * Removes the dot that starts a process run, which only nodes that have seen more of that process
+   * run know.
+   */
   private static DotRuns withoutLast(DotRuns runs, ReplicaId replica, long last) {
     return runs.between(null, new Dot(replica, last - 1));
   }

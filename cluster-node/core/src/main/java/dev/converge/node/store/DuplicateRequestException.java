@@ -6,12 +6,12 @@ package dev.converge.node.store;
  *
  * <p>For Converge's own modules; not part of the API.
  */
-public final class RepeatedRequestException extends StoreException {
+public final class DuplicateRequestException extends StoreException {
   private static final long serialVersionUID = 1L;
 
   private final boolean isMismatch;
 
-  public RepeatedRequestException(boolean isMismatch) {
+  public DuplicateRequestException(boolean isMismatch) {
     super(
         isMismatch
             ? "this 'Idempotency-Key' was already used for a different request; use a"

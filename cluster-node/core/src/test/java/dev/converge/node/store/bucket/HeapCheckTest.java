@@ -21,15 +21,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class HeapRoomTest {
+class HeapCheckTest {
   private long seconds;
   private boolean isFull;
   private boolean isGarbage;
   private boolean hasCaches;
   private int collections;
 
-  private final HeapRoom room =
-      new HeapRoom(
+  private final HeapCheck room =
+      new HeapCheck(
           () -> isFull,
           () -> {
             isGarbage |= hasCaches;

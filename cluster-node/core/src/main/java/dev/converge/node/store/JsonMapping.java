@@ -22,13 +22,11 @@ import java.util.stream.StreamSupport;
 /**
  * Converts the building blocks of store values, such as numbers and set elements, to and from JSON.
  */
-final class JsonForms {
-  /**
-   * Integers with up to this many trailing zeros are written without an exponent.
-   */
+final class JsonMapping {
+  /** Integers with up to this many trailing zeros are written without an exponent. */
   private static final int MAX_DIGITS = 1_000;
 
-  private JsonForms() {}
+  private JsonMapping() {}
 
   public static LazyJson integer(BigInteger value) {
     return LazyJson.of(digits(value.bitLength()), () -> JsonNodeFactory.instance.numberNode(value));
@@ -48,7 +46,9 @@ final class JsonForms {
 
   public static LazyJson list(List<Supplier<List<JsonValue>>> parts) {
     return LazyJson.array(
-        () -> parts.stream().flatMap(part -> part.get().stream()).iterator(), null, JsonForms::any);
+        () -> parts.stream().flatMap(part -> part.get().stream()).iterator(),
+        null,
+        JsonMapping::any);
   }
 
   /** Returns the schema of {@link #sorted}. */
@@ -94,15 +94,15 @@ final class JsonForms {
 
   /** Renders concurrent values, in an order that is the same at all nodes. */
   public static LazyJson siblings(Iterable<JsonValue> values) {
-    return LazyJson.array(values, Comparator.comparing(JsonValue::text), JsonForms::any);
+    return LazyJson.array(values, Comparator.comparing(JsonValue::text), JsonMapping::any);
   }
 
   public static LazyJson object(LWWMap<String, JsonValue> map) {
-    return LazyJson.object(map, Map.Entry.comparingByKey(), JsonForms::any);
+    return LazyJson.object(map, Map.Entry.comparingByKey(), JsonMapping::any);
   }
 
   public static LazyJson sorted(Iterable<Element> elements) {
-    return LazyJson.array(elements, Comparator.naturalOrder(), JsonForms::of);
+    return LazyJson.array(elements, Comparator.naturalOrder(), JsonMapping::of);
   }
 
   /**

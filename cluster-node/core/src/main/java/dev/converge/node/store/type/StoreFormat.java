@@ -5,14 +5,17 @@ import dev.converge.crdt.binary.BinaryWriter;
 import java.util.function.Function;
 
 /**
- * The format version header of store messages and buckets. From version 3 on, a second byte gives the lowest version that a reader must support, and additions are appended at the end. A later release can therefore extend the format without excluding nodes that are not upgraded yet.
+ * The format version header of store messages and buckets. From version 3 on, a second byte gives
+ * the lowest version that a reader must support, and additions are appended at the end. A later
+ * release can therefore extend the format without excluding nodes that are not upgraded yet.
  *
- * <p>Every node that reads version 2 of the peer protocol ({@link dev.converge.pekko.wire.Forms}) understands this scheme. Nodes of the first release read only version 2 of this header.
+ * <p>Every node that reads version 2 of the peer protocol ({@link dev.converge.pekko.wire.Forms})
+ * understands this scheme. Nodes of the first release read only version 2 of this header.
  */
-public final class StoreForm {
+public final class StoreFormat {
   private static final int WRITTEN = 2;
 
-  private StoreForm() {}
+  private StoreFormat() {}
 
   public static BinaryWriter write(BinaryWriter out) {
     return out.writeByte(WRITTEN);
@@ -20,6 +23,7 @@ public final class StoreForm {
 
   /**
    * Reads the header, and then the content with {@code rest}.
+   *
    * @param what describes the content in error messages
    * @throws WireFormatException if this node does not support the format version
    */

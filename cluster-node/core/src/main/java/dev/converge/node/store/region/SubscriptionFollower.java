@@ -23,10 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds a worker's subscriptions from one partition. A long poll returns the names of the changed keys. The values of those with subscribers are then read, one request at a time so that no subscriber sees an older value after a newer one. If the poll cannot resume, as after a move, all subscribed keys are read again, and the {@link Audience} reports those that differ. Thread-safe; the state is confined to the executor.
+ * Feeds a worker's subscriptions from one partition. A long poll returns the names of the changed
+ * keys. The values of those with subscribers are then read, one request at a time so that no
+ * subscriber sees an older value after a newer one. If the poll cannot resume, as after a move, all
+ * subscribed keys are read again, and the {@link SubscriberIndex} reports those that differ.
+ * Thread-safe; the state is confined to the executor.
  */
-final class Follower implements Subscription.Subscriber {
-  private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+final class SubscriptionFollower implements Subscription.Subscriber {
+  private static final Logger LOG = LoggerFactory.getLogger(SubscriptionFollower.class);
   private static final Duration POLL = Duration.ofSeconds(10);
 
   /** Changes that follow each other more closely are reported together. */
@@ -58,11 +62,11 @@ final class Follower implements Subscription.Subscriber {
   /** The listing of a prefix, for a new subscription or for all. */
   private static final class Scan {
     final String prefix;
-    final List<Watch> newcomers;
+    final List<RegionSubscription> newcomers;
     String after = "";
     int keys;
 
-    Scan(String prefix, List<Watch> newcomers) {
+    Scan(String prefix, List<RegionSubscription> newcomers) {
       this.prefix = prefix;
       this.newcomers = newcomers;
     }
@@ -74,10 +78,10 @@ final class Follower implements Subscription.Subscriber {
   private final RegionLists lists;
   private final SerialExecutor executor;
   private final Subscription polls;
-  private final Audience subscribers = new Audience();
+  private final SubscriberIndex subscribers = new SubscriberIndex();
 
   /** The keys to read, each with the subscriptions that wait for its first value. */
-  private final Map<String, List<Watch>> due = new LinkedHashMap<>();
+  private final Map<String, List<RegionSubscription>> due = new LinkedHashMap<>();
 
   private final Deque<Scan> scans = new ArrayDeque<>();
   private ChangeLog.Token token = ChangeLog.Token.NONE;
@@ -86,7 +90,7 @@ final class Follower implements Subscription.Subscriber {
   /** When the reads last succeeded or began, in the executor's milliseconds. */
   private long readAt;
 
-  Follower(
+  SubscriptionFollower(
       int partition,
       ShareLocator shares,
       RegionReads reads,
@@ -110,7 +114,7 @@ final class Follower implements Subscription.Subscriber {
                 .thenApplyAsync(hasChanges -> share.changes.after(token), shares.executor));
   }
 
-  void add(Watch watch) {
+  void add(RegionSubscription watch) {
     executor.execute(
         () -> {
           subscribers.add(watch);
@@ -125,7 +129,7 @@ final class Follower implements Subscription.Subscriber {
     watch.ended().thenRun(() -> executor.execute(() -> remove(watch)));
   }
 
-  private void remove(Watch watch) {
+  private void remove(RegionSubscription watch) {
     subscribers.remove(watch);
     scans.removeIf(scan -> scan.newcomers.contains(watch));
     if (subscribers.isEmpty()) {
@@ -134,7 +138,7 @@ final class Follower implements Subscription.Subscriber {
     }
   }
 
-  private List<Watch> mark(String key) {
+  private List<RegionSubscription> mark(String key) {
     return due.computeIfAbsent(key, it -> new ArrayList<>(0));
   }
 
@@ -209,12 +213,12 @@ final class Follower implements Subscription.Subscriber {
     }
   }
 
-  private void report(List<String> keys, List<Watch> newcomers) {
+  private void report(List<String> keys, List<RegionSubscription> newcomers) {
     int done = 0;
     while (done < keys.size()) {
       for (DistributedData.Change change :
           Stages.join(reads.first(partition, keys.subList(done, keys.size())))) {
-        List<Watch> waiting = new ArrayList<>(newcomers);
+        List<RegionSubscription> waiting = new ArrayList<>(newcomers);
         waiting.addAll(Objects.requireNonNullElse(due.remove(change.key()), List.of()));
         subscribers.notifySubscribers(change, waiting);
         done++;
@@ -230,7 +234,7 @@ final class Follower implements Subscription.Subscriber {
           "ending the subscriptions to the store in partition {}: {}",
           partition,
           cause.getMessage());
-      subscribers.all().forEach(Watch::close);
+      subscribers.all().forEach(RegionSubscription::close);
     }
   }
 

@@ -4,35 +4,36 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.node.store.bucket.Buckets;
 import dev.converge.node.store.bucket.Digest;
 import dev.converge.node.store.bucket.Page;
-import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.Body;
+import dev.converge.node.store.sync.StoreMessage.BucketDots;
+import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Close;
 import dev.converge.node.store.sync.StoreMessage.Compare;
+import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
+import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
 import dev.converge.node.store.sync.StoreMessage.Digests;
 import dev.converge.node.store.sync.StoreMessage.Equal;
-import dev.converge.node.store.sync.StoreMessage.DeltaResponse;
+import dev.converge.node.store.sync.StoreMessage.PageRequest;
 import dev.converge.node.store.sync.StoreMessage.PageResponse;
 import dev.converge.node.store.sync.StoreMessage.Part;
-import dev.converge.node.store.sync.StoreMessage.BucketPosition;
 import dev.converge.node.store.sync.StoreMessage.Sender;
-import dev.converge.node.store.sync.StoreMessage.DeltaRequest;
-import dev.converge.node.store.sync.StoreMessage.BucketDots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The responding side of {@link StoreSync}, which serves the requests of a peer that lacks data. No response depends on an earlier one, so it keeps no state for the peer. Not thread-safe.
+ * The responding side of {@link StoreSync}, which serves the requests of a peer that lacks data. No
+ * response depends on an earlier one, so it keeps no state for the peer. Not thread-safe.
  */
-final class Answers {
+final class SyncResponder {
   private static final int MAX_MESSAGE_RUNS = 20_000;
   private static final int PIECE_BYTES = 192 << 10;
   private static final long MAX_RESPONSE_BYTES = 1 << 20;
 
   private final LocalStore store;
 
-  Answers(LocalStore store) {
+  SyncResponder(LocalStore store) {
     this.store = store;
   }
 
@@ -54,9 +55,7 @@ final class Answers {
     return root;
   }
 
-  /**
-   * Responds that the stores are equal, or else with the digests of all buckets.
-   */
+  /** Responds that the stores are equal, or else with the digests of all buckets. */
   Body respond(Compare compare) {
     BitSet partial = partial();
     return root() == compare.root()
@@ -74,9 +73,7 @@ final class Answers {
     return partial;
   }
 
-  /**
-   * Closes the gap before the sender's process run; returns the buckets in which it is closed.
-   */
+  /** Closes the gap before the sender's process run; returns the buckets in which it is closed. */
   List<Integer> closeGaps(Sender sender, Close close) {
     List<Integer> closed = new ArrayList<>();
     for (BucketDots known : close.known()) {
@@ -88,15 +85,16 @@ final class Answers {
     return closed;
   }
 
-  /**
-   * Responds with the observed and the live dots of as many buckets as fit into one message.
-   */
+  /** Responds with the observed and the live dots of as many buckets as fit into one message. */
   PageResponse respond(PageRequest request) {
     List<Page> pages = new ArrayList<>();
     int runs = 0;
     for (BucketPosition position : request.buckets()) {
       Page page =
-          Page.of(position.bucket(), store.bucket(position.bucket()).shared().state(), position.after());
+          Page.of(
+              position.bucket(),
+              store.bucket(position.bucket()).shared().state(),
+              position.after());
       runs += page.alive().runCount() + page.seen().runCount();
       if (!pages.isEmpty() && runs > MAX_MESSAGE_RUNS) {
         break;
@@ -106,9 +104,7 @@ final class Answers {
     return new PageResponse(request.pull(), pages);
   }
 
-  /**
-   * Responds with the requested deltas, in pieces, up to the size limit of one response.
-   */
+  /** Responds with the requested deltas, in pieces, up to the size limit of one response. */
   List<DeltaResponse> respond(DeltaRequest want) {
     List<DeltaResponse> responses = new ArrayList<>();
     List<Part> parts = new ArrayList<>();

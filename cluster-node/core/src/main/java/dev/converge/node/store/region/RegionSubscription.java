@@ -9,10 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A subscription on a worker to a key or a prefix. The {@link Follower} of each of its partitions feeds it.
+ * A subscription on a worker to a key or a prefix. The {@link SubscriptionFollower} of each of its
+ * partitions feeds it.
  */
-final class Watch implements DistributedData.Subscription {
-  private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+final class RegionSubscription implements DistributedData.Subscription {
+  private static final Logger LOG = LoggerFactory.getLogger(RegionSubscription.class);
 
   /** The key, or the prefix. */
   final String name;
@@ -28,12 +29,12 @@ final class Watch implements DistributedData.Subscription {
   private int keys;
 
   /** Creates a subscription to a key. */
-  Watch(String key, Consumer<DistributedData.Change> listener) {
+  RegionSubscription(String key, Consumer<DistributedData.Change> listener) {
     this(key, 0, listener, count -> {});
   }
 
   /** Creates a subscription to a prefix, whose keys are in so many partitions. */
-  Watch(
+  RegionSubscription(
       String name, int partitions, Consumer<DistributedData.Change> listener, IntConsumer present) {
     this.name = name;
     this.isPrefix = partitions > 0;
