@@ -27,9 +27,7 @@ final class GroupFile implements AutoCloseable {
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */
   static final String BUILT = "*";
 
-  /**
-   * The number of recent steps that are all kept; older ones are progressively thinned out.
-   */
+  /** The number of recent steps that are all kept; older ones are progressively thinned out. */
   private static final long DENSE_STEPS = 10_000;
 
   private static final List<String> TABLES =
@@ -87,7 +85,11 @@ final class GroupFile implements AutoCloseable {
    * @throws SQLException also if the file is of another journal or other rules; delete it then
    */
   GroupFile(
-      Path directory, ReplicaId self, String rules, Supplier<VersionVector> held, JournalGroup group)
+      Path directory,
+      ReplicaId self,
+      String rules,
+      Supplier<VersionVector> held,
+      JournalGroup group)
       throws SQLException {
     this.owner = self.name() + '~' + self.incarnation() + ' ' + rules;
     this.held = held;

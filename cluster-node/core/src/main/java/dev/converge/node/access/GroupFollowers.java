@@ -61,9 +61,7 @@ final class GroupFollowers implements AutoCloseable {
     }
   }
 
-  /**
-   * Indexes a partition until it closes, and reports its changes to {@code notifier}.
-   */
+  /** Indexes a partition until it closes, and reports its changes to {@code notifier}. */
   void attach(Partition partition, GroupNotifier notifier) {
     DerivedFile file = GroupFile.in(NodeStorage.localDir(config, partition.id()));
     int number = partition.id().number();

@@ -20,6 +20,7 @@ final class GroupLog {
 
   /**
    * A position in a log.
+   *
    * @param index differs for each file of each opening; 0 for none
    */
   record Token(long index, long number) {

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 
 /**
  * The journal keys and prefixes that filters select.
+ *
  * @param keys the keys of individually named entities
  * @param prefixes the key prefixes of all other selected entities
  */

@@ -24,7 +24,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory index of the most recently changed entities, and the devices that wait for the next change. A device that syncs often causes no database query. Thread-safe; a commit costs O(rows · log capacity).
+ * An in-memory index of the most recently changed entities, and the devices that wait for the next
+ * change. A device that syncs often causes no database query. Thread-safe; a commit costs O(rows ·
+ * log capacity).
  */
 public final class RecentChanges implements RowListener {
   /**
@@ -55,9 +57,7 @@ public final class RecentChanges implements RowListener {
   /** All changes that this does not cover are in {@link #newest}. */
   private VersionVector since;
 
-  /**
-   * The positions up to which commits have been applied.
-   */
+  /** The positions up to which commits have been applied. */
   private VersionVector upTo;
 
   /**
@@ -91,7 +91,8 @@ public final class RecentChanges implements RowListener {
   }
 
   /**
-   * Accounts for rows of which no listener was notified, as when a joining replica imports a journal.
+   * Accounts for rows of which no listener was notified, as when a joining replica imports a
+   * journal.
    */
   public void skipTo(VersionVector held) {
     List<CompletableFuture<Void>> woken = new ArrayList<>();
@@ -212,8 +213,8 @@ public final class RecentChanges implements RowListener {
 
   /**
    * Lists the first {@code limit} wanted keys after {@code after} that changed since {@code
-   * position}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever are
-   * fewer.
+   * position}; empty if that is too long ago. Walks the wanted keys or the changed ones, whichever
+   * are fewer.
    */
   public synchronized Optional<KeyPage> since(
       VersionVector position, KeySelection want, String after, int limit) {

@@ -16,7 +16,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains and queries one partition's {@link ScopeIndex}, on the thread of {@link ScopeIndexes}. While the index fails or lags, queries return "unknown" and the gateway reads the entities themselves. {@link #open} and {@link #since} may be called by any thread.
+ * Maintains and queries one partition's {@link ScopeIndex}, on the thread of {@link ScopeIndexes}.
+ * While the index fails or lags, queries return "unknown" and the gateway reads the entities
+ * themselves. {@link #open} and {@link #since} may be called by any thread.
  */
 public final class ScopeFollower {
   private static final ManagedFile.Description DESCRIPTION =
@@ -99,9 +101,7 @@ public final class ScopeFollower {
     return null;
   }
 
-  /**
-   * Works like {@link RecentChanges#since}.
-   */
+  /** Works like {@link RecentChanges#since}. */
   public CompletionStage<Optional<KeyPage>> since(
       VersionVector position, KeySelection want, String after, int limit) {
     CompletionStage<Optional<KeyPage>> all = completedFuture(Optional.of(KeyPage.EMPTY));
@@ -123,7 +123,9 @@ public final class ScopeFollower {
         () -> {
           ScopeIndex complete = follow();
           try {
-            return complete == null ? Optional.empty() : complete.since(position, want, after, limit);
+            return complete == null
+                ? Optional.empty()
+                : complete.since(position, want, after, limit);
           } catch (SQLException e) {
             failed(e);
             return Optional.empty();

@@ -23,9 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An SQLite file with the position of each entity's newest event in each log, sorted by key. For a device that was offline for a long time, one range scan finds the changed entities of its scope, even after their rows were compacted out of the journal.
+ * An SQLite file with the position of each entity's newest event in each log, sorted by key. For a
+ * device that was offline for a long time, one range scan finds the changed entities of its scope,
+ * even after their rows were compacted out of the journal.
  *
- * <p>The index follows the journal in batches, outside its commits. It can be deleted, at the price of slower catching up. Not thread-safe; every method blocks.
+ * <p>The index follows the journal in batches, outside its commits. It can be deleted, at the price
+ * of slower catching up. Not thread-safe; every method blocks.
  */
 final class ScopeIndex implements ManagedFile.Open {
   private static final int BATCH = 5_000;
@@ -133,9 +136,7 @@ final class ScopeIndex implements ManagedFile.Open {
             });
   }
 
-  /**
-   * Works like {@link RecentChanges#since}, for the rows followed so far.
-   */
+  /** Works like {@link RecentChanges#since}, for the rows followed so far. */
   Optional<KeyPage> since(VersionVector position, KeySelection want, String after, int limit)
       throws SQLException {
     if (!position.covers(progress.since())) {

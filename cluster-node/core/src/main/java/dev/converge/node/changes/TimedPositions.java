@@ -9,7 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Log positions with a time at which they existed. Positions alone do not identify a history: a node whose files were restored assigns them again, but to later events.
+ * Log positions with a time at which they existed. Positions alone do not identify a history: a
+ * node whose files were restored assigns them again, but to later events.
+ *
  * @param rows {origin → LSN}
  * @param time none of these rows is later, in milliseconds since 1970
  */

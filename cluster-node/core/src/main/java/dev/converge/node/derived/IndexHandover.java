@@ -91,7 +91,8 @@ public final class IndexHandover {
   }
 
   private void publish(BooleanSupplier isHost) throws IOException {
-    Path temporary = Files.createDirectories(shared.directory()).resolve(UUID.randomUUID() + ".tmp");
+    Path temporary =
+        Files.createDirectories(shared.directory()).resolve(UUID.randomUUID() + ".tmp");
     try {
       Files.move(local.path(), temporary);
       try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {

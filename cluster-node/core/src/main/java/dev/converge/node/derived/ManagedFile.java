@@ -34,6 +34,7 @@ public final class ManagedFile<F extends ManagedFile.Open> {
 
   /**
    * The description of a file in log messages.
+   *
    * @param contents what it holds
    * @param consequence what happens while it cannot be updated
    */

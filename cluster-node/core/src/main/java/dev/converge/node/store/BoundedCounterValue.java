@@ -107,17 +107,13 @@ public final class BoundedCounterValue implements CausalCrdt<BoundedCounterValue
     return ledger.capAfterTakeover(replica, rights).max(BigInteger.ZERO);
   }
 
-  /**
-   * Returns whether every update that {@code replica} can have made has been observed.
-   */
+  /** Returns whether every update that {@code replica} can have made has been observed. */
   boolean hasAllUpdatesOf(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     return causal.context().containsRange(replica, 1, next - 1);
   }
 
-  /**
-   * Returns the rows of {@code replica} after which all of its updates have been observed.
-   */
+  /** Returns the rows of {@code replica} after which all of its updates have been observed. */
   private List<Map.Entry<Dot, RightsRow>> own(ReplicaId replica) {
     long next = causal.next(replica).sequence();
     List<Map.Entry<Dot, RightsRow>> own = new ArrayList<>(1);

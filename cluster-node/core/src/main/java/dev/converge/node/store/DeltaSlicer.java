@@ -18,13 +18,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the dots that a peer or the database lacks from a bucket, as deltas that fit into a message or a row. A key's data stays in one piece if it fits; a larger value is split. Not thread-safe.
+ * Extracts the dots that a peer or the database lacks from a bucket, as deltas that fit into a
+ * message or a row. A key's data stays in one piece if it fits; a larger value is split. Not
+ * thread-safe.
+ *
  * @param <E> the exception that the receiver of the pieces may throw
  */
 final class DeltaSlicer<E extends Exception> {
-  /**
-   * A consumer that may throw a checked exception.
-   */
+  /** A consumer that may throw a checked exception. */
   public interface Sink<T, E extends Exception> {
     void take(T part) throws E;
   }
@@ -42,7 +43,8 @@ final class DeltaSlicer<E extends Exception> {
   }
 
   /**
-   * Returns deltas for the dots of {@code wanted}, or for as many as fit into {@code mostBytes}. Dots that are no longer live appear only in a piece's causal context.
+   * Returns deltas for the dots of {@code wanted}, or for as many as fit into {@code mostBytes}.
+   * Dots that are no longer live appear only in a piece's causal context.
    */
   public static List<ORMap<String, Variant>> of(
       ORMap<String, Variant> state, DotRuns wanted, int pieceBytes, long mostBytes) {

@@ -22,7 +22,8 @@ final class Generations {
   private Generations() {}
 
   /**
-   * Returns the delta that removes the value of {@code key}. It also removes the roots that have not arrived yet, since a fragment of a text would otherwise remain.
+   * Returns the delta that removes the value of {@code key}. It also removes the roots that have
+   * not arrived yet, since a fragment of a text would otherwise remain.
    */
   static ORMap<String, Variant> removal(ORMap<String, Variant> state, String key) {
     List<Dot> missing =
@@ -31,9 +32,7 @@ final class Generations {
     return missing.isEmpty() ? removal : removal.merge(Buckets.removal(missing));
   }
 
-  /**
-   * Returns the dots of a key's sequence parts whose generation was removed.
-   */
+  /** Returns the dots of a key's sequence parts whose generation was removed. */
   static List<Dot> garbage(@Nullable DotStore variant, CausalContext context) {
     return in(variant, context, SequenceValue::garbage);
   }

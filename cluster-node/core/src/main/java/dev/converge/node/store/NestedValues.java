@@ -16,21 +16,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Operations on the values in the fields of an {@code ormap}. A field has the type that its first writer chose.
+ * Operations on the values in the fields of an {@code ormap}. A field has the type that its first
+ * writer chose.
  */
 public final class NestedValues {
-  /**
-   * The maximum nesting of maps; deeper values could not be sent to peers.
-   */
+  /** The maximum nesting of maps; deeper values could not be sent to peers. */
   static final int MAX_DEPTH = 8;
 
   private static final int MAX_NAME_BYTES = 512;
 
   private NestedValues() {}
 
-  /**
-   * Returns the name of the map's field that an operation addresses.
-   */
+  /** Returns the name of the map's field that an operation addresses. */
   public static String name(Fields fields) {
     String name = fields.text("field");
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
@@ -50,7 +47,9 @@ public final class NestedValues {
   }
 
   /**
-   * Parses an operation on a map's field. {@code update} has the format of an operation on a key, including its type.
+   * Parses an operation on a map's field. {@code update} has the format of an operation on a key,
+   * including its type.
+   *
    * @throws BadInputException if the operation is invalid or nested too deeply
    */
   public static Mutation<ORMap<String, Variant>> update(Fields fields) {
@@ -95,9 +94,7 @@ public final class NestedValues {
     };
   }
 
-  /**
-   * Renders each field with its visible value.
-   */
+  /** Renders each field with its visible value. */
   public static LazyJson json(ORMap<String, Variant> map) {
     return LazyJson.object(
         () -> map.stream().filter(field -> shown(field.getValue()).isPresent()).iterator(),
@@ -113,9 +110,7 @@ public final class NestedValues {
     return type.lazyJson(variant.get(type.causal()).orElseGet(type.causal()::empty));
   }
 
-  /**
-   * Validates a map that was received from a peer.
-   */
+  /** Validates a map that was received from a peer. */
   public static void check(DotMap<?, ?> map) {
     for (Map.Entry<?, ? extends DotStore> field : map) {
       if (!(field.getKey() instanceof String)) {
@@ -127,6 +122,7 @@ public final class NestedValues {
 
   /**
    * Checks the type of a key's visible value.
+   *
    * @throws KeyTypeMismatchException if it is not {@code type}
    */
   public static void requireType(Optional<Variant> present, String key, StoreType<?> type) {

@@ -24,12 +24,14 @@ public final class QuorumNotReachedException extends StoreException {
 
   /**
    * A write that was applied on this node.
+   *
    * @param result the result that it would have returned
    * @param again waits for the nodes that it needs
    */
   record AppliedWrite(Object result, Function<Duration, CompletionStage<Void>> again) {}
 
-  QuorumNotReachedException(String message, int reached, int required, @Nullable AppliedWrite write) {
+  QuorumNotReachedException(
+      String message, int reached, int required, @Nullable AppliedWrite write) {
     super(message);
     this.reached = reached;
     this.required = required;

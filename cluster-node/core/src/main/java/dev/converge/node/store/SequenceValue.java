@@ -48,9 +48,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the content: a {@code String}, or a {@code List} of JSON values
  */
 public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<SequenceValue<S, C>> {
-  /**
-   * The maximum size up to which parts are merged.
-   */
+  /** The maximum size up to which parts are merged. */
   private static final int MAX_JOINED_BYTES = 32 << 10;
 
   static final int PART = 8 << 10;
@@ -123,9 +121,7 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
 
   // Reading
 
-  /**
-   * Returns whether the root was removed; false for a root that has not arrived yet.
-   */
+  /** Returns whether the root was removed; false for a root that has not arrived yet. */
   private boolean isRemoved(Dot root) {
     return isRemoved(root, causal.store(), causal.context());
   }
@@ -152,7 +148,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * Returns the join of the parts. SUBTLE: while its root exists a generation only grows, because a part is removed only when another includes it. A cached join therefore stays valid.
+   * Returns the join of the parts. SUBTLE: while its root exists a generation only grows, because a
+   * part is removed only when another includes it. A cached join therefore stays valid.
    */
   private S joined(@Nullable SequencePart<S> root, List<Map.Entry<Dot, SequencePart<S>>> parts) {
     SequencePart.Memory<S> known = root == null ? null : root.memory();
@@ -296,7 +293,8 @@ public final class SequenceValue<S extends Crdt<S>, C> implements CausalCrdt<Seq
   }
 
   /**
-   * Merges the writer's most recent parts into a new one, as long as each is no heavier than the result so far. Joins are idempotent, so a gap between process runs does not matter.
+   * Merges the writer's most recent parts into a new one, as long as each is no heavier than the
+   * result so far. Joins are idempotent, so a gap between process runs does not matter.
    */
   private SequencePart<S> withEarlier(
       ReplicaId replica, Generation<S> change, SequencePart<S> part, List<Dot> replaced) {

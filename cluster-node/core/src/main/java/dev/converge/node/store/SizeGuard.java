@@ -15,14 +15,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects writes that are too large to replicate, or that make a value too large. A value that already exceeds the limit may still shrink or keep its size.
+ * Rejects writes that are too large to replicate, or that make a value too large. A value that
+ * already exceeds the limit may still shrink or keep its size.
  *
- * <p>Sizes are estimates of the encoding. A value with many dots is measured once in O(n), and its size is then maintained in O(change). Not thread-safe: guarded by its bucket's lock.
+ * <p>Sizes are estimates of the encoding. A value with many dots is measured once in O(n), and its
+ * size is then maintained in O(change). Not thread-safe: guarded by its bucket's lock.
  */
 public final class SizeGuard {
-  /**
-   * A value with at most this many dots, each from a small write, needs no measuring.
-   */
+  /** A value with at most this many dots, each from a small write, needs no measuring. */
   private static final int SMALL_DOTS = 64;
 
   private static final int SMALL_WRITE = 1 << 10;
@@ -47,7 +47,9 @@ public final class SizeGuard {
 
   /**
    * Checks a write to {@code key} before it is applied.
-   * @param isDeletion whether it only deletes from a list or a text, which is allowed at any size although it adds a few bytes
+   *
+   * @param isDeletion whether it only deletes from a list or a text, which is allowed at any size
+   *     although it adds a few bytes
    * @throws StoreLimitException if a limit would be exceeded; nothing has changed then
    */
   void check(
@@ -90,6 +92,7 @@ public final class SizeGuard {
 
   /**
    * Checks a write while the heap is full.
+   *
    * @throws StoreLimitException if the value would grow by more than the lengthening of a number
    */
   static void checkNoGrowth(
@@ -107,7 +110,8 @@ public final class SizeGuard {
   }
 
   /**
-   * Returns the growth in estimated size between two states of a value. O(difference), or O(n) for a value that is a single {@link DotFun}.
+   * Returns the growth in estimated size between two states of a value. O(difference), or O(n) for
+   * a value that is a single {@link DotFun}.
    */
   @SuppressWarnings("unchecked") // Both are of one key, and so of one kind.
   public static long growth(@Nullable DotStore was, @Nullable DotStore is) {

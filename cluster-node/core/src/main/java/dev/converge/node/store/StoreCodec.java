@@ -41,9 +41,7 @@ final class StoreCodec {
   private static final int MAP = 2;
   private static final int MAX_SCALE = 1 << 20;
 
-  /**
-   * The sorted replicas that dots refer to, each with its lowest sequence number.
-   */
+  /** The sorted replicas that dots refer to, each with its lowest sequence number. */
   public record Table(List<ReplicaId> replicas, Map<ReplicaId, Integer> index, List<Long> least) {
     public void write(BinaryWriter out, ReplicaId replica, long sequence) {
       Integer i = index.get(replica);

@@ -36,9 +36,14 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The persistent storage of a store. Small changes of all buckets are appended to one log, so that a transaction writes little more than their size; large changes are stored with their bucket. A bucket is rewritten when its changes far exceed its size, when it has shrunk considerably, or when the log is long and the bucket owns its oldest rows. Write amplification therefore stays small regardless of the size of a value, and removed data does not accumulate.
+ * The persistent storage of a store. Small changes of all buckets are appended to one log, so that
+ * a transaction writes little more than their size; large changes are stored with their bucket. A
+ * bucket is rewritten when its changes far exceed its size, when it has shrunk considerably, or
+ * when the log is long and the bucket owns its oldest rows. Write amplification therefore stays
+ * small regardless of the size of a value, and removed data does not accumulate.
  *
- * <p>On H2 and PostgreSQL there is no log, and small changes are also stored with their bucket, so that the first release can still open these databases.
+ * <p>On H2 and PostgreSQL there is no log, and small changes are also stored with their bucket, so
+ * that the first release can still open these databases.
  *
  * <p>Not thread-safe, except for {@link #close} and {@link #nextNumber}.
  */
@@ -54,14 +59,10 @@ public final class StoreDatabase implements AutoCloseable {
    */
   private static final int BYTES_A_ROW = 2 << 10;
 
-  /**
-   * Rewriting a bucket below this size frees no space; larger ones fill their own pages.
-   */
+  /** Rewriting a bucket below this size frees no space; larger ones fill their own pages. */
   private static final int PAGE_BYTES = 4 << 10;
 
-  /**
-   * The log may grow to the total size of all states, within these bounds.
-   */
+  /** The log may grow to the total size of all states, within these bounds. */
   private static final long MIN_LOG_BYTES = 16 << 20;
 
   private static final long MAX_LOG_BYTES = 128 << 20;
@@ -72,14 +73,10 @@ public final class StoreDatabase implements AutoCloseable {
    */
   private static final int LEAST_OLDEST = 8;
 
-  /**
-   * The obsolete start of the log is deleted in chunks of this size.
-   */
+  /** The obsolete start of the log is deleted in chunks of this size. */
   private static final long DELETED_BYTES = 1 << 20;
 
-  /**
-   * The page cache is small, because the entire store is in memory anyway.
-   */
+  /** The page cache is small, because the entire store is in memory anyway. */
   private static final int CACHE_KIB = 4_096;
 
   private final TableAccess tables;
@@ -118,9 +115,7 @@ public final class StoreDatabase implements AutoCloseable {
     return idle;
   }
 
-  /**
-   * Works like {@link #open(Path, Dialect, boolean)} with SQLite.
-   */
+  /** Works like {@link #open(Path, Dialect, boolean)} with SQLite. */
   public static StoreDatabase open(Path folder, boolean isFlushed) {
     return open(folder, Dialect.SQLITE, isFlushed);
   }
@@ -138,6 +133,7 @@ public final class StoreDatabase implements AutoCloseable {
 
   /**
    * Opens the tables in the database at {@code address}. A file-based store has its own file.
+   *
    * @throws StoreDatabaseException if it cannot be opened
    */
   public static StoreDatabase at(DatabaseAddress address) {
@@ -189,6 +185,7 @@ public final class StoreDatabase implements AutoCloseable {
 
   /**
    * Loads the stored data into an empty store.
+   *
    * @throws StoreDatabaseException if it cannot be read
    */
   public void load(LocalStore store) {
@@ -251,9 +248,7 @@ public final class StoreDatabase implements AutoCloseable {
 
   // Restoring a backup
 
-  /**
-   * Deletes all stored data.
-   */
+  /** Deletes all stored data. */
   public void clear() throws SQLException {
     tables.write(StoreRows::clear);
   }
@@ -275,7 +270,9 @@ public final class StoreDatabase implements AutoCloseable {
   // Writing
 
   /**
-   * Returns whether the database has lost committed data. All buckets must then be saved again, and each is rewritten in full.
+   * Returns whether the database has lost committed data. All buckets must then be saved again, and
+   * each is rewritten in full.
+   *
    * @param isAsked whether to query the database server now, if there is one
    */
   public boolean takeLost(boolean isAsked) throws SQLException {
@@ -288,6 +285,7 @@ public final class StoreDatabase implements AutoCloseable {
 
   /**
    * The pending writes of one bucket.
+   *
    * @param taken the bucket's changes
    * @param deltas its encoded deltas
    * @param large the deltas that are written in pieces
@@ -302,7 +300,9 @@ public final class StoreDatabase implements AutoCloseable {
 
   /**
    * Writes all changes in one transaction, or throws.
-   * @param changes at most one for each bucket, since the rows of an earlier change must not remain beside the state that replaces them
+   *
+   * @param changes at most one for each bucket, since the rows of an earlier change must not remain
+   *     beside the state that replaces them
    */
   public void write(List<Change> changes) throws SQLException {
     write(changes, oldest(changes.size()));
@@ -372,17 +372,13 @@ public final class StoreDatabase implements AutoCloseable {
     accounts.forEach(Runnable::run);
   }
 
-  /**
-   * Returns the buckets to rewrite so that the log stops growing.
-   */
+  /** Returns the buckets to rewrite so that the log stops growing. */
   private List<Integer> oldest(int changes) {
     long limit = Math.max(MIN_LOG_BYTES, Math.min(partBytes, MAX_LOG_BYTES));
     return log.bytes() > limit ? log.oldest(Math.max(LEAST_OLDEST, changes)) : List.of();
   }
 
-  /**
-   * Returns the bookkeeping to run after the commit, as do the methods below.
-   */
+  /** Returns the bookkeeping to run after the commit, as do the methods below. */
   private Runnable write(Change change, boolean isOldest, long first, StoreRows.Batch batch)
       throws SQLException {
     int bucket = change.taken().bucket();

@@ -10,24 +10,20 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A point-in-time snapshot of a store, which can be read once as rows for {@link StoreDatabase#add}. It retains memory for data that is overwritten in the meantime. In a region, each bucket is captured at its own time. Not thread-safe.
+ * A point-in-time snapshot of a store, which can be read once as rows for {@link
+ * StoreDatabase#add}. It retains memory for data that is overwritten in the meantime. In a region,
+ * each bucket is captured at its own time. Not thread-safe.
  */
 public final class StoreExport {
   private static final int PIECE_BYTES = 1 << 20;
 
-  /**
-   * A receiver of rows as they are produced.
-   */
+  /** A receiver of rows as they are produced. */
   public interface Taker {
-    /**
-     * Receives one row.
-     */
+    /** Receives one row. */
     void take(StoreRow row) throws IOException;
   }
 
-  /**
-   * A producer of rows.
-   */
+  /** A producer of rows. */
   public interface Source {
     void each(Taker taker) throws IOException;
   }
@@ -52,9 +48,7 @@ public final class StoreExport {
         });
   }
 
-  /**
-   * Passes on all rows, bucket by bucket, with only one in memory at a time.
-   */
+  /** Passes on all rows, bucket by bucket, with only one in memory at a time. */
   public void each(Taker taker) throws IOException {
     source.each(taker);
   }

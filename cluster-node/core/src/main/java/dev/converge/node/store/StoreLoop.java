@@ -27,15 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link StoreSync} on its own serial executor, and delivers its messages and timers. Whenever a peer's connection changes, the peer is treated as new, so that messages in flight are sent again. Thread-safe.
+ * Runs the {@link StoreSync} on its own serial executor, and delivers its messages and timers.
+ * Whenever a peer's connection changes, the peer is treated as new, so that messages in flight are
+ * sent again. Thread-safe.
  */
 public final class StoreLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /**
-   * Writes within this interval are sent together.
-   */
+  /** Writes within this interval are sent together. */
   private static final Duration COALESCING = Duration.ofMillis(10);
 
   private static final StoreSerializer SERIALIZER = new StoreSerializer();
@@ -64,6 +64,7 @@ public final class StoreLoop implements AutoCloseable {
 
   /**
    * Creates a loop without transports.
+   *
    * @param nodes the number of configured nodes
    * @param ended receives the first {@link Error}
    */
@@ -112,9 +113,7 @@ public final class StoreLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Pushes saved writes to the peers.
-   */
+  /** Pushes saved writes to the peers. */
   public void push(List<Part> parts) {
     if (isStarted.get()) {
       execute(() -> step(new StoreSync.Written(parts)));

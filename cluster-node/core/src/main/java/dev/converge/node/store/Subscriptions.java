@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscriptions to changes. A change only marks its key, and the value is read when the listener runs. A slow listener therefore sees fewer changes but always the last one, and its backlog is bounded by the number of keys. Thread-safe.
+ * The subscriptions to changes. A change only marks its key, and the value is read when the
+ * listener runs. A slow listener therefore sees fewer changes but always the last one, and its
+ * backlog is bounded by the number of keys. Thread-safe.
  */
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
@@ -32,9 +34,7 @@ public final class Subscriptions {
     this.executor = executor;
   }
 
-  /**
-   * Subscribes to one key, and reports its current content.
-   */
+  /** Subscribes to one key, and reports its current content. */
   public DistributedData.Subscription toKey(
       String key,
       Function<String, Optional<Entry>> read,
@@ -70,7 +70,9 @@ public final class Subscriptions {
   }
 
   /**
-   * Subscribes to all keys with a prefix, and reports the current content of those in {@code present}.
+   * Subscribes to all keys with a prefix, and reports the current content of those in {@code
+   * present}.
+   *
    * @param onListed called afterwards with their number
    */
   public DistributedData.Subscription toPrefix(
@@ -110,9 +112,7 @@ public final class Subscriptions {
     private final Consumer<Subscriber> leave;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /**
-     * The keys to report. Guarded by this.
-     */
+    /** The keys to report. Guarded by this. */
     private Set<String> marked = new LinkedHashSet<>();
 
     /** The action to run once the pending keys are delivered. Guarded by this. */

@@ -19,7 +19,8 @@ public record Writer(ReplicaId replica, NodeClock clock, long life) {
   }
 
   /**
-   * Returns the replica id for new sequence elements, which is specific to this process run of the node.
+   * Returns the replica id for new sequence elements, which is specific to this process run of the
+   * node.
    */
   ReplicaId elements() {
     return life == 0 ? replica : new ReplicaId(replica.name(), life);

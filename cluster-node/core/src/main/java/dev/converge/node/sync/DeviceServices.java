@@ -42,9 +42,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/**
- * Creates and connects all services that a node runs for devices. Thread-safe.
- */
+/** Creates and connects all services that a node runs for devices. Thread-safe. */
 public final class DeviceServices implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(5);
 
@@ -214,9 +212,7 @@ public final class DeviceServices implements AutoCloseable {
     return new DeviceServices(setup, host, gateway, placement);
   }
 
-  /**
-   * Returns the entry point for the messages of devices.
-   */
+  /** Returns the entry point for the messages of devices. */
   public Gateway gateway() {
     return gateway;
   }

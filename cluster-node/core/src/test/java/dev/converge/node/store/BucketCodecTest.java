@@ -172,8 +172,12 @@ class BucketCodecTest {
             new StoreMessage.Compare(Long.MIN_VALUE),
             new StoreMessage.Equal(true),
             new StoreMessage.PageRequest(
-                3, List.of(new StoreMessage.BucketPosition(1, null), new StoreMessage.BucketPosition(2, dot))),
-            new StoreMessage.PageResponse(4, List.of(page, new Page(8, page.seen(), DotRuns.EMPTY, dot))),
+                3,
+                List.of(
+                    new StoreMessage.BucketPosition(1, null),
+                    new StoreMessage.BucketPosition(2, dot))),
+            new StoreMessage.PageResponse(
+                4, List.of(page, new Page(8, page.seen(), DotRuns.EMPTY, dot))),
             new StoreMessage.DeltaRequest(5, List.of(new StoreMessage.BucketDots(9, page.alive()))),
             new StoreMessage.DeltaResponse(6, parts, false),
             new StoreMessage.Close(List.of(new StoreMessage.BucketDots(9, page.seen()))),
@@ -191,7 +195,8 @@ class BucketCodecTest {
     }
     StoreMessage outside =
         new StoreMessage(
-            from, new StoreMessage.PageRequest(3, List.of(new StoreMessage.BucketPosition(4_096, null))));
+            from,
+            new StoreMessage.PageRequest(3, List.of(new StoreMessage.BucketPosition(4_096, null))));
     byte[] bytes = serializer.toBinary(outside);
     assertThatThrownBy(() -> serializer.fromBinary(bytes, "store"))
         .isInstanceOf(WireFormatException.class);

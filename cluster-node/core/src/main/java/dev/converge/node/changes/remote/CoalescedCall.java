@@ -7,7 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call whose result must be newer than the request for it. One call is in flight at a time, and all requests that arrive meanwhile share the next, so its rate does not grow with the load. Thread-safe.
+ * A call whose result must be newer than the request for it. One call is in flight at a time, and
+ * all requests that arrive meanwhile share the next, so its rate does not grow with the load.
+ * Thread-safe.
  */
 public final class CoalescedCall<T> {
   private final Supplier<CompletionStage<T>> call;

@@ -37,9 +37,7 @@ public final class SyncServices {
     return Service.of(name, Delivery.REPEATABLE, request, response).withErrors(ERRORS);
   }
 
-  /**
-   * Declares a service that responds when it has changes, or after {@link #POLL_WAIT}.
-   */
+  /** Declares a service that responds when it has changes, or after {@link #POLL_WAIT}. */
   public static <Q, R> Service<Q, R> poll(String name, Wire<Q> request, Wire<R> response) {
     return Service.of(name, Delivery.POLL, request, response)
         .withErrors(ERRORS)

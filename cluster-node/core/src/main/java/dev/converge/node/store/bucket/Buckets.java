@@ -18,9 +18,7 @@ public final class Buckets {
   /** The type of a bucket's state. */
   public static final CausalType<ORMap<String, Variant>> TYPE = ORMap.type(Variant.type());
 
-  /**
-   * The empty bucket.
-   */
+  /** The empty bucket. */
   public static final ORMap<String, Variant> EMPTY = TYPE.empty();
 
   private Buckets() {}

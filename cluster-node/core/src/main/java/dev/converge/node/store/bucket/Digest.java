@@ -6,7 +6,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hashes by which nodes compare their buckets. A dot identifies a write and its content, so the sum of the hashes of the live dots represents a bucket's content. Being a sum, it can be updated in O(change). Part of the wire format.
+ * The hashes by which nodes compare their buckets. A dot identifies a write and its content, so the
+ * sum of the hashes of the live dots represents a bucket's content. Being a sum, it can be updated
+ * in O(change). Part of the wire format.
  */
 public final class Digest {
   /**
@@ -41,7 +43,9 @@ public final class Digest {
   }
 
   /**
-   * Returns the change of the digest when a delta turns {@code before}, whose causal context is {@code seen}, into {@code after}.
+   * Returns the change of the digest when a delta turns {@code before}, whose causal context is
+   * {@code seen}, into {@code after}.
+   *
    * @param delta the delta's entry for the same key; null if it has none
    * @param deltaContext the delta's causal context
    */

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compact set of dots, stored as runs of sequence numbers for each replica. It describes the observed or the live dots of a bucket. Immutable.
+ * A compact set of dots, stored as runs of sequence numbers for each replica. It describes the
+ * observed or the live dots of a bucket. Immutable.
  */
 public final class DotRuns {
   public static final DotRuns EMPTY = new DotRuns(new TreeMap<>());
@@ -273,9 +274,7 @@ public final class DotRuns {
         });
   }
 
-  /**
-   * Reads what {@link #write} wrote; treats the input as untrusted.
-   */
+  /** Reads what {@link #write} wrote; treats the input as untrusted. */
   public static DotRuns read(BinaryReader in) {
     TreeMap<ReplicaId, long[]> runs = new TreeMap<>();
     int replicas = in.readCount(4);

@@ -14,7 +14,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last observed change of each key that may expire, in milliseconds of a clock that runs only while expiry is possible. It uses about 48 bytes for each key that matches a rule, in addition to the key itself, and none for other keys. A change costs O(rules), and finding the idle keys O(idle keys). Thread-safe.
+ * The last observed change of each key that may expire, in milliseconds of a clock that runs only
+ * while expiry is possible. It uses about 48 bytes for each key that matches a rule, in addition to
+ * the key itself, and none for other keys. A change costs O(rules), and finding the idle keys
+ * O(idle keys). Thread-safe.
  */
 public final class IdleKeys {
   /** Keys of one rule, the one that changed longest ago first. Guarded by itself. */
@@ -23,9 +26,7 @@ public final class IdleKeys {
     final Duration after;
     final LinkedHashMap<String, Long> changed = new LinkedHashMap<>();
 
-    /**
-     * The keys that changed since the last {@link #takeFresh}.
-     */
+    /** The keys that changed since the last {@link #takeFresh}. */
     Set<String> fresh = new HashSet<>();
 
     Keys(String prefix, Duration after) {
@@ -37,9 +38,7 @@ public final class IdleKeys {
   private final List<Keys> rules = new ArrayList<>();
   private final boolean isStored;
 
-  /**
-   * The expiry clock. It is boxed so that all changes of a tick share one object.
-   */
+  /** The expiry clock. It is boxed so that all changes of a tick share one object. */
   private volatile Long count = 0L;
 
   /**
@@ -61,9 +60,7 @@ public final class IdleKeys {
     return count;
   }
 
-  /**
-   * Advances the expiry clock.
-   */
+  /** Advances the expiry clock. */
   public void countTo(long millis) {
     count = millis;
   }
@@ -79,6 +76,7 @@ public final class IdleKeys {
 
   /**
    * Records that a key has changed.
+   *
    * @param known returns the existing instance of a key, so that no string is kept twice
    */
   public void changed(String seen, UnaryOperator<String> known) {
@@ -136,13 +134,12 @@ public final class IdleKeys {
     }
   }
 
-  /**
-   * An idle key, and the grace period in which other nodes may delete it first.
-   */
+  /** An idle key, and the grace period in which other nodes may delete it first. */
   public record Idle(String key, long grace) {}
 
   /**
    * Returns the keys whose expiry time and grace period have both passed.
+   *
    * @param grace returns a key's grace period
    * @param limit the maximum number of keys
    */

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of all buckets. It always counts them, but sorts them only from the first request for a list on: inserting into a million sorted keys costs as much as the write itself, and many nodes never list keys. Thread-safe.
+ * The keys of all buckets. It always counts them, but sorts them only from the first request for a
+ * list on: inserting into a million sorted keys costs as much as the write itself, and many nodes
+ * never list keys. Thread-safe.
  */
 public final class KeyIndex {
   private final AtomicInteger count = new AtomicInteger();

@@ -11,7 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deltas of local writes that have not been sent to peers yet. They are joined by the thread that takes them, not by the writer. Not thread-safe: guarded by its bucket's lock until it is taken.
+ * The deltas of local writes that have not been sent to peers yet. They are joined by the thread
+ * that takes them, not by the writer. Not thread-safe: guarded by its bucket's lock until it is
+ * taken.
  */
 public final class UnsentDeltas {
   /** The most deltas kept unjoined, since they may go untaken for a long time. */
@@ -36,7 +38,9 @@ public final class UnsentDeltas {
   }
 
   /**
-   * Adds the latest delta. Each write to a busy counter or register replaces the previous one, in which case only their contexts need to be joined.
+   * Adds the latest delta. Each write to a busy counter or register replaces the previous one, in
+   * which case only their contexts need to be joined.
+   *
    * @param next the writer's next dot before this delta
    */
   public void add(ORMap<String, Variant> delta, Dot next) {
@@ -55,9 +59,7 @@ public final class UnsentDeltas {
     }
   }
 
-  /**
-   * Puts back an earlier delta that could not be sent.
-   */
+  /** Puts back an earlier delta that could not be sent. */
   public void addFirst(ORMap<String, Variant> delta, long counted) {
     deltas.add(0, delta);
     base = counted;

@@ -14,9 +14,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The table that keeps the write times of expiring keys across restarts. Rows are only appended. Each lists the keys that changed since the previous row, with a time on the clock of {@code IdleKeys}, and a key's last row wins. Each interval therefore writes little more than the changed keys, once each.
+ * The table that keeps the write times of expiring keys across restarts. Rows are only appended.
+ * Each lists the keys that changed since the previous row, with a time on the clock of {@code
+ * IdleKeys}, and a key's last row wins. Each interval therefore writes little more than the changed
+ * keys, once each.
  *
- * <p>A row also records the row of {@code store_part} up to which it is complete. After a crash, later changes are treated as made at startup. Not thread-safe.
+ * <p>A row also records the row of {@code store_part} up to which it is complete. After a crash,
+ * later changes are treated as made at startup. Not thread-safe.
  */
 public final class IdleTable {
   private static final int ROW_BYTES = 256 << 10;
@@ -39,6 +43,7 @@ public final class IdleTable {
 
   /**
    * The table's stored content.
+   *
    * @param counted the time on the expiry clock
    * @param knownTo the first row of the store that is not accounted for
    * @param keys the time of each key's last change

@@ -6,7 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the live part of the store's log, which begins at the oldest row that its bucket's saved state does not include. Once the buckets with the oldest rows are rewritten, the start of the log can be deleted. Not thread-safe; O(1) for each row.
+ * Tracks the live part of the store's log, which begins at the oldest row that its bucket's saved
+ * state does not include. Once the buckets with the oldest rows are rewritten, the start of the log
+ * can be deleted. Not thread-safe; O(1) for each row.
  */
 public final class LogWindow {
   /** The position of a bucket's first row: its number, and how many bytes were logged before it. */
@@ -52,6 +54,7 @@ public final class LogWindow {
 
   /**
    * Returns the number of the oldest live row.
+   *
    * @param next the number of the next row, which is returned if none is live
    */
   public long start(long next) {

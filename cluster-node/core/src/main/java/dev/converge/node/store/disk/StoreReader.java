@@ -68,6 +68,7 @@ public final class StoreReader {
 
   /**
    * Creates a reader.
+   *
    * @param knownTo the first row whose write times were not stored
    * @param hasLog whether the database has a log table
    */
@@ -78,9 +79,7 @@ public final class StoreReader {
     this.hasLog = hasLog;
   }
 
-  /**
-   * Reads all rows, and passes each live one to {@code counted}, with whether it is in the log.
-   */
+  /** Reads all rows, and passes each live one to {@code counted}, with whether it is in the log. */
   public void read(Connection connection, BiConsumer<StoreRows.Row, Boolean> counted)
       throws SQLException {
     List<CompletableFuture<Void>> joining = new ArrayList<>();
@@ -168,9 +167,7 @@ public final class StoreReader {
     }
   }
 
-  /**
-   * Returns the buckets that have rows whose write times were not stored.
-   */
+  /** Returns the buckets that have rows whose write times were not stored. */
   public BitSet changedLately() {
     return changedLately;
   }

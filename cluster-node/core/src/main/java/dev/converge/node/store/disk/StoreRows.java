@@ -9,7 +9,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store's tables. {@code store_log} holds the small deltas of all buckets in arrival order, so that a transaction fills one page rather than one for each bucket. {@code store_part} holds states and large deltas, by bucket. Both tables share one sequence of row numbers. A state begins with a row of the kind {@link #STATE}, and includes all rows of its bucket with lower numbers.
+ * The store's tables. {@code store_log} holds the small deltas of all buckets in arrival order, so
+ * that a transaction fills one page rather than one for each bucket. {@code store_part} holds
+ * states and large deltas, by bucket. Both tables share one sequence of row numbers. A state begins
+ * with a row of the kind {@link #STATE}, and includes all rows of its bucket with lower numbers.
  */
 public final class StoreRows {
   /** A delta, to be joined. */
@@ -24,9 +27,7 @@ public final class StoreRows {
   /** The format version of the tables, and the first that has a log. */
   public static final int FORMAT_VERSION = 3;
 
-  /**
-   * Precedes all rows. Releases without a log read it as a bucket, and refuse the database.
-   */
+  /** Precedes all rows. Releases without a log read it as a bucket, and refuse the database. */
   private static final byte[] MARK = {FORMAT_VERSION, FORMAT_VERSION};
 
   /** Rows that a server sends at once. */

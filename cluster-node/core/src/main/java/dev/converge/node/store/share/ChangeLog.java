@@ -20,9 +20,7 @@ public final class ChangeLog {
 
   private static final int LEAST_NAMES = 1 << 12;
 
-  /**
-   * A reader's position: after {@code count} changes of an opening. Defines a message format.
-   */
+  /** A reader's position: after {@code count} changes of an opening. Defines a message format. */
   public record Token(long opening, long count) {
     public static final Token NONE = new Token(0, 0);
   }
@@ -67,16 +65,15 @@ public final class ChangeLog {
     woken.forEach(it -> it.complete(true));
   }
 
-  /**
-   * Completes when there are changes after a token, or with false after the timeout.
-   */
+  /** Completes when there are changes after a token, or with false after the timeout. */
   public synchronized CompletionStage<Boolean> await(Token token, Duration timeout) {
     if (token.opening() != opening || token.count() != count) {
       return CompletableFuture.completedFuture(true);
     }
     CompletableFuture<Boolean> changed = new CompletableFuture<>();
     waiting.add(changed);
-    return changed.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+    return changed
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenComplete((hasChanges, error) -> forget(changed));
   }
 

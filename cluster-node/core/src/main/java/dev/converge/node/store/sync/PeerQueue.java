@@ -10,26 +10,25 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of pushes to one peer. At most one batch is in flight, so a slow peer gets fewer and larger batches. While the peer is unreachable, deltas that no write waits for are dropped, and anti-entropy repairs them. The caller supplies the time. Not thread-safe.
+ * The queue of pushes to one peer. At most one batch is in flight, so a slow peer gets fewer and
+ * larger batches. While the peer is unreachable, deltas that no write waits for are dropped, and
+ * anti-entropy repairs them. The caller supplies the time. Not thread-safe.
  */
 public final class PeerQueue {
   /** A batch is closed when it has this many bytes. */
   public static final int BATCH_BYTES = 512 << 10;
 
-  /**
-   * The maximum size of the queue, including awaited deltas.
-   */
+  /** The maximum size of the queue, including awaited deltas. */
   static final int MAX_BYTES = 8 << 20;
 
-  /**
-   * A batch that is not acknowledged in this time is considered lost.
-   */
+  /** A batch that is not acknowledged in this time is considered lost. */
   static final long LOST_AFTER_MILLIS = 1_000;
 
   private static final int MAX_PARTS = 1_000;
 
   /**
    * A delta to push.
+   *
    * @param bucket the bucket's number
    * @param base see {@link StoreMessage.Part}
    * @param delta the encoded delta
@@ -43,6 +42,7 @@ public final class PeerQueue {
 
   /**
    * The items sent as one message.
+   *
    * @param number the batch's number
    * @param items its content
    */
@@ -60,7 +60,9 @@ public final class PeerQueue {
 
   /**
    * Creates an empty queue.
-   * @param numbers supplies batch numbers, which must never repeat, since an acknowledgement may be for an earlier queue
+   *
+   * @param numbers supplies batch numbers, which must never repeat, since an acknowledgement may be
+   *     for an earlier queue
    */
   public PeerQueue(LongSupplier numbers) {
     this.numbers = numbers;
@@ -74,9 +76,7 @@ public final class PeerQueue {
     }
   }
 
-  /**
-   * Adds an item, and returns the batch to send now, if any.
-   */
+  /** Adds an item, and returns the batch to send now, if any. */
   public Optional<Batch> add(Item item, long nowMillis) {
     offer(item);
     return next(nowMillis);
@@ -100,9 +100,7 @@ public final class PeerQueue {
     return batch.items();
   }
 
-  /**
-   * Drops all items, including awaited ones.
-   */
+  /** Drops all items, including awaited ones. */
   public void clear() {
     inFlight = null;
     queue.clear();

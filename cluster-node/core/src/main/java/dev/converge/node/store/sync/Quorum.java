@@ -6,7 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A write or a read that waits for other nodes. It survives a change of the ActorSystem, and lasts until it completes or times out. Thread-safe.
+ * A write or a read that waits for other nodes. It survives a change of the ActorSystem, and lasts
+ * until it completes or times out. Thread-safe.
  */
 public final class Quorum {
   private final long number;
@@ -23,6 +24,7 @@ public final class Quorum {
 
   /**
    * Creates a quorum of which this node is the first member.
+   *
    * @param number unique in this process
    * @param bucket the bucket's number
    * @param base see {@link StoreMessage.Part}
@@ -81,9 +83,7 @@ public final class Quorum {
     return reached.contains(node);
   }
 
-  /**
-   * Returns whether a node counts towards the quorum.
-   */
+  /** Returns whether a node counts towards the quorum. */
   public boolean wants(String node) {
     return among.isEmpty() || among.contains(node);
   }

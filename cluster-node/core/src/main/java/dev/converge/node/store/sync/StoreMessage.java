@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message between stores. It may be lost, duplicated or reordered.
+ *
  * @param from the sender
  * @param body the content
  */
 public record StoreMessage(Sender from, Body body) {
   /**
    * A node in one process run and one ActorSystem.
+   *
    * @param name its configured name
    * @param process increases with each process run of the node
    * @param system identifies the ActorSystem, so that no response reaches a later one
@@ -27,6 +29,7 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * A batch of writes, in any order.
+   *
    * @param batch the sender's number for the batch
    * @param isAwaited whether the receiver must save it before acknowledging it
    * @param parts the deltas to join
@@ -35,32 +38,39 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * A delta.
+   *
    * @param bucket the bucket's number
-   * @param base the writer's sequence number in the bucket before the delta. A node that lacks an earlier dot of this process run must not join the delta, since it may replace a write that itself replaced another; 0 if that does not matter
+   * @param base the writer's sequence number in the bucket before the delta. A node that lacks an
+   *     earlier dot of this process run must not join the delta, since it may replace a write that
+   *     itself replaced another; 0 if that does not matter
    * @param delta encoded by {@code BucketCodec}
    */
   public record Part(int bucket, long base, ByteString delta) {}
 
   /**
    * Acknowledges that a push was joined, and saved if it was awaited.
+   *
    * @param batch the number of the push
    */
   public record PushAck(long batch) implements Body {}
 
   /**
    * Requests a comparison of the two stores.
+   *
    * @param root the digest of all of the sender's buckets
    */
   public record Compare(long root) implements Body {}
 
   /**
    * Reports that the stores are equal.
+   *
    * @param isAll whether the comparison covered the sender's entire state, with nothing unsaved
    */
   public record Equal(boolean isAll) implements Body {}
 
   /**
    * The digests of the buckets, sent when the stores differ.
+   *
    * @param digests by bucket
    * @param partial the buckets in which the sender has unsaved changes that the digest omits
    */
@@ -68,6 +78,7 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * Requests the pages of some buckets.
+   *
    * @param pull the number of the sender's pull
    * @param buckets the buckets, each with the position to start from
    */
@@ -75,6 +86,7 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * A position in a bucket.
+   *
    * @param bucket the bucket's number
    * @param after the preceding dot; null for the beginning
    */
@@ -82,6 +94,7 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * The pages of some of the requested buckets.
+   *
    * @param pull the number from the request
    * @param pages at least one
    */
@@ -89,6 +102,7 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * Requests the deltas of some dots.
+   *
    * @param pull the number of the sender's pull
    * @param dots the dots, by bucket
    */
@@ -96,6 +110,7 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * Some dots of one bucket.
+   *
    * @param bucket the bucket's number
    * @param dots the dots
    */
@@ -103,20 +118,24 @@ public record StoreMessage(Sender from, Body body) {
 
   /**
    * The deltas of some of the requested dots.
+   *
    * @param pull the number from the request
    * @param parts the deltas
-   * @param isLast whether the response ends here; dots that are still missing must be requested again
+   * @param isLast whether the response ends here; dots that are still missing must be requested
+   *     again
    */
   public record DeltaResponse(long pull, List<Part> parts, boolean isLast) implements Body {}
 
   /**
    * Requests that the gap before the sender's process run be closed.
+   *
    * @param known the dots of its earlier runs that the sender has observed, by bucket
    */
   public record Close(List<BucketDots> known) implements Body {}
 
   /**
    * Reports that the gap is closed, and that this is saved.
+   *
    * @param buckets the buckets in which it is closed
    */
   public record Closed(List<Integer> buckets) implements Body {}

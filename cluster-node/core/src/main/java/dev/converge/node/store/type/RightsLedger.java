@@ -15,11 +15,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The accounts of a bounded counter, computed from its rows: the transfers between replicas, and the rights taken over from retired nodes. Immutable.
+ * The accounts of a bounded counter, computed from its rows: the transfers between replicas, and
+ * the rights taken over from retired nodes. Immutable.
  *
- * <p>A row is identified by its <em>birth</em>, the sequence number of its first dot. A takeover is recorded in the taker's row, as amounts received under two births that no row has. {@link #TAKEN} holds the rights. {@link #CLAIM} holds a number that is odd while a takeover is in progress; the row decrements as much as it receives under it, so it moves no rights.
+ * <p>A row is identified by its <em>birth</em>, the sequence number of its first dot. A takeover is
+ * recorded in the taker's row, as amounts received under two births that no row has. {@link #TAKEN}
+ * holds the rights. {@link #CLAIM} holds a number that is odd while a takeover is in progress; the
+ * row decrements as much as it receives under it, so it moves no rights.
  *
- * <p>Writes of the retired node that arrive after a takeover can leave that node in debt. Transfers that their receiver has not recorded are then cancelled, and the takers pay the rest.
+ * <p>Writes of the retired node that arrive after a takeover can leave that node in debt. Transfers
+ * that their receiver has not recorded are then cancelled, and the takers pay the rest.
  */
 public final class RightsLedger {
   /** The birth under which a row records the rights that it took over. */

@@ -15,12 +15,16 @@ import java.util.TreeSet;
 /**
  * One writer's operations on a bounded counter, stored at its dot. Immutable.
  *
- * <p>Invariant: a row's increments and received rights are at least its decrements and transfers. No row therefore contributes less than 0, whichever other rows are present.
- * @param births the sequence numbers of the first dots of the rows that this one continues. A new row begins after a removal, and in a new process run of the writer
+ * <p>Invariant: a row's increments and received rights are at least its decrements and transfers.
+ * No row therefore contributes less than 0, whichever other rows are present.
+ *
+ * @param births the sequence numbers of the first dots of the rows that this one continues. A new
+ *     row begins after a removal, and in a new process run of the writer
  * @param added the sum of all increments
  * @param taken the sum of all decrements
  * @param given the total transferred, by receiver and by the birth that it came from
- * @param received the total received, by giver and the birth of its row, as far as it was known when this row was written. It is recorded so that the invariant holds
+ * @param received the total received, by giver and the birth of its row, as far as it was known
+ *     when this row was written. It is recorded so that the invariant holds
  */
 public record RightsRow(
     SortedSet<Long> births,
@@ -44,6 +48,7 @@ public record RightsRow(
 
   /**
    * Validates the row and copies its collections.
+   *
    * @throws IllegalArgumentException if the row is malformed or violates the invariant
    */
   public RightsRow {
@@ -66,9 +71,7 @@ public record RightsRow(
     }
   }
 
-  /**
-   * Returns an empty row.
-   */
+  /** Returns an empty row. */
   public static RightsRow begun(long birth) {
     return new RightsRow(
         new TreeSet<>(java.util.List.of(birth)),

@@ -14,6 +14,7 @@ import java.util.List;
 
 /**
  * The operations in which lists and texts differ. Immutable and thread-safe.
+ *
  * @param <S> the CRDT of values and deltas
  * @param <C> the content that is inserted and read
  */

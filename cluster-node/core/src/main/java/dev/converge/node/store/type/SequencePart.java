@@ -11,7 +11,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value at a dot of a {@code SequenceValue}: the root of a generation, or the encoded delta of some edits. Thread-safe, and immutable except for a root's cache.
+ * The value at a dot of a {@code SequenceValue}: the root of a generation, or the encoded delta of
+ * some edits. Thread-safe, and immutable except for a root's cache.
  *
  * <pre>
  * part := 0                                            a root
@@ -116,9 +117,7 @@ public final class SequencePart<S extends Crdt<S>> {
     }
   }
 
-  /**
-   * Reads what {@link #write} wrote, and validates the delta by decoding it once.
-   */
+  /** Reads what {@link #write} wrote, and validates the delta by decoding it once. */
   public static <S extends Crdt<S>> SequencePart<S> read(SequenceKind<S, ?> kind, BinaryReader in) {
     if (!in.readBoolean()) {
       return root(kind);

@@ -32,9 +32,7 @@ public enum TextUnits {
     }
   };
 
-  /**
-   * Converts {@code index} into an offset in the code points of {@code text}.
-   */
+  /** Converts {@code index} into an offset in the code points of {@code text}. */
   public abstract int position(Supplier<String> text, int index);
 
   public static TextUnits of(Fields fields) {

@@ -3,7 +3,8 @@ package dev.converge.node.store.type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's message is malformed or has an unsupported format version. It is dropped, and nothing changes.
+ * A peer's message is malformed or has an unsupported format version. It is dropped, and nothing
+ * changes.
  */
 public final class WireFormatException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

@@ -27,12 +27,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one {@code changes} frame. It adds the entities that the device names as behind, and then those of a listing, until the frame is full or a busy gateway runs out of time. Used by one thread at a time.
+ * Builds one {@code changes} frame. It adds the entities that the device names as behind, and then
+ * those of a listing, until the frame is full or a busy gateway runs out of time. Used by one
+ * thread at a time.
  */
 final class ChangesPage {
-  /**
-   * The number of entities that are read concurrently, once the first have proved to be small.
-   */
+  /** The number of entities that are read concurrently, once the first have proved to be small. */
   private static final int AT_ONCE = 64;
 
   /**
@@ -151,7 +151,8 @@ final class ChangesPage {
   }
 
   /**
-   * Replaces the failed reads by their problems. Returns false if the device should use another gateway, or cannot be informed of the entities that the cursor skips.
+   * Replaces the failed reads by their problems. Returns false if the device should use another
+   * gateway, or cannot be informed of the entities that the cursor skips.
    */
   private boolean isolate(List<CompletableFuture<Encoded>> reads) {
     int listed = next + reads.size() - Math.max(next, behind.keys().size());
@@ -203,7 +204,8 @@ final class ChangesPage {
   }
 
   /**
-   * A device requests named states again if it could not apply them. So that these cannot block the listing, they do not count towards its size limit, and one listed key always follows them.
+   * A device requests named states again if it could not apply them. So that these cannot block the
+   * listing, they do not count towards its size limit, and one listed key always follows them.
    */
   private boolean isFull() {
     int named = behind.keys().size();

@@ -26,7 +26,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Lists the devices of the entire cluster for operators, by joining the registry with the sessions of all nodes that respond. Nodes are queried on demand, so tracking who is online costs no writes. Thread-safe.
+ * Lists the devices of the entire cluster for operators, by joining the registry with the sessions
+ * of all nodes that respond. Nodes are queried on demand, so tracking who is online costs no
+ * writes. Thread-safe.
  */
 public final class DeviceDirectory {
   /** The most devices of a page. */
@@ -48,6 +50,7 @@ public final class DeviceDirectory {
 
   /**
    * Creates the directory of a gateway.
+   *
    * @param peers the other nodes, or the other workers of the region
    * @param regions the other regions, each of which responds for all its workers
    * @param cluster the name under which this gateway responds to those regions
@@ -96,9 +99,7 @@ public final class DeviceDirectory {
         });
   }
 
-  /**
-   * Returns the reports of the peers that respond in time.
-   */
+  /** Returns the reports of the peers that respond in time. */
   private static CompletionStage<List<JsonNode>> collect(
       PeerQuestions whom, JsonNode query, Duration limit) {
     List<CompletableFuture<Optional<JsonNode>>> reports = new ArrayList<>();

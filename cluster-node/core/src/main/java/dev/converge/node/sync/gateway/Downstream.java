@@ -36,7 +36,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the states that a device lacks. It looks up changed entities in memory, and then in the scope index. If the sync cursor is older than both, it compares all selected entities with the cursor, so no cursor is ever too old. Thread-safe.
+ * Finds the states that a device lacks. It looks up changed entities in memory, and then in the
+ * scope index. If the sync cursor is older than both, it compares all selected entities with the
+ * cursor, so no cursor is ever too old. Thread-safe.
  */
 final class Downstream {
   /** Below the 60 s after which proxies give up by default. */
@@ -79,7 +81,10 @@ final class Downstream {
   }
 
   /**
-   * Responds as soon as there are changes, or when the delay has passed. A busy gateway responds with some or none of the changes, and indicates that there are more. Fails if an entity cannot be read for another reason and the device does not support problem reports.
+   * Responds as soon as there are changes, or when the delay has passed. A busy gateway responds
+   * with some or none of the changes, and indicates that there are more. Fails if an entity cannot
+   * be read for another reason and the device does not support problem reports.
+   *
    * @param held the rest of the cursor of a user under access rules; null for other callers
    */
   CompletionStage<Frame.Changes> changes(
@@ -280,7 +285,8 @@ final class Downstream {
                     .fill())
         .<Page>thenCompose(
             filled -> {
-              Frame.Changes changes = filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
+              Frame.Changes changes =
+                  filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
               if (user != null) {
                 return user.finish(got, changes)
                     .thenApply(

@@ -51,7 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encodes entity states for devices. An entity that many devices follow is read and encoded once for each change, and recent versions are kept as the bases of patches. Thread-safe.
+ * Encodes entity states for devices. An entity that many devices follow is read and encoded once
+ * for each change, and recent versions are kept as the bases of patches. Thread-safe.
  */
 final class EncodedStates {
   private static final Logger LOG = LoggerFactory.getLogger(EncodedStates.class);
@@ -160,7 +161,10 @@ final class EncodedStates {
   }
 
   /**
-   * Returns an entity with all that was committed before the call, or its problem if a retry would fail in the same way. Fails with {@link ReadDeferredException} if the gateway is too busy, and with the entity's exception if that may be transient.
+   * Returns an entity with all that was committed before the call, or its problem if a retry would
+   * fail in the same way. Fails with {@link ReadDeferredException} if the gateway is too busy, and
+   * with the entity's exception if that may be transient.
+   *
    * @param code whether the state is wanted as the bytes of its codec
    */
   CompletableFuture<Encoded> latest(String key, boolean code) {
@@ -202,9 +206,7 @@ final class EncodedStates {
         });
   }
 
-  /**
-   * Returns whether a read's failure may be transient, or specific to this node.
-   */
+  /** Returns whether a read's failure may be transient, or specific to this node. */
   static boolean isTransient(Throwable cause) {
     return cause instanceof ReadDeferredException
         || cause instanceof TimeoutException
@@ -339,7 +341,8 @@ final class EncodedStates {
   }
 
   /**
-   * Notes that a state goes to a session, and returns the smallest representation that its device can use.
+   * Notes that a state goes to a session, and returns the smallest representation that its device
+   * can use.
    *
    * @param next for a user under access rules, a result of {@link UserStates#shownTo}
    * @param whole whether the device has asked for the whole state

@@ -12,9 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of one message while a gateway handles it. Used by one thread at a time.
- */
+/** The state of one message while a gateway handles it. Used by one thread at a time. */
 final class Exchange {
   final Principal who;
   final Consumer<OpenSession> onHello;
@@ -33,7 +31,7 @@ final class Exchange {
 
   Runnable onLongPoll = () -> {};
 
-  /** The name in the session, or in a hello that was turned away; empty without either. */
+  /** The name in the session, or in a hello that was rejected; empty without either. */
   String device = "";
 
   /** The {@code DecodedSize} of the unpacked message. */

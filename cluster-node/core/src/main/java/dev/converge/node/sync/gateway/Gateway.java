@@ -41,15 +41,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The server side of the sync protocol. It returns one response for each message, independently of the transport. Thread-safe; nothing blocks.
+ * The server side of the sync protocol. It returns one response for each message, independently of
+ * the transport. Thread-safe; nothing blocks.
  */
 public final class Gateway implements AutoCloseable {
   private static final long SOON = 1_000;
   private static final int LEAST_SESSIONS = 20_000;
 
-  /**
-   * The last frame that a device receives when the node stops.
-   */
+  /** The last frame that a device receives when the node stops. */
   public static final Frame.Problem STOPS =
       Frame.Problem.passing(
           Frame.Problem.NODE_STOPS, "this node is shutting down; connect to another node", SOON);
@@ -160,6 +159,7 @@ public final class Gateway implements AutoCloseable {
 
   /**
    * Opens a link for a WebSocket or an event stream.
+   *
    * @param session an earlier session to resume
    * @param transport its name, for operators
    */
@@ -182,6 +182,7 @@ public final class Gateway implements AutoCloseable {
 
   /**
    * Handles a message.
+   *
    * @param session the device's {@code X-Session-Id}
    * @param who the authenticated caller
    * @return the response; does not fail
@@ -220,7 +221,8 @@ public final class Gateway implements AutoCloseable {
   }
 
   CompletionStage<List<Frame>> respond(Exchange exchange, List<Frame> message) {
-    return run(exchange, message).whenComplete((response, error) -> exchange.responded.complete(null));
+    return run(exchange, message)
+        .whenComplete((response, error) -> exchange.responded.complete(null));
   }
 
   private static List<Frame> bounded(List<Frame> message) {
@@ -363,7 +365,7 @@ public final class Gateway implements AutoCloseable {
     };
   }
 
-  /** Ends the sessions of those among {@code devices} that were revoked or enrolled anew. */
+  /** Ends the sessions of those among {@code devices} that were revoked or re-enrolled. */
   void review(Predicate<String> devices) {
     sessions.all().stream().filter(open -> devices.test(open.device())).forEach(handshakes::review);
   }
@@ -423,9 +425,7 @@ public final class Gateway implements AutoCloseable {
     return rooms;
   }
 
-  /**
-   * Responds to the waiting requests, and rejects later ones.
-   */
+  /** Responds to the waiting requests, and rejects later ones. */
   @Override
   public void close() {
     isClosed = true;

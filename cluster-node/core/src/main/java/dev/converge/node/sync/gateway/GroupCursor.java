@@ -10,7 +10,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a sync cursor that follows the {@link SyncCursor} of a user under access rules. The device stores it together with its groups, so any gateway knows which groups to send and to list.
+ * The part of a sync cursor that follows the {@link SyncCursor} of a user under access rules. The
+ * device stores it together with its groups, so any gateway knows which groups to send and to list.
+ *
  * @param rules the hash of the rules under which the device got its states
  * @param groupsHash the hash of the groups that the device has; empty if it has none
  * @param token the access token that came with them

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@code hello}: decides whether a device gets a session, and for which entities. Thread-safe.
+ * Handles {@code hello}: decides whether a device gets a session, and for which entities.
+ * Thread-safe.
  */
 final class Handshakes {
   private static final long SOON = 1_000;
@@ -205,7 +206,7 @@ final class Handshakes {
   }
 
   /**
-   * Ends a session whose device was revoked or enrolled anew, or whose entry is in a closed
+   * Ends a session whose device was revoked or re-enrolled, or whose entry is in a closed
    * partition, where no revocation would arrive.
    */
   void review(OpenSession open) {

@@ -34,7 +34,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects devices that hold events which the cluster has lost, and reports the remaining history to them. See "Lost history" in {@code docs/sync-protocol.md}. Thread-safe.
+ * Detects devices that hold events which the cluster has lost, and reports the remaining history to
+ * them. See "Lost history" in {@code docs/sync-protocol.md}. Thread-safe.
  */
 final class HistoryVerifier {
   /** The response to a device that cannot be reset, and would never take an older state. */
@@ -161,9 +162,7 @@ final class HistoryVerifier {
     return new Frame.Reset(open.history().give(VersionVector.empty(), node.now()), null, false);
   }
 
-  /**
-   * Returns the response to a frame if the device's history is lost; otherwise empty.
-   */
+  /** Returns the response to a frame if the device's history is lost; otherwise empty. */
   CompletionStage<Optional<Frame>> objection(OpenSession open, Frame frame) {
     VersionVector named = named(frame);
     return node.isMirror() && !(frame instanceof Frame.Presence || frame instanceof Frame.Piece)
@@ -172,7 +171,8 @@ final class HistoryVerifier {
   }
 
   /**
-   * Refreshes the partitions that a frame depends on. The device may have got its positions at another worker, and a lagging view would treat them as lost.
+   * Refreshes the partitions that a frame depends on. The device may have got its positions at
+   * another worker, and a lagging view would treat them as lost.
    */
   private CompletionStage<Void> refresh(OpenSession open, Frame frame, VersionVector named) {
     Set<Integer> wanted = new TreeSet<>();
@@ -322,9 +322,7 @@ final class HistoryVerifier {
         });
   }
 
-  /**
-   * Prepends a mark to a response that gives the device positions, or that is for a write.
-   */
+  /** Prepends a mark to a response that gives the device positions, or that is for a write. */
   List<Frame> marked(OpenSession open, Frame request, List<Frame> response) {
     if (!open.can(Capabilities.HISTORY)) {
       return response;

@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles large commands that arrive in pieces, by sender and checksum. They outlast a session, but are kept only in memory: a device whose upload is missing starts it again. Thread-safe.
+ * Assembles large commands that arrive in pieces, by sender and checksum. They outlast a session,
+ * but are kept only in memory: a device whose upload is missing starts it again. Thread-safe.
  */
 final class PartStore {
   private static final long IDLE_MILLIS = 600_000;
@@ -24,9 +25,7 @@ final class PartStore {
   private final long capacity;
   private final LongSupplier millis;
 
-  /**
-   * In order of use, with the most recent last.
-   */
+  /** In order of use, with the most recent last. */
   private final Map<Address, Content> contents = new LinkedHashMap<>(16, 0.75f, true);
 
   private record Address(String sender, String sum) {}
@@ -49,9 +48,7 @@ final class PartStore {
     this.millis = millis;
   }
 
-  /**
-   * Appends a piece if it is the next one, and responds with the number of bytes received.
-   */
+  /** Appends a piece if it is the next one, and responds with the number of bytes received. */
   synchronized Frame take(String sender, Frame.Piece piece) {
     Address address = new Address(sender, piece.sum());
     Content content = contents.get(address);

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The rate limits of each device at this gateway: writes per minute and bytes per day. They outlast sessions. Thread-safe.
+ * The rate limits of each device at this gateway: writes per minute and bytes per day. They outlast
+ * sessions. Thread-safe.
  */
 final class Quotas {
   /**

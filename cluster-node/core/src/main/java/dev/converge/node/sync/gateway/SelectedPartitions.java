@@ -104,7 +104,9 @@ final class SelectedPartitions {
     return parts.stream().allMatch(part -> node.isOpen(part.partition()));
   }
 
-  /** Returns {@link SyncCursor.Page#fingerprint}: a list begins again if a partition was left out. */
+  /**
+   * Returns {@link SyncCursor.Page#fingerprint}: a list begins again if a partition was left out.
+   */
   String fingerprint() {
     SortedSet<String> names = new TreeSet<>(behind.prefixes());
     closed.forEach(number -> names.add(Integer.toString(number)));
@@ -177,7 +179,8 @@ final class SelectedPartitions {
   }
 
   /**
-   * Completes when a selected entity changes after {@code position}. The caller must complete it if it stops waiting.
+   * Completes when a selected entity changes after {@code position}. The caller must complete it if
+   * it stops waiting.
    */
   CompletableFuture<Void> nextChange(VersionVector position) {
     CompletableFuture<Void> any = new CompletableFuture<>();

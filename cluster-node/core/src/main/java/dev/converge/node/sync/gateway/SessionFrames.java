@@ -21,9 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Handles the frames of a session, other than {@code hello}. Thread-safe.
- */
+/** Handles the frames of a session, other than {@code hello}. Thread-safe. */
 final class SessionFrames {
   private static final Frame.Problem NO_MEMORY =
       Frame.Problem.passing(
@@ -179,16 +177,19 @@ final class SessionFrames {
         .thenApply(changes -> withNotifications(open, changes, decisions));
   }
 
-  private List<Frame> withNotifications(OpenSession open, Frame.Changes changes, long decisionsBefore) {
+  private List<Frame> withNotifications(
+      OpenSession open, Frame.Changes changes, long decisionsBefore) {
     Frame.Problem end = open.state().end();
     if (end != null && !end.equals(Gateway.STOPS)) {
       return List.of(end);
     }
-    List<Frame> response = new ArrayList<>(open.state().hasLink() ? List.of() : rooms.takeChanges(open));
+    List<Frame> response =
+        new ArrayList<>(open.state().hasLink() ? List.of() : rooms.takeChanges(open));
     boolean followsVerdicts = open.hasSentVerdicts();
     List<WriteName> safe =
         open.with(
-            session -> followsVerdicts ? session.takeNewlySafe() : session.takeNewlySafe(decisionsBefore));
+            session ->
+                followsVerdicts ? session.takeNewlySafe() : session.takeNewlySafe(decisionsBefore));
     if (!safe.isEmpty()) {
       response.add(new Frame.Verdicts(0, List.of(), safe));
     }

@@ -23,9 +23,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Forwards a session's messages to the gateway that has the session, so that a load balancer may send each request to any node. Thread-safe.
+ * Forwards a session's messages to the gateway that has the session, so that a load balancer may
+ * send each request to any node. Thread-safe.
  *
- * <p>A message and its response travel as separate peer requests, each acknowledged at once: the link allows few open requests, and long polls would leave none for the membership protocol.
+ * <p>A message and its response travel as separate peer requests, each acknowledged at once: the
+ * link allows few open requests, and long polls would leave none for the membership protocol.
  */
 final class SessionRelay {
   private static final String REQUEST = "sync-request";
@@ -111,8 +113,7 @@ final class SessionRelay {
     var unused =
         home.respond(request.session(), request.who(), request.message())
             .whenComplete((body, error) -> reservation.release())
-            .thenCompose(
-                body -> send(entry, RESPONSE, () -> RelayedMessage.response(id, body)));
+            .thenCompose(body -> send(entry, RESPONSE, () -> RelayedMessage.response(id, body)));
     return RECEIVED;
   }
 

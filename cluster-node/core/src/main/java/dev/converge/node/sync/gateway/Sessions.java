@@ -23,7 +23,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a gateway. A session ends when its device has been silent for five minutes, when there are too many, or when its memory is needed. The device then starts a new one. Thread-safe.
+ * The sessions of a gateway. A session ends when its device has been silent for five minutes, when
+ * there are too many, or when its memory is needed. The device then starts a new one. Thread-safe.
  */
 public final class Sessions {
   static final Frame.Problem UNKNOWN =
@@ -55,9 +56,7 @@ public final class Sessions {
   private final Rooms rooms;
   private final IntConsumer count;
 
-  /**
-   * In order of activity, with the most recent last. Guarded by itself.
-   */
+  /** In order of activity, with the most recent last. Guarded by itself. */
   private final LinkedHashMap<String, OpenSession> open = new LinkedHashMap<>(16, 0.75f, true);
 
   /** The last session that has ended, by device. */

@@ -15,10 +15,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's progress in syncing the entities that it selects. Only the device stores it. It consists of positions in the logs of replicas, so any node can resume from it.
+ * A device's progress in syncing the entities that it selects. Only the device stores it. It
+ * consists of positions in the logs of replicas, so any node can resume from it.
+ *
  * @param token all changes up to these positions were sent
  * @param page where a longer list of changes was interrupted; null between lists
- * @param time a time at which these positions existed, see {@code TimedPositions}; 0 if an older node created the cursor
+ * @param time a time at which these positions existed, see {@code TimedPositions}; 0 if an older
+ *     node created the cursor
  * @param scopes the fingerprint of the token's scopes if they excluded anything; otherwise 0
  */
 public record SyncCursor(SessionToken token, @Nullable Page page, long time, int scopes) {
@@ -50,15 +53,15 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
 
   /**
    * The progress within a list of several pages.
+   *
    * @param upTo the token that holds after the last page
    * @param last the last entity that was sent, in the order of keys
-   * @param fingerprint identifies what had to be sent regardless of the cursor, see {@link #fingerprint}. The list resumes only if that is unchanged
+   * @param fingerprint identifies what had to be sent regardless of the cursor, see {@link
+   *     #fingerprint}. The list resumes only if that is unchanged
    */
   public record Page(SessionToken upTo, String last, String fingerprint) {}
 
-  /**
-   * Returns a short hash of the prefixes that a device lacks; empty if there are none.
-   */
+  /** Returns a short hash of the prefixes that a device lacks; empty if there are none. */
   public static String fingerprint(SortedSet<String> prefixes) {
     return prefixes.isEmpty()
         ? ""

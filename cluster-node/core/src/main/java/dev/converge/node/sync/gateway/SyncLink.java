@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device's WebSocket, event stream or MQTT link. It carries one session at a time, and lets the gateway push messages. Thread-safe.
+ * A device's WebSocket, event stream or MQTT link. It carries one session at a time, and lets the
+ * gateway push messages. Thread-safe.
  */
 public final class SyncLink {
   /** The empty message that {@link #signalProgress} pushes; compared by identity. */
@@ -48,16 +49,12 @@ public final class SyncLink {
     this.onlyDevice = onlyDevice;
   }
 
-  /**
-   * Handles a message, which may be compressed. Does not fail.
-   */
+  /** Handles a message, which may be compressed. Does not fail. */
   public CompletionStage<byte[]> respond(byte[] message) {
     return gateway.respond(exchange(), message);
   }
 
-  /**
-   * Handles a message, and calls {@code onLongPoll} if the device allows the response to wait.
-   */
+  /** Handles a message, and calls {@code onLongPoll} if the device allows the response to wait. */
   public CompletionStage<byte[]> respond(byte[] message, Runnable onLongPoll) {
     Exchange exchange = exchange();
     exchange.onLongPoll = onLongPoll;
@@ -75,9 +72,7 @@ public final class SyncLink {
     return !frames.isEmpty() || frames == PROGRESS;
   }
 
-  /**
-   * Handles a frame that a transport creates on behalf of the device. Does not fail.
-   */
+  /** Handles a frame that a transport creates on behalf of the device. Does not fail. */
   public CompletionStage<List<Frame>> respond(Frame frame) {
     String remote = elsewhere;
     if (remote == null) {
@@ -88,7 +83,7 @@ public final class SyncLink {
         .thenApply(response -> FrameCodec.read(response, RELAYED));
   }
 
-  /** Makes {@link #response(Frame)} use a session at another gateway. */
+  /** Makes {@link #respond(Frame)} use a session at another gateway. */
   void forwardTo(String id) {
     elsewhere = id;
   }

@@ -19,7 +19,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Handles the writes of devices. It limits a batch to the gateway's capacity and the device's quota, runs it through the {@link WriteValidator}, and tracks it until a majority has stored it. Thread-safe.
+ * Handles the writes of devices. It limits a batch to the gateway's capacity and the device's
+ * quota, runs it through the {@link WriteValidator}, and tracks it until a majority has stored it.
+ * Thread-safe.
  */
 final class Upstream {
 
@@ -50,6 +52,7 @@ final class Upstream {
 
   /**
    * Responds with the verdicts, preceded by a {@code slow} frame if writes were deferred.
+   *
    * @param size the bytes of the batch's message
    */
   CompletionStage<List<Frame>> write(OpenSession open, Frame.Write write, int size) {
@@ -82,7 +85,8 @@ final class Upstream {
   }
 
   /**
-   * Runs a batch. A duplicate may have been applied the first time, so its deferred writes are reported as undecided.
+   * Runs a batch. A duplicate may have been applied the first time, so its deferred writes are
+   * reported as undecided.
    */
   private CompletionStage<List<Verdict>> run(
       OpenSession open, Frame.Write write, int size, boolean isDuplicate) {

@@ -28,7 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Adds what access rules require to one {@code changes} frame: the listing by group, the user's groups, and the comparison of ids. The index only supplies candidates; {@link UserStates} checks each state. Used by one thread at a time.
+ * Adds what access rules require to one {@code changes} frame: the listing by group, the user's
+ * groups, and the comparison of ids. The index only supplies candidates; {@link UserStates} checks
+ * each state. Used by one thread at a time.
  */
 final class UserPage {
   private final GatewayNode node;
@@ -104,7 +106,9 @@ final class UserPage {
     return member.user();
   }
 
-  /** Returns the sync cursor to resume from. With other groups, an interrupted list begins again. */
+  /**
+   * Returns the sync cursor to resume from. With other groups, an interrupted list begins again.
+   */
   SyncCursor resume(SyncCursor from) {
     return groupsHash.equals(held.groupsHash())
         ? from

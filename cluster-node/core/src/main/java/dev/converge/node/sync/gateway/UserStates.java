@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Checks each state that is sent to a user under access rules. An entity that the user may not read looks like one that does not exist. Thread-safe.
+ * Checks each state that is sent to a user under access rules. An entity that the user may not read
+ * looks like one that does not exist. Thread-safe.
  */
 final class UserStates {
   private final GatewayNode node;

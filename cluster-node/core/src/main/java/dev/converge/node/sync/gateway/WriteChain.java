@@ -24,7 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of a batch to one entity. They are submitted together and in order, so that they share a commit. A write is retried if it depends on an earlier one that had no effect, or that is still in flight from another gateway. Thread-safe.
+ * The writes of a batch to one entity. They are submitted together and in order, so that they share
+ * a commit. A write is retried if it depends on an earlier one that had no effect, or that is still
+ * in flight from another gateway. Thread-safe.
  */
 final class WriteChain {
   /** The most runs of a device that a write may build on. */
@@ -97,7 +99,9 @@ final class WriteChain {
   }
 
   /**
-   * Resolves every link, including decided ones: a write without effect passes on its dependencies. A link inherits only from those before it, so a cycle of names cannot change the result from pass to pass.
+   * Resolves every link, including decided ones: a write without effect passes on its dependencies.
+   * A link inherits only from those before it, so a cycle of names cannot change the result from
+   * pass to pass.
    */
   private List<Set<WriteName>> resolveAll() {
     Map<WriteName, Set<WriteName>> before = new HashMap<>();
@@ -111,7 +115,8 @@ final class WriteChain {
   }
 
   /**
-   * Finds the writes that an item depends on: the highest number of each run, which implies the lower ones, and the immediately preceding write, which can be a different one after a renaming.
+   * Finds the writes that an item depends on: the highest number of each run, which implies the
+   * lower ones, and the immediately preceding write, which can be a different one after a renaming.
    */
   private Set<WriteName> resolve(WriteItem item, Map<WriteName, Set<WriteName>> before) {
     Map<String, WriteName> highest = new HashMap<>();

@@ -50,7 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Validates the writes of devices one by one, and runs the valid ones, with a concurrent {@link WriteChain} for each entity. Thread-safe.
+ * Validates the writes of devices one by one, and runs the valid ones, with a concurrent {@link
+ * WriteChain} for each entity. Thread-safe.
  */
 final class WriteValidator {
   private static final Logger LOG = LoggerFactory.getLogger(WriteValidator.class);
@@ -75,6 +76,7 @@ final class WriteValidator {
 
   /**
    * Creates the validator for the devices of a node.
+   *
    * @param earlier how long a write waits for the device's earlier writes on which it depends
    */
   WriteValidator(
@@ -109,9 +111,7 @@ final class WriteValidator {
     return done.thenApply(all -> batch.verdicts);
   }
 
-  /**
-   * A batch in progress. Used by one thread at a time.
-   */
+  /** A batch in progress. Used by one thread at a time. */
   private final class Batch {
     private final OpenSession open;
     private final Frame.Write write;

@@ -78,7 +78,8 @@ public final class DeviceTypes {
   }
 
   /**
-   * Reads a property of a type from an entity with an arbitrary id. Returns null if the type's code fails, which must not keep devices from using the other types.
+   * Reads a property of a type from an entity with an arbitrary id. Returns null if the type's code
+   * fails, which must not keep devices from using the other types.
    */
   private static <T> @Nullable T probe(
       HostedType<?, ?, ?> type, Function<ReplicatedEntity<?, ?, ?>, T> property) {

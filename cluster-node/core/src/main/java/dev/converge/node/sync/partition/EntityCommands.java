@@ -45,9 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Submits a device's write to its entity, and converts the outcome into a verdict. Thread-safe.
- */
+/** Submits a device's write to its entity, and converts the outcome into a verdict. Thread-safe. */
 public final class EntityCommands implements Commands {
   private static final Logger LOG = LoggerFactory.getLogger(EntityCommands.class);
 

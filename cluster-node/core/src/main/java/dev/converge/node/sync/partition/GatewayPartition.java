@@ -52,7 +52,8 @@ public interface GatewayPartition {
   default void requestFinality() {}
 
   /**
-   * Returns whether these rows were discarded because the cluster was restored from an older backup.
+   * Returns whether these rows were discarded because the cluster was restored from an older
+   * backup.
    */
   default boolean isGivenUp(VersionVector rows) {
     return false;

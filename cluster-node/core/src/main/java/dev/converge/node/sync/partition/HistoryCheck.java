@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The result of comparing what a device has seen with the cluster's current history.
+ *
  * @param known the positions that this node has, and that belong to this history
  * @param pending those that this node lacks but another may have; each entry is for one partition
  * @param lost the last remaining position of each log that has lost rows

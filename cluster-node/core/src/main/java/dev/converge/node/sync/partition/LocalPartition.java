@@ -56,7 +56,8 @@ public final class LocalPartition implements HostedPartition {
   private final AtomicLong newestEvent = new AtomicLong();
 
   /**
-   * The rows held at the last tick. Listeners have been notified of them, unless they were imported.
+   * The rows held at the last tick. Listeners have been notified of them, unless they were
+   * imported.
    */
   private volatile VersionVector heldBefore;
 

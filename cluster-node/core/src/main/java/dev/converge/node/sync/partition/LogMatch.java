@@ -12,6 +12,7 @@ import java.util.function.LongFunction;
 
 /**
  * The result of checking that a local log is the one from which a {@code TimedPositions} was taken.
+ *
  * @param lastEvent the position up to which no event is later than its time
  * @param isReused whether a later event occupies one of its positions
  */

@@ -10,7 +10,7 @@ public interface PartitionEvents {
   /** Is called just before a partition opens, which may have lost history. */
   default void opening(int partition) {}
 
-  /** Reviews the sessions of devices that may have been revoked or enrolled anew. */
+  /** Reviews the sessions of devices that may have been revoked or re-enrolled. */
   default void review(Predicate<String> devices) {}
 
   /** Reviews the devices whose entries are in a partition. */

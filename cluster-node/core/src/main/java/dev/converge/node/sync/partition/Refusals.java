@@ -4,7 +4,9 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 
 /**
- * Decides when a gateway may refuse a write. Another gateway may already have accepted it and lost the response; the write is then committed regardless. An attempt can have no effect once its deadline has passed and all events up to that time are here, so a refusal after that is final.
+ * Decides when a gateway may refuse a write. Another gateway may already have accepted it and lost
+ * the response; the write is then committed regardless. An attempt can have no effect once its
+ * deadline has passed and all events up to that time are here, so a refusal after that is final.
  */
 final class Refusals {
   /** The delay before a device asks again; the wait is short while all nodes are linked. */
@@ -12,9 +14,7 @@ final class Refusals {
 
   private Refusals() {}
 
-  /**
-   * Returns whether any event that another gateway created for the write must have arrived.
-   */
+  /** Returns whether any event that another gateway created for the write must have arrived. */
   static boolean mayRefuse(WriteItem item, long finalTo) {
     return item.tried() <= finalTo;
   }

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The status that a host sends to a worker that follows its partition. Its components, and those of the records in it, define a message format.
+ * The status that a host sends to a worker that follows its partition. Its components, and those of
+ * the records in it, define a message format.
+ *
  * @param isContinuous whether the partition has all that the worker has seen of it, unchanged
  * @param ends the end of each log that the partition has or that the worker has named
  * @param changes the changes after the worker's position

@@ -34,8 +34,7 @@ public final class RegionRequests implements PeerQuestions {
     this.region = region;
     this.others = others;
     this.links = links;
-    ASK.serve(
-        region, (call, it) -> links.ask(it.peer(), it.topic(), it.payload(), call.timeout()));
+    ASK.serve(region, (call, it) -> links.ask(it.peer(), it.topic(), it.payload(), call.timeout()));
   }
 
   @Override

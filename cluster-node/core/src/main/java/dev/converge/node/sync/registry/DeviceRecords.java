@@ -45,7 +45,9 @@ public final class DeviceRecords {
             .build();
   }
 
-  /** Follows commits from now on, and notifies {@code changed} of each device whose entry changes. */
+  /**
+   * Follows commits from now on, and notifies {@code changed} of each device whose entry changes.
+   */
   public void follow(Consumer<String> changed) {
     log.addRowListener(
         rows -> {

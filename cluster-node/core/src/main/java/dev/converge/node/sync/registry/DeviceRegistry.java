@@ -67,6 +67,7 @@ public final class DeviceRegistry implements Credentials {
 
   /**
    * Enrols a device. Its token expires when that of {@code by} does.
+   *
    * @param types the entities that it may read, written as in a token
    * @param writes those that it may write
    * @param replaces whether the name may be enrolled or revoked already
@@ -99,7 +100,8 @@ public final class DeviceRegistry implements Credentials {
   }
 
   /**
-   * Revokes a device, whether or not it is enrolled. Each node ends its sessions when the event arrives.
+   * Revokes a device, whether or not it is enrolled. Each node ends its sessions when the event
+   * arrives.
    */
   public CompletionStage<?> revoke(String device, Principal by) {
     return run(device, DeviceEntity.Change.REVOKE, by);
@@ -109,9 +111,7 @@ public final class DeviceRegistry implements Credentials {
     return entries.run(layout.partitionOf(device), device, change, Author.of(by));
   }
 
-  /**
-   * Returns whether a token has the format of a device token.
-   */
+  /** Returns whether a token has the format of a device token. */
   public static boolean isDeviceToken(String token) {
     return token.startsWith("cvg_") && token.indexOf('.') > 0;
   }

@@ -8,7 +8,8 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Reports the local members of rooms to the other nodes. {@link #refresh} repairs lost reports. Thread-safe.
+ * Reports the local members of rooms to the other nodes. {@link #refresh} repairs lost reports.
+ * Thread-safe.
  */
 public final class RoomRelay {
   static final String TOPIC = "rooms";

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Deduplicates a session's batches by caching their verdicts. Committed writes are found again by their names; other verdicts are kept as long as their batch could still be accepted. Thread-safe.
+ * Deduplicates a session's batches by caching their verdicts. Committed writes are found again by
+ * their names; other verdicts are kept as long as their batch could still be accepted. Thread-safe.
  */
 public final class DecidedBatches {
   /** Far more than a device sends within the time of a batch. */
@@ -23,6 +24,7 @@ public final class DecidedBatches {
 
   /**
    * Returns the cached verdicts of a batch, or runs it.
+   *
    * @param now the cluster's time
    * @param run receives whether the batch may have run before
    */

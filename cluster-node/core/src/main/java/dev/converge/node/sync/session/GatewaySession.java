@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol state of one device's session. For each frame it returns either an immediate response or the work to do first. It uses no threads, clocks or entities. Not thread-safe.
+ * The protocol state of one device's session. For each frame it returns either an immediate
+ * response or the work to do first. It uses no threads, clocks or entities. Not thread-safe.
  */
 public final class GatewaySession {
   private static final int MOST_BASES = 128;
@@ -35,28 +36,20 @@ public final class GatewaySession {
   /** The tokens of the states sent last, by key, the latest at the end. */
   private final Map<String, String> bases = new LinkedHashMap<>();
 
-  /**
-   * The locally committed writes, with their positions, that a majority is not known to have.
-   */
+  /** The locally committed writes, with their positions, that a majority is not known to have. */
   private final SortedMap<WriteName, SessionToken> unsafe = new TreeMap<>();
 
-  /**
-   * The writes that a majority has, and that have not been reported to the device yet.
-   */
+  /** The writes that a majority has, and that have not been reported to the device yet. */
   private final List<WriteName> newlySafe = new ArrayList<>();
 
-  /**
-   * Reports that may have overtaken their verdicts, in which case the device has ignored them.
-   */
+  /** Reports that may have overtaken their verdicts, in which case the device has ignored them. */
   private final List<WriteName> toRepeat = new ArrayList<>();
 
   private long decisions;
 
   /** The work that a frame causes. */
   public sealed interface Work {
-    /**
-     * Respond with this frame.
-     */
+    /** Respond with this frame. */
     record Respond(Frame frame) implements Work {}
 
     /** Run these commands. */
@@ -193,9 +186,7 @@ public final class GatewaySession {
             Frame.Problem.BAD_FRAME, "this frame type is sent by gateways, not by devices"));
   }
 
-  /**
-   * Records the writes that were committed on this node.
-   */
+  /** Records the writes that were committed on this node. */
   void decided(List<Verdict> verdicts) {
     decisions++;
     for (Verdict verdict : verdicts) {
@@ -240,7 +231,10 @@ public final class GatewaySession {
   }
 
   /**
-   * Takes the newly safe writes for the response to a {@code got}. If a batch was decided while that waited, the response can arrive before the verdicts, so these writes are reported again after the device's next request.
+   * Takes the newly safe writes for the response to a {@code got}. If a batch was decided while
+   * that waited, the response can arrive before the verdicts, so these writes are reported again
+   * after the device's next request.
+   *
    * @param decisionsBefore {@link #decisions} when the {@code got} arrived
    */
   public List<WriteName> takeNewlySafe(long decisionsBefore) {
@@ -251,9 +245,7 @@ public final class GatewaySession {
     return all;
   }
 
-  /**
-   * Takes the writes that have become safe and must be reported to the device.
-   */
+  /** Takes the writes that have become safe and must be reported to the device. */
   public List<WriteName> takeNewlySafe() {
     List<WriteName> all = new ArrayList<>(newlySafe);
     all.sort(Comparator.naturalOrder());

@@ -12,9 +12,7 @@ public final class LastBatch {
 
   private volatile CompletableFuture<Void> responded = CompletableFuture.allOf();
 
-  /**
-   * Records a new batch, with the future that completes when its response has been sent.
-   */
+  /** Records a new batch, with the future that completes when its response has been sent. */
   public void begin(CompletableFuture<Void> response) {
     responded = response;
   }
@@ -23,9 +21,7 @@ public final class LastBatch {
     return responded.isDone();
   }
 
-  /**
-   * Completes when the batch's response has been sent, or after a short timeout.
-   */
+  /** Completes when the batch's response has been sent, or after a short timeout. */
   public CompletionStage<Void> afterResponse() {
     return responded.copy().completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }

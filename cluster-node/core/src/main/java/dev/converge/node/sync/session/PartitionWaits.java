@@ -2,9 +2,7 @@ package dev.converge.node.sync.session;
 
 /** The partitions for which a session waits. Thread-safe. */
 public final class PartitionWaits {
-  /**
-   * A bit for each partition in which a wait for a majority is in progress.
-   */
+  /** A bit for each partition in which a wait for a majority is in progress. */
   private long watched;
 
   /** When a partition that the device wants was first found closed; 0 for never. */

@@ -13,7 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link GatewaySession}, together with the device's waiting polls and everything else that can end their wait. They share this object's monitor, so that no wake-up is lost between a check and a wait. Waiters are woken outside it. Thread-safe.
+ * A {@link GatewaySession}, together with the device's waiting polls and everything else that can
+ * end their wait. They share this object's monitor, so that no wake-up is lost between a check and
+ * a wait. Waiters are woken outside it. Thread-safe.
  */
 public final class SessionState {
   /** A device has one poll, and for a moment the one that it has given up. */
@@ -23,9 +25,7 @@ public final class SessionState {
   private final SessionStatistics activity;
   private final List<CompletableFuture<Void>> polls = new ArrayList<>(1);
 
-  /**
-   * The rooms with unreported changes, and whether the device was evicted from each.
-   */
+  /** The rooms with unreported changes, and whether the device was evicted from each. */
   private final Map<String, Boolean> changedRooms = new LinkedHashMap<>();
 
   /** Wakes the socket or stream that pushes for this session. */
@@ -146,9 +146,7 @@ public final class SessionState {
     woken.forEach(poll -> poll.complete(null));
   }
 
-  /**
-   * Returns whether a waiting {@code got} needs a response although no state has changed.
-   */
+  /** Returns whether a waiting {@code got} needs a response although no state has changed. */
   public synchronized boolean hasNotifications() {
     return end != null
         || activity.isDisconnected()
@@ -157,7 +155,8 @@ public final class SessionState {
   }
 
   /**
-   * Completes {@code poll} when there are notifications, or when later polls displace it. The caller must {@linkplain #forget forget} it afterwards.
+   * Completes {@code poll} when there are notifications, or when later polls displace it. The
+   * caller must {@linkplain #forget forget} it afterwards.
    */
   public void wakeOnNotification(CompletableFuture<Void> poll) {
     announce(() -> polls.add(poll));

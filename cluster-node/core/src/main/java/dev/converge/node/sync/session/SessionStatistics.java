@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statistics of one session that operators see. They are kept small, because they outlive the session. Times are the cluster's, in milliseconds. Thread-safe.
+ * The statistics of one session that operators see. They are kept small, because they outlive the
+ * session. Times are the cluster's, in milliseconds. Thread-safe.
  */
 public final class SessionStatistics {
   /** Longer than the longest poll. */

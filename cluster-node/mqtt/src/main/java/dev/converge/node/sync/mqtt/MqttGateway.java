@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node connected to its MQTT broker. An unreachable broker affects only the devices that use it. Thread-safe.
+ * Keeps a node connected to its MQTT broker. An unreachable broker affects only the devices that
+ * use it. Thread-safe.
  */
 final class MqttGateway implements MqttProvider.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(MqttGateway.class);
@@ -113,9 +114,7 @@ final class MqttGateway implements MqttProvider.Connection {
     }
   }
 
-  /**
-   * Logs a warning, unless it repeats the previous one.
-   */
+  /** Logs a warning, unless it repeats the previous one. */
   private void warn(String warning) {
     if (!warning.equals(lastWarning)) {
       lastWarning = warning;

@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One device's link over the broker. Its token is checked for each message in either direction, so a device whose token has expired also stops receiving. Thread-safe.
+ * One device's link over the broker. Its token is checked for each message in either direction, so
+ * a device whose token has expired also stops receiving. Thread-safe.
  */
 final class MqttLink {
   /** The messages that are worked on at once, as on a WebSocket. */

@@ -19,9 +19,7 @@ final class MqttLinks {
   private final Predicate<Packet> broker;
   private final Map<String, MqttLink> links = new ConcurrentHashMap<>();
 
-  /**
-   * Creates the links; {@code broker} sends a response and returns whether it was accepted.
-   */
+  /** Creates the links; {@code broker} sends a response and returns whether it was accepted. */
   MqttLinks(LinkContext context, Predicate<Packet> broker) {
     this.context = context;
     this.broker = broker;

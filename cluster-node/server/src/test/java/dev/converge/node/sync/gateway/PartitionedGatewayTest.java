@@ -53,7 +53,11 @@ class PartitionedGatewayTest {
           GatewayHistoriesTest.NO_CONFLICTS,
           new SyncMetrics(new PrometheusRegistry()),
           new ResponseLimits(
-              Duration.ZERO, ResponseLimits.DEFAULT.size(), 1_000, Duration.ofDays(1), Duration.ZERO),
+              Duration.ZERO,
+              ResponseLimits.DEFAULT.size(),
+              1_000,
+              Duration.ofDays(1),
+              Duration.ZERO),
           EdgeConfig.DEFAULT,
           new GatewayMemory(MemoryBudget.ofHeap()),
           PeerQuestions.NONE,
