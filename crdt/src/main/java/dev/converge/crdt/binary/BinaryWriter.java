@@ -49,8 +49,10 @@ public final class BinaryWriter {
   private void ensure(int more) {
     if (buffer.length - size < more) {
       int needed = Math.addExact(size, more);
-      int doubled = (int) Math.min(Integer.MAX_VALUE - 8L, 2L * buffer.length);
-      buffer = Arrays.copyOf(buffer, Math.max(needed, doubled));
+      // The margin keeps a few fields after a large array from doubling the buffer.
+      long wanted = Math.max(needed + 256L, 2L * buffer.length);
+      buffer =
+          Arrays.copyOf(buffer, Math.max(needed, (int) Math.min(Integer.MAX_VALUE - 8L, wanted)));
     }
   }
 

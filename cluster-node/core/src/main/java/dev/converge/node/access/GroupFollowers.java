@@ -128,7 +128,8 @@ final class GroupFollowers implements AutoCloseable {
 
   @Override
   public void close() {
-    followers.values().forEach(GroupFollower::close);
+    // A repair may still follow, so only the closing partition passes its file on.
+    followers.values().forEach(GroupFollower::stop);
     followers.clear();
     updates.shutdown();
     queries.shutdown();

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,15 +57,31 @@ public final class ScopeFollower {
   }
 
   private void open(VersionVector held) {
+    AtomicReference<@Nullable VersionVector> first = new AtomicReference<>(held);
     file =
-        new ManagedFile<>(
-            ScopeIndex.file(directory),
-            DESCRIPTION,
-            () -> new ScopeIndex(directory, log.self(), held, log::log, log.group()));
+        new ManagedFile<>(ScopeIndex.file(folder), DESCRIPTION, () -> index(first.getAndSet(null)));
     try {
       file.open();
     } catch (IOException | SQLException | RuntimeException e) {
       failed(e);
+    }
+  }
+
+  /**
+   * Opens the file. Only damage has it replaced, because what it knows of compacted history cannot
+   * be rebuilt.
+   *
+   * @param start where a new index begins; null for the rows that are held now
+   */
+  private ScopeIndex index(@Nullable VersionVector start) throws SQLException, IOException {
+    try {
+      return new ScopeIndex(
+          folder, log.self(), start == null ? log.held() : start, log::log, log.group());
+    } catch (SQLException | JournalException e) {
+      if (ManagedFile.isDamage(e)) {
+        throw e;
+      }
+      throw new IOException(e.getMessage(), e);
     }
   }
 

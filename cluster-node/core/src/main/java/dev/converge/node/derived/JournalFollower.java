@@ -328,11 +328,20 @@ public abstract class JournalFollower<U extends Updater> implements StateReader.
     return isClosed;
   }
 
-  /**
-   * Ends the running update, closes the file, and leaves it to the next host. The rest is read from
-   * the logs at the next start. A second call deletes the file if a repair has outdated it since.
-   */
+  /** {@linkplain #stop Stops}, and leaves the file to the partition's next host. */
   public final void close() {
+    stop();
+    synchronized (this) {
+      handover.ifPresent(
+          it -> it.leave(() -> hasTakenOver && !file.isOutdated() && journal.isConfirmed()));
+    }
+  }
+
+  /**
+   * Ends the running update, and closes the file. The rest is read from the logs at the next start.
+   * A second call deletes the file if a repair has outdated it since.
+   */
+  public final void stop() {
     isClosed = true;
     synchronized (this) {
       reached = null;
@@ -343,8 +352,6 @@ public abstract class JournalFollower<U extends Updater> implements StateReader.
       } finally {
         file.close();
       }
-      handover.ifPresent(
-          it -> it.leave(() -> hasTakenOver && !file.isOutdated() && journal.isConfirmed()));
     }
     waiters.forEach(waiter -> waiter.isReached().complete(false));
   }

@@ -28,8 +28,13 @@ public final class ManagedFile<F extends ManagedFile.Open> {
 
   /** The constructor of an open file. */
   public interface Opener<F> {
-    /** Opens or creates the file; throws if an existing one cannot be used. */
-    F open() throws SQLException;
+    /**
+     * Opens or creates the file.
+     *
+     * @throws SQLException if an existing one cannot be used, and must be replaced
+     * @throws IOException if it must be kept for a later attempt
+     */
+    F open() throws SQLException, IOException;
   }
 
   /**
@@ -90,12 +95,20 @@ public final class ManagedFile<F extends ManagedFile.Open> {
 
   /** Marks the file as outdated if an error shows that it is damaged, and returns whether so. */
   boolean invalidateIfDamaged(SQLException error) {
-    int code = error.getErrorCode() & 0xFF;
-    boolean isDamaged = code == SQLITE_CORRUPT || code == SQLITE_NOTADB;
+    boolean isDamaged = isDamage(error);
     if (isDamaged) {
       invalidate("the file is damaged");
     }
     return isDamaged;
+  }
+
+  /** Returns whether an error shows a damaged file, as opposed to, say, a full disk. */
+  public static boolean isDamage(@Nullable Throwable error) {
+    if (error instanceof SQLException sql) {
+      int code = sql.getErrorCode() & 0xFF;
+      return code == SQLITE_CORRUPT || code == SQLITE_NOTADB;
+    }
+    return error != null && isDamage(error.getCause());
   }
 
   /** Returns whether the file must be {@linkplain #discard discarded} before its next update. */

@@ -1,15 +1,18 @@
 package dev.converge.node.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
+import dev.converge.node.derived.ManagedFile;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.journal.Tables;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -68,6 +71,14 @@ class ScopeIndexTest {
         .ints(letters, 0, LETTERS.size())
         .mapToObj(LETTERS::get)
         .collect(Collectors.joining());
+  }
+
+  @Test
+  void aFileThatIsNoDatabaseCountsAsDamaged() throws Exception {
+    Files.writeString(folder.resolve("scope-index.db"), "not a database ".repeat(100));
+
+    assertThatThrownBy(() -> open(A)).matches(ManagedFile::isDamage);
+    assertThat(ManagedFile.isDamage(new SQLException("the disk is full", null, 13))).isFalse();
   }
 
   @Test

@@ -97,19 +97,22 @@ public record Service<Q, R>(
 
   /** Registers a handler that runs on {@code executor}, as decoding and encoding do. */
   public void serve(Region region, Executor executor, Handler<Q, R> handler) {
-    region.serve(
-        name,
-        call ->
-            CompletableFuture.completedFuture(call)
-                .thenComposeAsync(
-                    same -> {
-                      Q value = request.decode(call.bytes());
-                      return handler
-                          .handle(call, value)
-                          .thenApplyAsync(it -> encode(value, it), executor);
-                    },
-                    executor)
-                .exceptionally(error -> failure(BinaryWriter::new, error)));
+    region.serve(name, call -> respond(call, executor, handler));
+  }
+
+  /** A result that cannot be encoded fails the call itself, as its handler has taken effect. */
+  private CompletionStage<byte[]> respond(
+      Region.Request call, Executor executor, Handler<Q, R> handler) {
+    return CompletableFuture.completedFuture(call)
+        .<Supplier<byte[]>>thenComposeAsync(
+            same -> {
+              Q value = request.decode(call.bytes());
+              return handler.handle(call, value).thenApply(result -> () -> encode(value, result));
+            },
+            executor)
+        .handleAsync(
+            (encoder, error) -> error == null ? encoder.get() : failure(BinaryWriter::new, error),
+            executor);
   }
 
   private byte[] encode(Q value, R result) {

@@ -3,6 +3,7 @@ package dev.converge.pekko.remote;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.threads.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,9 @@ public final class Subscription implements AutoCloseable {
 
   private void poll(long succeededAt) {
     if (continues()) {
-      Failures.attempt(() -> subscriber.poll().thenApply(result -> true))
+      // The stage also catches an Error, which would otherwise end the polls for good.
+      CompletableFuture.completedFuture(subscriber)
+          .thenCompose(it -> it.poll().thenApply(result -> true))
           .whenCompleteAsync((done, error) -> polled(succeededAt, error), scheduler);
     }
   }

@@ -30,7 +30,7 @@ class ServiceTest {
   private static final Service<Find, List<String>> MAPPED =
       FIND.withErrors(
           ErrorMapping.flagged(
-              (out, error) -> out.writeString(error.getMessage()),
+              (out, error) -> out.writeString(String.valueOf(error.getMessage())),
               in -> new ArithmeticException(in.readString()),
               (service, partition, cause) -> new IllegalStateException(service.name() + " lost")));
 
@@ -67,6 +67,13 @@ class ServiceTest {
   @Test
   void a_closed_partition_fails_the_call_itself_so_that_the_region_can_send_it_again() {
     MAPPED.serve(host, (call, find) -> failedFuture(new PartitionUnavailableException(0, "moved")));
+
+    assertThatThrownBy(call(MAPPED, 0)::join).hasRootCauseMessage("find/1 lost");
+  }
+
+  @Test
+  void a_result_that_cannot_be_encoded_fails_the_call_itself_because_the_handler_has_run() {
+    MAPPED.serve(host, (call, find) -> completedFuture(List.of("\uD800")));
 
     assertThatThrownBy(call(MAPPED, 0)::join).hasRootCauseMessage("find/1 lost");
   }

@@ -24,9 +24,14 @@ class SubscriptionTest implements Subscription.Subscriber, Scheduler {
           this);
   private BooleanSupplier interest = () -> true;
   private long now;
+  private boolean isOutOfMemory;
 
   @Override
   public CompletionStage<?> poll() {
+    if (isOutOfMemory) {
+      isOutOfMemory = false;
+      throw new OutOfMemoryError();
+    }
     CompletableFuture<Boolean> poll = new CompletableFuture<>();
     polls.add(poll);
     return poll;
@@ -107,6 +112,15 @@ class SubscriptionTest implements Subscription.Subscriber, Scheduler {
         };
     subscription.start();
 
+    assertThat(polls).hasSize(1);
+  }
+
+  @Test
+  void an_error_in_a_poll_is_followed_by_another_poll() {
+    isOutOfMemory = true;
+    subscription.start();
+
+    assertThat(failures).hasSize(1);
     assertThat(polls).hasSize(1);
   }
 

@@ -45,11 +45,6 @@ public final class EntityJson {
       // The response is rendered after the commit, so the client must not repeat the command.
       throw answer.written().isEmpty() ? e : Problem.of(e).with("stands", BooleanNode.TRUE);
     }
-    return answer(type, answer, state);
-  }
-
-  /** Renders a result whose state has been rendered already. */
-  ObjectNode answer(HostedType<?, ?, ?> type, EntityAnswer<?> answer, JsonNode state) {
     ObjectNode node = Json.object().put("id", answer.id()).put("type", type.type().name());
     node.set("state", state);
     if (answer.lost() != null) {

@@ -319,24 +319,22 @@ final class EntityWrites {
       ObjectNode brief = outcome.json(answer, GuardedWrites.isHidden(call, answer));
       return () -> brief;
     }
-    if (!GuardedWrites.isHidden(call, answer) && !budget.isSpent()) {
-      Supplier<ObjectNode> later =
-          () -> json.answer(type, answer).put("context", answer.token().text());
-      JsonNode state;
-      try {
-        state = type.state(answer.state());
-      } catch (UserCodeException e) {
-        return later; // Reported when the answer is rendered, if the caller wants it at all.
-      }
-      if (budget.admit(state)) {
-        // A minimal response has states only if a command fails, so they are not worth keeping.
-        return call.wantsMinimal()
-            ? later
-            : () -> json.answer(type, answer, state).put("context", answer.token().text());
-      }
+    if (GuardedWrites.isHidden(call, answer) || !fits(type, answer, budget)) {
+      ObjectNode omitted = json.withoutState(type, answer).put("context", answer.token().text());
+      return () -> omitted;
     }
-    ObjectNode omitted = json.withoutState(type, answer).put("context", answer.token().text());
-    return () -> omitted;
+    // Rendering again is cheaper than keeping trees, which no limit counts, for the slowest
+    // command.
+    return () -> json.answer(type, answer).put("context", answer.token().text());
+  }
+
+  private static <S> boolean fits(
+      HostedType<?, ?, S> type, EntityAnswer<S> answer, PageBudget budget) {
+    try {
+      return !budget.isSpent() && budget.admit(type.state(answer.state()));
+    } catch (UserCodeException e) {
+      return true; // Reported when the response is rendered, if the caller wants it at all.
+    }
   }
 
   /**

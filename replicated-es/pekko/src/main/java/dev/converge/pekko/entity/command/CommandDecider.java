@@ -18,7 +18,6 @@ import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +88,7 @@ public final class CommandDecider<C, E, S> {
     }
   }
 
+  @SuppressWarnings("NullAway") // a caller's null command is for the entity to judge
   private PreparedCommand<S, E> decideNew(
       @Nullable C command,
       @Nullable Function<S, Effect<E>> onConflict,
@@ -110,7 +110,7 @@ public final class CommandDecider<C, E, S> {
         effect = onConflict.apply(live.state());
       } else {
         CommandAuthor<S> by = authorOf(request, author, context.seen(), check);
-        effect = live.entity().onCommand(live.state(), Objects.requireNonNull(command), by);
+        effect = live.entity().onCommand(live.state(), command, by);
       }
     } catch (IllegalArgumentException e) {
       throw new CommandRefusedException(String.valueOf(e.getMessage()));
