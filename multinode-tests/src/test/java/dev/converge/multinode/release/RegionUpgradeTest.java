@@ -30,6 +30,9 @@ class RegionUpgradeTest {
   private static final List<String> NAMES = List.of("eu-1", "eu-2");
   private static final int WRITES_PER_STEP = 100;
 
+  /** The exit code after a graceful stop; a forced one has 1. */
+  private static final int SIGTERM = 143;
+
   /** The acknowledged increments, by the counter's path. */
   private final Map<String, AtomicLong> acknowledged = new ConcurrentHashMap<>();
 
@@ -104,7 +107,9 @@ class RegionUpgradeTest {
         for (String name : NAMES) {
           loads.remove(name).stop();
           released.get(name).destroy();
-          assertThat(released.get(name).waitFor()).as("the exit code of " + name).isZero();
+          assertThat(released.get(name).waitFor())
+              .as("the exit code of " + name)
+              .isEqualTo(SIGTERM);
           awaitProgress();
           workers.start(name, "");
           join(workers, name);

@@ -59,7 +59,8 @@ public final class ScopeFollower {
   private void open(VersionVector held) {
     AtomicReference<@Nullable VersionVector> first = new AtomicReference<>(held);
     file =
-        new ManagedFile<>(ScopeIndex.file(folder), DESCRIPTION, () -> index(first.getAndSet(null)));
+        new ManagedFile<>(
+            ScopeIndex.file(directory), DESCRIPTION, () -> index(first.getAndSet(null)));
     try {
       file.open();
     } catch (IOException | SQLException | RuntimeException e) {
@@ -76,7 +77,7 @@ public final class ScopeFollower {
   private ScopeIndex index(@Nullable VersionVector start) throws SQLException, IOException {
     try {
       return new ScopeIndex(
-          folder, log.self(), start == null ? log.held() : start, log::log, log.group());
+          directory, log.self(), start == null ? log.held() : start, log::log, log.group());
     } catch (SQLException | JournalException e) {
       if (ManagedFile.isDamage(e)) {
         throw e;
