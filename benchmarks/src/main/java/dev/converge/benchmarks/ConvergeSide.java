@@ -9,7 +9,7 @@ import dev.converge.pekko.NodeParts;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.Replication;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.requests.LinkQuestions;
+import dev.converge.pekko.requests.LinkRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ final class ConvergeSide implements EntitySide {
             system,
             database,
             NodeParts.on(
-                database, replication.replicas(), new LinkQuestions(replication.link()), clock),
+                database, replication.replicas(), new LinkRequests(replication.link()), clock),
             List.of(type),
             new Entities.Settings(
                 Duration.ofHours(1),

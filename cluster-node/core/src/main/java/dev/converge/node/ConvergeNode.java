@@ -21,7 +21,7 @@ import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.membership.Replicas;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.Scheduler;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -311,7 +311,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       ActorCluster actors =
           ActorCluster.start(
               config.name(),
-              new NodeQuestions(wiring.storage().partitions()),
+              new NodeRequests(wiring.storage().partitions()),
               wiring.services().store()::nodes,
               ActorSettings.ofProgram(config, settings),
               program,

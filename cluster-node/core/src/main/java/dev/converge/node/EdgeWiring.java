@@ -8,7 +8,7 @@ import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import java.util.Optional;
 
 /** The services for devices and users: the index of groups, and the gateway. */
@@ -43,7 +43,7 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
         new DeviceServices.Setup(
             config,
             partitions,
-            new NodeQuestions(partitions),
+            new NodeRequests(partitions),
             types.hosted(),
             EntityApi.conflicts(entities),
             services.metrics().sync(),

@@ -12,7 +12,7 @@ import dev.converge.node.telemetry.TelemetryService;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +56,7 @@ final class FileWiring {
             setup.config().name(),
             hosted,
             partitions,
-            new NodeQuestions(partitions),
+            new NodeRequests(partitions),
             region.isPresent() ? membersOf(region.get(), partitions) : members::names,
             setup.wallMillis());
     files.ifPresent(service -> lifetime.add("files", service::close));

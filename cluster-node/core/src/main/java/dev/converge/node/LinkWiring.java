@@ -6,7 +6,7 @@ import dev.converge.pekko.Partitions;
 import dev.converge.pekko.connection.ConnectionSettings;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,7 @@ final class LinkWiring {
   /** Returns the wait for a first peer. A worker skips it, because its store is durable. */
   static Readiness readiness(
       NodeConfig config, Partitions partitions, BooleanSupplier hasMetPeers) {
-    NodeQuestions requests = new NodeQuestions(partitions);
+    NodeRequests requests = new NodeRequests(partitions);
     return new Readiness(
         !config.peers().isEmpty() && partitions.region().isEmpty(),
         () -> requests.peers().isEmpty(),

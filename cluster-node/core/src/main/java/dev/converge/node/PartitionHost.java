@@ -16,7 +16,7 @@ import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.PeerLink;
-import dev.converge.pekko.requests.LinkQuestions;
+import dev.converge.pekko.requests.LinkRequests;
 import dev.converge.pekko.trace.WriteTraces;
 import java.util.List;
 import java.util.Locale;
@@ -74,7 +74,7 @@ final class PartitionHost implements Partition {
             node.shared());
     parts.add("replication", replication::close);
     WriteTraces traces = replication.link().traces();
-    LinkQuestions requests = new LinkQuestions(replication.link());
+    LinkRequests requests = new LinkRequests(replication.link());
     entities =
         Entities.ofPartition(
             node.system(),

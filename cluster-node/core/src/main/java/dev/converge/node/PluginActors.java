@@ -3,7 +3,7 @@ package dev.converge.node;
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.lifecycle.OptionalLibrary;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.Daemon;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
@@ -89,7 +89,7 @@ final class PluginActors {
     ActorCluster started =
         ActorCluster.start(
             node.name(),
-            new NodeQuestions(wiring.storage().partitions()),
+            new NodeRequests(wiring.storage().partitions()),
             wiring.services().store()::nodes,
             own.get().withFallback(plugins.settings()),
             system -> plugins.start(system, node),

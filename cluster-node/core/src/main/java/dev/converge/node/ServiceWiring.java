@@ -17,7 +17,7 @@ import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.store.NodeStore;
 import dev.converge.pekko.connection.AddressExchange;
 import dev.converge.pekko.connection.PeerConnections;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -53,7 +53,7 @@ record ServiceWiring(
     NodeMetrics metrics = new NodeMetrics(() -> states.join().collect());
     metrics.addProjections(replication.entities().feed(), setup.wallMillis());
     IndexService indexes = IndexWiring.start(setup, storage, types, metrics, lifetime);
-    NodeQuestions requests = new NodeQuestions(partitions);
+    NodeRequests requests = new NodeRequests(partitions);
     AddressExchange addresses =
         AddressExchange.start(requests, requests::known, connections, lifetime.ended());
     lifetime.add("addresses", addresses::close);

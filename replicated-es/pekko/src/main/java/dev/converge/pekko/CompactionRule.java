@@ -3,9 +3,9 @@ package dev.converge.pekko;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.history.CheckpointRule;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.journal.history.SnapshotRule;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.WireException;
@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides, in one round of compaction, which checkpoint may replace an entity's old events.
+ * Decides, in one round of compaction, which snapshot may replace an entity's old events.
  *
  * @param release a veto, asked with an entity's key and a journal position
  */
 record CompactionRule(Entities entities, ReplicaLog log, BiPredicate<String, Long> release)
-    implements CheckpointRule {
+    implements SnapshotRule {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionRule.class);
 
   /** No write needs the old events of an entity that ignores contexts, so it has no floor. */
@@ -33,12 +33,12 @@ record CompactionRule(Entities entities, ReplicaLog log, BiPredicate<String, Lon
 
   /**
    * A write within the offline horizon may have missed any event above the floor, and needs a
-   * checkpoint before it. The header tells, since a checkpoint can cover rows beyond its position.
+   * snapshot before it. The header tells, since a snapshot can cover rows beyond its position.
    */
   @Override
-  public boolean isCandidate(String key, StoredCheckpoint checkpoint, Retention retention) {
+  public boolean isCandidate(String key, StoredSnapshot checkpoint, Retention retention) {
     try {
-      VersionVector covered = CheckpointHeader.read(checkpoint.bytes()).covered();
+      VersionVector covered = SnapshotHeader.read(checkpoint.bytes()).covered();
       return retention.floor().covers(covered) && !isRetained(covered, retention);
     } catch (WireException e) {
       LOG.warn("cannot read a snapshot of {}: {}", key, e.getMessage());
@@ -47,13 +47,13 @@ record CompactionRule(Entities entities, ReplicaLog log, BiPredicate<String, Lon
   }
 
   @Override
-  public boolean mayStartFrom(String key, StoredCheckpoint checkpoint) {
+  public boolean mayStartFrom(String key, StoredSnapshot checkpoint) {
     return entities.mayCompactTo(key, checkpoint) && release.test(key, checkpoint.position());
   }
 
   /**
    * Returns whether any of these rows is within the retention period. An event's outcome is folded
-   * from an earlier checkpoint, so compacting to one that covers it would hide the event from the
+   * from an earlier snapshot, so compacting to one that covers it would hide the event from the
    * history and from readers of the feed, although its row stays.
    */
   private boolean isRetained(VersionVector rows, Retention retention) {

@@ -31,17 +31,19 @@ interface DatabaseLocation {
   /** Returns the databases of former incarnations, oldest first. */
   List<DatabaseAddress> attics();
 
-  /** Moves what is the present one, which is closed, among the former ones; all or nothing. */
+  /** Moves the current database, which must be closed, to the former ones, atomically. */
   void moveUp(ReplicaId former);
 
   /**
-   * Takes a former one, which is closed, out of them, without losing anything.
+   * Removes a closed former database from the list, without deleting its data.
    *
    * @return what an operator may delete
    */
   String done(ReplicaId former);
 
-  /** A file in a folder; the former ones' in {@code attic}, each in a folder of its own. */
+  /**
+   * A database file in a directory. Each former incarnation has a subdirectory of {@code attic}.
+   */
   record Folder(Path folder, Dialect dialect, boolean flushed) implements DatabaseLocation {
     private static final String NAME = "journal";
 
@@ -50,12 +52,12 @@ interface DatabaseLocation {
       return in(folder);
     }
 
-    private DatabaseFile file(Path place, String name) {
-      return new DatabaseFile(dialect, place, name);
+    private DatabaseFile file(Path directory, String name) {
+      return new DatabaseFile(dialect, directory, name);
     }
 
-    private DatabaseAddress in(Path place) {
-      return file(place, NAME).address(flushed);
+    private DatabaseAddress in(Path directory) {
+      return file(directory, NAME).address(flushed);
     }
 
     @Override
@@ -74,9 +76,9 @@ interface DatabaseLocation {
     @Override
     public List<DatabaseAddress> attics() {
       List<DatabaseAddress> found = new ArrayList<>();
-      for (Path place : folders()) {
-        if (file(place, NAME).exists()) {
-          found.add(in(place));
+      for (Path directory : folders()) {
+        if (file(directory, NAME).exists()) {
+          found.add(in(directory));
         }
       }
       return found;
@@ -88,24 +90,24 @@ interface DatabaseLocation {
       }
       try (Stream<Path> found = Files.list(attic())) {
         return found
-            .filter(place -> number(place).isPresent())
-            .sorted(Comparator.comparingLong(place -> number(place).orElseThrow()))
+            .filter(directory -> number(directory).isPresent())
+            .sorted(Comparator.comparingLong(directory -> number(directory).orElseThrow()))
             .toList();
       } catch (IOException e) {
         throw new JournalException("cannot read the directory " + attic() + ": " + e, e);
       }
     }
 
-    private static OptionalLong number(Path place) {
-      return FormerIncarnationName.incarnation(place.getFileName().toString());
+    private static OptionalLong number(Path directory) {
+      return FormerIncarnationName.incarnation(directory.getFileName().toString());
     }
 
     @Override
     public void moveUp(ReplicaId former) {
-      Path place = place(former);
+      Path directory = place(former);
       try {
-        Files.createDirectories(place);
-        file(folder, NAME).moveTo(file(place, NAME));
+        Files.createDirectories(directory);
+        file(folder, NAME).moveTo(file(directory, NAME));
       } catch (IOException e) {
         throw new JournalException(
             "cannot move the database of "
@@ -113,7 +115,7 @@ interface DatabaseLocation {
                 + " from "
                 + folder
                 + " to "
-                + place
+                + directory
                 + "; move it manually, then start the node: "
                 + e,
             e);
@@ -122,19 +124,19 @@ interface DatabaseLocation {
 
     @Override
     public String done(ReplicaId former) {
-      Path place = place(former);
+      Path directory = place(former);
       try {
-        file(place, NAME).moveTo(file(place, "done-" + NAME));
-        return place.toString();
+        file(directory, NAME).moveTo(file(directory, "done-" + NAME));
+        return directory.toString();
       } catch (IOException e) {
-        throw new JournalException("cannot rename the database in " + place + ": " + e, e);
+        throw new JournalException("cannot rename the database in " + directory + ": " + e, e);
       }
     }
   }
 
   /**
-   * Tables of a PostgreSQL database; the former ones' in schemas beside them. A file that is given
-   * by its address has no attic.
+   * Tables in a PostgreSQL database. Those of former incarnations are in separate schemas. A file
+   * that is given by its address has no former databases.
    */
   record Server(DatabaseAddress present, FormerSchemas attic) implements DatabaseLocation {
     Server(DatabaseAddress present, JournalGroup group) {

@@ -7,11 +7,11 @@ import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.EntityResources;
 import dev.converge.pekko.entity.EntityRuntime;
 import dev.converge.pekko.entity.StateReader;
-import dev.converge.pekko.entity.hooks.HookLanes;
+import dev.converge.pekko.entity.hooks.HookGroups;
 import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.journal.JournalBinding;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.merge.IdMerge;
 import dev.converge.pekko.merge.MergedStatus;
@@ -160,7 +160,7 @@ public final class Entities {
                         settings,
                         partition,
                         shared.entities(),
-                        HookLanes::start)));
+                        HookGroups::start)));
   }
 
   /**
@@ -225,7 +225,7 @@ public final class Entities {
                         settings,
                         PartitionId.WHOLE,
                         new EntityResources(MemoryBudget.of(system.settings().config()), 1),
-                        HookLanes::start)));
+                        HookGroups::start)));
   }
 
   Entities(
@@ -575,7 +575,7 @@ public final class Entities {
   }
 
   /** See {@link EntityMaintenance#mayCompactTo}. */
-  boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
+  boolean mayCompactTo(String key, StoredSnapshot checkpoint) {
     return own().care().mayCompactTo(key, checkpoint);
   }
 

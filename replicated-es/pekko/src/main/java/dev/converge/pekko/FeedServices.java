@@ -95,7 +95,7 @@ final class FeedServices {
   private final PartitionCalls calls;
   private final FeedMembers members;
 
-  /** Each ends a waiting poll if it has news. */
+  /** Each task completes a waiting poll if the status has changed. */
   private final Set<Runnable> polls = ConcurrentHashMap.newKeySet();
 
   private FeedServices(PartitionCalls calls) {

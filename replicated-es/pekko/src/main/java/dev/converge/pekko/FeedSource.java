@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The rows behind a {@link FinalFeed}, whose methods state the contract. Nothing blocks. */
+/** The rows after a {@link FinalFeed}, whose methods state the contract. Nothing blocks. */
 interface FeedSource {
   /**
    * The rows of a page.

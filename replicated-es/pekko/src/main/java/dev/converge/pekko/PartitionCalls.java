@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * displays the same names. Thread-safe; nothing blocks.
  */
 final class PartitionCalls {
-  /** The longest that a host keeps a poll waiting for news. */
+  /** The longest that a host keeps a poll waiting for a change. */
   static final Duration POLL = Duration.ofSeconds(10);
 
   private static final ErrorMapping ERRORS =

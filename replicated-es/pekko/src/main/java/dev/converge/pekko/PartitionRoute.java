@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A worker's way to one partition: directly while it is hosted here, and otherwise by a call.
- * Thread-safe; nothing blocks.
+ * The route from a worker to one partition: direct while it is hosted here, and otherwise a remote
+ * call. Thread-safe; nothing blocks.
  */
 record PartitionRoute(PartitionCalls calls, int number) {
   /** Runs a read or an idempotent request, which follows a partition that leaves meanwhile. */

@@ -221,27 +221,28 @@ final class RefServices<C, E, S> {
   /** Responds with the first state that is newer than the caller's, or with none after a while. */
   private CompletionStage<Optional<EntityAnswer<S>>> changeAfter(
       EntityRef<C, E, S> ref, EntityVersion known) {
-    CompletableFuture<Optional<EntityAnswer<S>>> news = new CompletableFuture<>();
-    news.completeOnTimeout(Optional.empty(), PartitionCalls.POLL.toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<Optional<EntityAnswer<S>>> change = new CompletableFuture<>();
+    change.completeOnTimeout(
+        Optional.empty(), PartitionCalls.POLL.toMillis(), TimeUnit.MILLISECONDS);
     ref.changes()
         .subscribe(
             new Flow.Subscriber<>() {
               @Override
               public void onSubscribe(Flow.Subscription subscription) {
-                news.whenComplete((answer, error) -> subscription.cancel());
+                change.whenComplete((answer, error) -> subscription.cancel());
                 subscription.request(Long.MAX_VALUE);
               }
 
               @Override
               public void onNext(EntityAnswer<S> answer) {
                 if (EntityVersion.of(answer).follows(known)) {
-                  news.complete(Optional.of(answer));
+                  change.complete(Optional.of(answer));
                 }
               }
 
               @Override
               public void onError(Throwable error) {
-                news.completeExceptionally(error);
+                change.completeExceptionally(error);
               }
 
               @Override
@@ -250,6 +251,6 @@ final class RefServices<C, E, S> {
               }
             });
     // A read says why the subscription ended, in the terms of the API.
-    return news.exceptionallyCompose(error -> ref.get().thenApply(Optional::of));
+    return change.exceptionallyCompose(error -> ref.get().thenApply(Optional::of));
   }
 }

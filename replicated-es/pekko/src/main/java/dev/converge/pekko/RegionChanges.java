@@ -131,12 +131,12 @@ final class RegionChanges {
       return ref.changeAfter(known).thenAccept(this::polled);
     }
 
-    private void polled(Optional<EntityAnswer<S>> news) {
+    private void polled(Optional<EntityAnswer<S>> change) {
       synchronized (RegionChanges.this) {
         if (feeds.isEmpty()) {
           end(null);
         } else {
-          news.ifPresent(this::advance);
+          change.ifPresent(this::advance);
         }
       }
     }

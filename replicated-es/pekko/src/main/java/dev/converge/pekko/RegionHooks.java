@@ -46,7 +46,7 @@ record RegionHooks(PartitionCalls calls, int number, List<String> selection)
   private static final Service<Retry, Boolean> RETRY =
       service("hook-retry/1", REPEATABLE, Wire.of(Retry.class), BOOLEAN);
 
-  /** Runs at most once: a repetition would skip the entity's next event as well. */
+  /** Runs at most once: a duplicate would skip the entity's next event as well. */
   private static final Service<Skip, Long> SKIP =
       service("hook-skip/1", ONCE, Wire.of(Skip.class), LONG);
 

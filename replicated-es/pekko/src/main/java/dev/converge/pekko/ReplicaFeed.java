@@ -90,7 +90,7 @@ final class ReplicaFeed implements FeedSource, FeedReplica {
     if (isGivenUp(from)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
-    // First what is final, then what is held: all that is final is held then.
+    // Read the frontier before the rows, so that every final row is already stored.
     Frontier frontier = frontier();
     return CompletableFuture.supplyAsync(
         () -> {

@@ -65,7 +65,7 @@ public final class SharedResources implements AutoCloseable {
   /**
    * Creates the resources of a node, which is a worker if its journals need a lease.
    *
-   * @param wallMillis dates checkpoints
+   * @param wallMillis dates snapshots
    * @param traces creates the tracer of a replica's writes
    */
   public SharedResources(

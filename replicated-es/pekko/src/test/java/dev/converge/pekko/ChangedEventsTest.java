@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.TestCluster.Node;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -77,7 +77,7 @@ class ChangedEventsTest {
 
     two = deploy(cluster, two, old);
     assertThat(two.database.checkpoints(old.key(ID)))
-        .extracting(stored -> CheckpointHeader.read(stored.bytes()).size())
+        .extracting(stored -> SnapshotHeader.read(stored.bytes()).size())
         .as("only of the events without a tip")
         .containsExactly(12L);
     two = deploy(cluster, two, tipping);

@@ -16,7 +16,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -174,7 +174,7 @@ class ChangedStatesTest {
   }
 
   private void damageCheckpoints() {
-    for (StoredCheckpoint stored : node.database.checkpoints(FIRST.key(ID))) {
+    for (StoredSnapshot stored : node.database.checkpoints(FIRST.key(ID))) {
       stored.bytes()[40] ^= 1;
       join(node.database.saveCheckpoint(FIRST.key(ID), stored.position(), stored.bytes()));
     }

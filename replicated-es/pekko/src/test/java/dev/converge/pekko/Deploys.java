@@ -9,7 +9,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.TestCluster.Node;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.WireException;
 import java.util.function.BiFunction;
 
@@ -80,13 +80,13 @@ final class Deploys {
           join(node.get(type, ID).history(0, 1));
           assertThat(node.database.checkpoints(type.key(ID)))
               .filteredOn(one -> isOf(type, one.bytes()))
-              .anyMatch(one -> CheckpointHeader.read(one.bytes()).size() == events);
+              .anyMatch(one -> SnapshotHeader.read(one.bytes()).size() == events);
         });
   }
 
   private static boolean isOf(EntityType<?, ?, ?> type, byte[] checkpoint) {
     try {
-      return CheckpointHeader.read(checkpoint).stateVersion() == type.revision();
+      return SnapshotHeader.read(checkpoint).stateVersion() == type.revision();
     } catch (WireException damaged) {
       return false;
     }

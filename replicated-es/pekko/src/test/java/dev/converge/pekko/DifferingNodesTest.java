@@ -15,8 +15,8 @@ import dev.converge.pekko.Deploys.Balance;
 import dev.converge.pekko.Deploys.Paid;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.TypesStatus.Difference;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +118,7 @@ class DifferingNodesTest {
 
     repairFrom("n1", 37);
     assertThat(two.database.checkpoints(FIXED.key(ID)))
-        .extracting(stored -> CheckpointHeader.read(stored.bytes()))
+        .extracting(stored -> SnapshotHeader.read(stored.bytes()))
         .as("the adopted checkpoint drops no rival above the floor")
         .anyMatch(header -> header.size() == 22 && header.dropped().get(two.database.self()) == 0);
 
@@ -163,7 +163,7 @@ class DifferingNodesTest {
   void a_damaged_checkpoint_of_a_compacted_entity_is_replaced_from_a_peer() {
     compact(one);
     pay(one, FAULTY, 1);
-    StoredCheckpoint only = one.database.checkpoints(FAULTY.key(ID)).get(0);
+    StoredSnapshot only = one.database.checkpoints(FAULTY.key(ID)).get(0);
     join(one.database.saveCheckpoint(FAULTY.key(ID), only.position(), new byte[] {1}));
     one.close();
     one = cluster.start("n1", FAULTY);

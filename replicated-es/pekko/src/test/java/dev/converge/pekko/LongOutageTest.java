@@ -11,7 +11,7 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.conflict.Resolvers;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.engine.fold.Folded;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -232,7 +232,7 @@ class LongOutageTest {
     eventually(
         () ->
             assertThat(survivor.database.checkpoints(type.key("c")))
-                .anyMatch(one -> CheckpointHeader.read(one.bytes()).size() == all.events()));
+                .anyMatch(one -> SnapshotHeader.read(one.bytes()).size() == all.events()));
 
     Chain replayed = new Chain(0, 0);
     for (int from = 0; from < all.events(); from += 1_000) {

@@ -14,7 +14,7 @@ import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.PeerStatus;
 import dev.converge.pekko.peer.PeerTransport;
-import dev.converge.pekko.requests.LinkQuestions;
+import dev.converge.pekko.requests.LinkRequests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,10 +81,7 @@ class SharedResourcesTest {
               home, transport(name), Set.of(peers), clock, Replication.Settings.DEFAULT, shared);
       NodeParts parts =
           NodeParts.on(
-              home.database(),
-              replication.replicas(),
-              new LinkQuestions(replication.link()),
-              clock);
+              home.database(), replication.replicas(), new LinkRequests(replication.link()), clock);
       entities =
           Entities.ofPartition(
               SYSTEM, home.database(), parts, List.of(Notes.TYPE), SETTINGS, id, shared);

@@ -15,7 +15,7 @@ import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.journal.tables.UnfinishedRestore;
 import dev.converge.pekko.membership.RestoredSet;
 import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.threads.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -234,7 +234,7 @@ public final class BackupRestorer {
       events += row.isEvent() ? 1 : 0;
     }
     for (ExportedPage.Checkpoint saved : page.checkpoints()) {
-      newest = newest.max(CheckpointHeader.timeOf(saved.bytes()));
+      newest = newest.max(SnapshotHeader.timeOf(saved.bytes()));
     }
   }
 

@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.store.StoreRow;
 import dev.converge.pekko.journal.history.ExportedPage;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -120,8 +120,8 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
   }
 
   private static boolean mayStay(byte[] checkpoint, HybridTimestamp last, VersionVector held) {
-    return CheckpointHeader.timeOf(checkpoint).compareTo(last) <= 0
-        && held.covers(CheckpointHeader.read(checkpoint).covered());
+    return SnapshotHeader.timeOf(checkpoint).compareTo(last) <= 0
+        && held.covers(SnapshotHeader.read(checkpoint).covered());
   }
 
   /**
@@ -141,13 +141,13 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
 
     private static final class History {
       /** The header of the oldest checkpoint. */
-      CheckpointHeader start;
+      SnapshotHeader start;
 
       HybridTimestamp time;
       long rows;
       boolean isOfThisPage = true;
 
-      History(CheckpointHeader start, HybridTimestamp time) {
+      History(SnapshotHeader start, HybridTimestamp time) {
         this.start = start;
         this.time = time;
       }
@@ -178,8 +178,8 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
                 return !entry.getValue().isOfThisPage;
               });
       for (ExportedPage.Checkpoint saved : page.checkpoints()) {
-        CheckpointHeader header = CheckpointHeader.read(saved.bytes());
-        HybridTimestamp time = CheckpointHeader.timeOf(saved.bytes());
+        SnapshotHeader header = SnapshotHeader.read(saved.bytes());
+        HybridTimestamp time = SnapshotHeader.timeOf(saved.bytes());
         History known = open.get(saved.persistenceId());
         if (known == null) {
           open.put(saved.persistenceId(), new History(header, time));

@@ -2,7 +2,7 @@ package dev.converge.node.backup;
 
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.history.ExportedPage;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,8 +46,7 @@ final class RestoredJournal {
       ExportedPage.Checkpoint oldest = oldestFirst.get(0);
       ExportedPage.Checkpoint latest = oldestFirst.get(oldestFirst.size() - 1);
       // The entity's rows begin in this page or later, so any earlier position is right.
-      if (CheckpointHeader.read(oldest.bytes()).size()
-          < CheckpointHeader.read(latest.bytes()).size()) {
+      if (SnapshotHeader.read(oldest.bytes()).size() < SnapshotHeader.read(latest.bytes()).size()) {
         // Two checkpoints need two positions; the rows between them follow this gap.
         next = Math.max(next, 2);
         checkpoints.add(movedTo(next - 2, oldest));
@@ -63,6 +62,6 @@ final class RestoredJournal {
 
   private static ExportedPage.Checkpoint movedTo(long position, ExportedPage.Checkpoint saved) {
     return new ExportedPage.Checkpoint(
-        saved.persistenceId(), position, CheckpointHeader.movedTo(position, saved.bytes()));
+        saved.persistenceId(), position, SnapshotHeader.movedTo(position, saved.bytes()));
   }
 }

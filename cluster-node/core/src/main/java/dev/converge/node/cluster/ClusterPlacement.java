@@ -3,7 +3,7 @@ package dev.converge.node.cluster;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.Scheduler;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +44,7 @@ public sealed class ClusterPlacement permits RegionCluster {
 
   /** Returns the peers of any open partition, and on a worker also the configured ones. */
   Set<String> peers() {
-    return new NodeQuestions(partitions).known();
+    return new NodeRequests(partitions).known();
   }
 
   /** Returns the lines of the addresses that reachable workers share. */

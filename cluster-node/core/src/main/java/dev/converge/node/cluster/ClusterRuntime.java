@@ -8,7 +8,7 @@ import dev.converge.pekko.connection.LayoutMismatch;
 import dev.converge.pekko.connection.PeerConnections;
 import dev.converge.pekko.connection.Secret;
 import dev.converge.pekko.membership.ReplicasStatus;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import dev.converge.pekko.threads.ThreadScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class ClusterRuntime implements AutoCloseable {
     this.faults = new Faults(config, placement::peers);
     Supplier<PeerHttp> http = PeerHttp.lazy(config, CONNECT_LIMIT);
     this.search = new PeerSearch(config, connections, http, faults);
-    this.directory = new PeerDirectory(config, hasHttp, new NodeQuestions(partitions), placement);
+    this.directory = new PeerDirectory(config, hasHttp, new NodeRequests(partitions), placement);
     this.introduction = new Introduction(config, partitions, placement, secret, connections, http);
     this.timer = new ThreadScheduler("converge-discovery", 1, ended);
   }

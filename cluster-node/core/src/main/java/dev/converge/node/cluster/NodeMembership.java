@@ -10,7 +10,7 @@ import dev.converge.pekko.Partition;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.region.Region;
-import dev.converge.pekko.requests.NodeQuestions;
+import dev.converge.pekko.requests.NodeRequests;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ public final class NodeMembership {
     this.self = self;
     this.open = local.open();
     this.partitions = open.size();
-    NodeQuestions questions = new NodeQuestions(local);
+    NodeRequests questions = new NodeRequests(local);
     known.addAll(questions.known());
     reachable.addAll(questions.peers());
     for (Partition partition : open) {

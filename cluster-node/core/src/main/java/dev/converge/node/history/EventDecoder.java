@@ -4,7 +4,7 @@ import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.node.json.BadInputException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Upcaster;
-import dev.converge.pekko.snapshot.CheckpointForm;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.WireException;
 
@@ -15,7 +15,7 @@ import dev.converge.pekko.wire.WireException;
  * @param <E> events
  */
 public record EventDecoder<E>(EntityType<?, E, ?> type, int schemaVersion)
-    implements CheckpointForm.Payloads<E> {
+    implements SnapshotCodec.Payloads<E> {
   /**
    * Reads an event.
    *

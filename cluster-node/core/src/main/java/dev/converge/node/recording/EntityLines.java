@@ -15,7 +15,7 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
@@ -68,7 +68,7 @@ sealed class EntityLines permits RegionEntityLines {
       }
       String key = type.type().key(id);
       // Read before the state, so that it covers no event which that lacks.
-      List<StoredCheckpoint> checkpoints = journal.checkpoints(key);
+      List<StoredSnapshot> checkpoints = journal.checkpoints(key);
       EntityAnswer<S> now =
           partition
               .entities()

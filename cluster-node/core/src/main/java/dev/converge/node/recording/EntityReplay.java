@@ -30,7 +30,7 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.snapshot.CheckpointForm;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -94,7 +94,7 @@ final class EntityReplay<C, E, S> {
     StateCodec<S> states = type.type().states();
     start =
         journal.size() < all && end.has("checkpoint") && states != null
-            ? new CheckpointForm<>(decoder, StoredStates.converting(states, entity::emptyState))
+            ? new SnapshotCodec<>(decoder, StoredStates.converting(states, entity::emptyState))
                 .decode(Base64.getDecoder().decode(end.get("checkpoint").asText()))
                 .fold()
             : FoldCheckpoint.empty(entity.model());

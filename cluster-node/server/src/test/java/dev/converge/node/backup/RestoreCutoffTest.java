@@ -11,8 +11,8 @@ import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.snapshot.CheckpointForm;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.LogRow;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -36,8 +36,8 @@ class RestoreCutoffTest {
       List.of(new ReplicaId("a", 1), new ReplicaId("b", 1), new ReplicaId("c", 1));
   private static final int EVENTS = 150;
 
-  private static final CheckpointForm.Payloads<byte[]> BYTES =
-      new CheckpointForm.Payloads<>() {
+  private static final SnapshotCodec.Payloads<byte[]> BYTES =
+      new SnapshotCodec.Payloads<>() {
         @Override
         public int schemaVersion() {
           return 1;
@@ -171,7 +171,7 @@ class RestoreCutoffTest {
             List.of(),
             List.of(),
             List.of());
-    return new CheckpointForm<>(BYTES, STATES).encode(new EntityCheckpoint<>(fold, covered, 60));
+    return new SnapshotCodec<>(BYTES, STATES).encode(new EntitySnapshot<>(fold, covered, 60));
   }
 
   @Test

@@ -10,7 +10,7 @@ import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreType;
 import dev.converge.pekko.journal.Dialect;
 import dev.converge.pekko.journal.JournalDatabase;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.wire.LogRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -175,7 +175,7 @@ class EveryMomentTest {
         .isGreaterThanOrEqualTo(least.getOrDefault("journal/vote", 0L));
     assertThat(
             journal.checkpoints("cart|0").stream()
-                .mapToLong(StoredCheckpoint::position)
+                .mapToLong(StoredSnapshot::position)
                 .max()
                 .orElse(0))
         .isGreaterThanOrEqualTo(least.getOrDefault("journal/checkpoint", 0L));

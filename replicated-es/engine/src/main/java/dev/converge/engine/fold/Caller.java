@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the user's code, and names it with the event and the entity where it fails: it throws, it
- * gives no answer, or, if checked, a second call with the same input comes out otherwise.
+ * Calls user code, and reports a failure with the names of the code, the event and the entity. The
+ * code fails if it throws, returns null or, when that is checked, gives a different result for the
+ * same input.
  */
 final class Caller<S, E> {
   private final EntityModel<S, E> model;

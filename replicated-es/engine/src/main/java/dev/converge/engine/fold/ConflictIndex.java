@@ -19,14 +19,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rivals of an event without a look at every other: by conflict key, then kind, then
- * replica, then place.
+ * Finds the conflicting events of an event without scanning all events: by conflict key, then kind,
+ * then replica, then position.
  *
- * <p>Why two searches in each {@link Lane} find them: of the earlier events of one replica, the
- * event's context vector covers a prefix, and those that come before the event in the total order
- * are a prefix too, because a replica's times grow. What lies between is concurrent, except for
- * dots of the context's cloud: an earlier event cannot depend on a later one, as the total order
- * extends causality.
+ * <p>Why two searches in each {@link ReplicaEntries} find them: of the earlier events of one
+ * replica, the event's context vector covers a prefix, and those that come before the event in the
+ * total order are a prefix too, because a replica's times grow. What lies between is concurrent,
+ * except for dots of the context's cloud: an earlier event cannot depend on a later one, as the
+ * total order extends causality.
  */
 final class ConflictIndex<S, E> {
   private final Map<String, Touched<S, E>> byKey = new HashMap<>();
@@ -40,7 +40,7 @@ final class ConflictIndex<S, E> {
   private final List<Touched<S, E>> changed = new ArrayList<>();
 
   /** What queries would have needed of the omitted entries. */
-  private final RivalNeeds missed = new RivalNeeds();
+  private final ConflictingEventNeeds missed = new ConflictingEventNeeds();
 
   ConflictIndex(boolean seesDiscarded) {
     this.seesDiscarded = seesDiscarded;
@@ -69,20 +69,20 @@ final class ConflictIndex<S, E> {
   static final class Lanes<S, E> {
     private static final Lanes<?, ?> NONE = new Lanes<>();
 
-    final List<Lane<S, E>> list = new ArrayList<>(2);
+    final List<ReplicaEntries<S, E>> list = new ArrayList<>(2);
 
     @SuppressWarnings("unchecked") // It is empty, and stays so.
     static <S, E> Lanes<S, E> none() {
       return (Lanes<S, E>) NONE;
     }
 
-    Lane<S, E> of(ReplicaId replica, int number) {
+    ReplicaEntries<S, E> of(ReplicaId replica, int number) {
       int i = 0;
       while (i < list.size() && list.get(i).replica.compareTo(replica) < 0) {
         i++;
       }
       if (i == list.size() || !list.get(i).replica.equals(replica)) {
-        list.add(i, new Lane<>(replica, number));
+        list.add(i, new ReplicaEntries<>(replica, number));
       }
       return list.get(i);
     }
@@ -160,7 +160,7 @@ final class ConflictIndex<S, E> {
     if (entries.isEmpty()) {
       return;
     }
-    Map<Lane<S, E>, Long> upTo = new HashMap<>();
+    Map<ReplicaEntries<S, E>, Long> upTo = new HashMap<>();
     Set<Touched<S, E>> lighter = new HashSet<>();
     for (Entry<S, E> entry : entries) {
       ReplicaId replica = entry.event.replica();
@@ -172,12 +172,13 @@ final class ConflictIndex<S, E> {
         }
       }
     }
-    upTo.forEach(Lane::dropUpTo);
+    upTo.forEach(ReplicaEntries::dropUpTo);
     removeEmpty(lighter);
   }
 
   /** Omits those released entries up to a vector that no lane needs, and returns them. */
-  Set<Entry<S, E>> thin(Collection<Entry<S, E>> released, VersionVector upTo, RivalNeeds needs) {
+  Set<Entry<S, E>> thin(
+      Collection<Entry<S, E>> released, VersionVector upTo, ConflictingEventNeeds needs) {
     Set<Entry<S, E>> ends = new HashSet<>();
     forEachLane(
         byKey.values(),
@@ -195,7 +196,7 @@ final class ConflictIndex<S, E> {
     return gone;
   }
 
-  private void forEachLane(Collection<Touched<S, E>> keys, Consumer<Lane<S, E>> action) {
+  private void forEachLane(Collection<Touched<S, E>> keys, Consumer<ReplicaEntries<S, E>> action) {
     for (Touched<S, E> one : keys) {
       one.all.list.forEach(action);
       one.byKind.values().forEach(lanes -> lanes.list.forEach(action));
@@ -214,7 +215,7 @@ final class ConflictIndex<S, E> {
   }
 
   private void addGaps(Touched<S, E> one, @Nullable String kind, List<Omissions.Gap> to) {
-    for (Lane<S, E> lane : one.lanes(kind).list) {
+    for (ReplicaEntries<S, E> lane : one.lanes(kind).list) {
       lane.gaps()
           .forEach(next -> to.add(new Omissions.Gap(one.key, kind, new Dot(lane.replica, next))));
     }
@@ -223,7 +224,7 @@ final class ConflictIndex<S, E> {
   void addGap(Omissions.Gap gap) {
     Touched<S, E> one = byKey.get(gap.key());
     if (one != null) {
-      for (Lane<S, E> lane : one.lanes(gap.kind()).list) {
+      for (ReplicaEntries<S, E> lane : one.lanes(gap.kind()).list) {
         if (lane.replica.equals(gap.next().replica())) {
           lane.addGap(gap.next().sequence());
           return;
@@ -233,7 +234,7 @@ final class ConflictIndex<S, E> {
     throw new IllegalArgumentException("no event has the conflict key and kind of " + gap);
   }
 
-  RivalNeeds missed() {
+  ConflictingEventNeeds missed() {
     return missed;
   }
 
@@ -241,7 +242,7 @@ final class ConflictIndex<S, E> {
   void requireAll(Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     entry.listsRivals = true;
     for (Touched<S, E> one : touched) {
-      for (Lane<S, E> lane : one.lanes(kind).list) {
+      for (ReplicaEntries<S, E> lane : one.lanes(kind).list) {
         if (lane.hasGap(entry, null, null)) {
           long seen = entry.event.context().vector().get(lane.replica);
           missed.addAllAfter(lane.replica, seen, entry.event.time());
@@ -250,7 +251,7 @@ final class ConflictIndex<S, E> {
     }
   }
 
-  private @Nullable Entry<S, E> latestIn(Lane<S, E> lane, Entry<S, E> entry) {
+  private @Nullable Entry<S, E> latestIn(ReplicaEntries<S, E> lane, Entry<S, E> entry) {
     Entry<S, E> found = lane.latestRival(entry);
     if (lane.hasGap(entry, found, null)) {
       missed.addEnds(entry.seeing().context(), lane.replica);
@@ -258,7 +259,7 @@ final class ConflictIndex<S, E> {
     return found;
   }
 
-  private @Nullable Entry<S, E> earliestIn(Lane<S, E> lane, Entry<S, E> entry) {
+  private @Nullable Entry<S, E> earliestIn(ReplicaEntries<S, E> lane, Entry<S, E> entry) {
     Entry<S, E> found = lane.earliestRival(entry);
     if (lane.hasGap(entry, null, found)) {
       missed.addEnds(entry.seeing().context(), lane.replica);
@@ -268,8 +269,8 @@ final class ConflictIndex<S, E> {
 
   private void removeEmpty(Set<Touched<S, E>> lighter) {
     for (Touched<S, E> one : lighter) {
-      one.all.list.removeIf(Lane::isEmpty);
-      one.byKind.values().forEach(lanes -> lanes.list.removeIf(Lane::isEmpty));
+      one.all.list.removeIf(ReplicaEntries::isEmpty);
+      one.byKind.values().forEach(lanes -> lanes.list.removeIf(ReplicaEntries::isEmpty));
       one.byKind.values().removeIf(lanes -> lanes.list.isEmpty());
       if (one.all.list.isEmpty()) {
         byKey.remove(one.key);
@@ -304,7 +305,7 @@ final class ConflictIndex<S, E> {
   @Nullable Entry<S, E> nextChanged(Entry<S, E> place) {
     Entry<S, E> next = null;
     for (Touched<S, E> one : changed) {
-      for (Lane<S, E> lane : one.all.list) {
+      for (ReplicaEntries<S, E> lane : one.all.list) {
         Entry<S, E> found = lane.after(place);
         if (found != null && (next == null || found.compareTo(next) < 0)) {
           next = found;
@@ -319,7 +320,7 @@ final class ConflictIndex<S, E> {
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     Entry<S, E> latest = null;
     for (Touched<S, E> one : touched) {
-      for (Lane<S, E> lane : one.lanes(kind).list) {
+      for (ReplicaEntries<S, E> lane : one.lanes(kind).list) {
         Entry<S, E> found = latestIn(lane, entry);
         if (found != null && (latest == null || found.compareTo(latest) > 0)) {
           latest = found;
@@ -334,7 +335,7 @@ final class ConflictIndex<S, E> {
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     Entry<S, E> earliest = null;
     for (Touched<S, E> one : touched) {
-      for (Lane<S, E> lane : one.lanes(kind).list) {
+      for (ReplicaEntries<S, E> lane : one.lanes(kind).list) {
         Entry<S, E> found = earliestIn(lane, entry);
         if (found != null && (earliest == null || found.compareTo(earliest) < 0)) {
           earliest = found;
@@ -352,7 +353,7 @@ final class ConflictIndex<S, E> {
   @Nullable Entry<S, E> any(
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     for (Touched<S, E> one : touched) {
-      for (Lane<S, E> lane : one.lanes(kind).list) {
+      for (ReplicaEntries<S, E> lane : one.lanes(kind).list) {
         Entry<S, E> found = latestIn(lane, entry);
         if (found != null) {
           return found;
@@ -370,7 +371,7 @@ final class ConflictIndex<S, E> {
       Collection<Touched<S, E>> touched, @Nullable String kind, Entry<S, E> entry) {
     List<Entry<S, E>> found = new ArrayList<>();
     for (Touched<S, E> one : touched) {
-      for (Lane<S, E> lane : one.lanes(kind).list) {
+      for (ReplicaEntries<S, E> lane : one.lanes(kind).list) {
         lane.addRivals(entry, found);
       }
     }

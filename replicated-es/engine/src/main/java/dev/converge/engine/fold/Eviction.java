@@ -12,11 +12,12 @@ import java.util.Set;
  * outage. Single-threaded; internal to a node. Rule 13 of docs/guarantees.md has the proof.
  *
  * <p>An <em>evicted</em> event is released although an earlier one may still arrive. That one then
- * {@linkplain IndexedFold#needsTail needs} a fold from an older checkpoint.
+ * {@linkplain IndexedFold#needsTail needs} a fold from an older snapshot.
  *
- * <p>An <em>omitted</em> event has also left the index of rivals. Of each conflict key, kind and
- * replica the first and the last event stay, which answers most queries of most resolvers. A query
- * that an omitted event might have answered makes the fold {@linkplain #missed inexact}.
+ * <p>An <em>omitted</em> event has also left the index of conflicting events. Of each conflict key,
+ * kind and replica the first and the last event stay, which satisfies most queries of most
+ * resolvers. A query that an omitted event might have answered makes the fold {@linkplain #missed
+ * inexact}.
  *
  * @param <S> the type of states
  * @param <E> the type of payloads
@@ -94,7 +95,7 @@ public final class Eviction<S, E> {
    * Omits released events up to a vector, except those that are needed, or that the events in
    * memory may ask for again. O(events in the index).
    */
-  public void omit(VersionVector upTo, RivalNeeds needs) {
+  public void omit(VersionVector upTo, ConflictingEventNeeds needs) {
     tail.requireFolded();
     VersionVector limit =
         fold.seenByAll(
@@ -104,7 +105,7 @@ public final class Eviction<S, E> {
     if (released.kept().stream().noneMatch(entry -> limit.contains(entry.event.dot()))) {
       return;
     }
-    RivalNeeds all = new RivalNeeds();
+    ConflictingEventNeeds all = new ConflictingEventNeeds();
     all.add(needs);
     for (int i = 0; i < tail.size(); i++) {
       Entry<S, E> entry = tail.get(i);
@@ -121,7 +122,7 @@ public final class Eviction<S, E> {
    * an event in memory has not seen them. An event that has not seen them then needs an older
    * checkpoint. This is for resolvers with so many conflict keys that omitting saves nothing.
    */
-  public void drop(VersionVector upTo, RivalNeeds needs) {
+  public void drop(VersionVector upTo, ConflictingEventNeeds needs) {
     conflicts.drop(released.drop(needs.cap(upTo.meet(seenByAll()), released.time())));
   }
 
@@ -129,7 +130,7 @@ public final class Eviction<S, E> {
    * Returns what queries have missed because it was omitted. Unless that is empty, decisions and
    * states may be wrong, and the fold must be replaced by one that retains it.
    */
-  public RivalNeeds missed() {
+  public ConflictingEventNeeds missed() {
     return conflicts.missed();
   }
 
@@ -159,7 +160,7 @@ public final class Eviction<S, E> {
    * Returns a fold of the released events alone, which omits those that the events in memory have
    * seen. Its checkpoint is small even while this fold retains many rivals for events to come.
    */
-  public IndexedFold<S, E> thinCopy(RivalNeeds needs) {
+  public IndexedFold<S, E> thinCopy(ConflictingEventNeeds needs) {
     IndexedFold<S, E> copy = fold.ofReleased();
     copy.eviction().omit(seenByAll(), needs);
     return copy;

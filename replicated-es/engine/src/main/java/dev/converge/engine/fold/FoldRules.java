@@ -5,13 +5,13 @@ import dev.converge.engine.event.ReplicatedEvent;
 
 /**
  * The versions of the fold's rules. An event is always judged by the {@linkplain EventFields#rules
- * number} that it carries. So a replica that replays it, one that started from a checkpoint, and
- * one that does not know newer rules agree.
+ * number} that it carries. So a replica that replays it, one that started from a snapshot, and one
+ * that does not know newer rules agree.
  *
  * <table>
  * <caption>The rules</caption>
  * <tr><td>0</td><td>of events without a number</td></tr>
- * <tr><td>1</td><td>a repeated event stands for the one that counts in its place</td></tr>
+ * <tr><td>1</td><td>a duplicate event stands for the one that counts in its place</td></tr>
  * <tr><td>2</td><td>the handler learns what counts in place of the events that a payload
  * names</td></tr>
  * </table>

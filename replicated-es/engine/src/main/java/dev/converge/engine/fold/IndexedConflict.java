@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A conflict whose rivals are looked up in the index when asked for. */
+/** A conflict whose conflicting events are looked up in the index on demand. */
 final class IndexedConflict<S, E> implements Conflict<S, E> {
   private final @Nullable S state;
   private final Entry<S, E> entry;

@@ -45,7 +45,7 @@ public final class IndexedFold<S, E> {
   private final Map<Dot, Entry<S, E>> byDot = new HashMap<>();
   private final ConflictIndex<S, E> conflicts;
   private final OriginIndex<S, E> origins;
-  private final Repeated repeated;
+  private final DuplicateEvents repeated;
   private final Resolutions<S, E> resolutions;
   private final Judge<S, E> judge;
   private final Released<S, E> released;
@@ -73,7 +73,7 @@ public final class IndexedFold<S, E> {
     this.options = options;
     Caller<S, E> user = new Caller<>(model, options);
     this.conflicts = new ConflictIndex<>(user.resolver().seesDiscarded());
-    this.repeated = new Repeated(!model.commutes());
+    this.repeated = new DuplicateEvents(!model.commutes());
     this.origins = new OriginIndex<>(model.rememberRequestsMillis(), repeated);
     start.repeated().forEach(one -> repeated.put(one.dot(), one.counted()));
     start.requests().forEach(origins::remember);

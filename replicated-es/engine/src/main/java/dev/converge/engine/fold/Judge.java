@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides about one entry, and applies it: the step that a fold repeats. */
+/** Decides the outcome of one entry and applies it: the step that a fold repeats. */
 final class Judge<S, E> {
   private final Caller<S, E> user;
   private final ConflictIndex<S, E> conflicts;
   private final Resolutions<S, E> resolutions;
-  private final Repeated repeated;
+  private final DuplicateEvents repeated;
   private final boolean readsState;
   private long applied;
   private long judged;
@@ -21,7 +21,7 @@ final class Judge<S, E> {
       Caller<S, E> user,
       ConflictIndex<S, E> conflicts,
       Resolutions<S, E> resolutions,
-      Repeated repeated) {
+      DuplicateEvents repeated) {
     this.user = user;
     this.conflicts = conflicts;
     this.resolutions = resolutions;

@@ -6,10 +6,10 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A resolver's queries while judging an entry, with their answers. A resolver is pure, so it need
- * not run again while all answers stay the same.
+ * A resolver's queries about an entry, with their results. A resolver is pure, so it need not run
+ * again while all results stay the same.
  *
- * <p>A list, linked so that the one answer which most resolvers need costs one object.
+ * <p>It is a linked list, so that the single result that most resolvers need costs one object.
  */
 final class Lookup<S, E> {
   /** More are not worth their memory. */

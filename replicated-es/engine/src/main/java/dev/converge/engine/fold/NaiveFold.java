@@ -85,7 +85,7 @@ public final class NaiveFold<S, E> {
     if (effect.isPresent()) {
       UnaryOperator<Dot> counted =
           !model.commutes() && FoldRules.tellsCounted(event)
-              ? named -> Repeated.counted(named, written.context(), repeated::get)
+              ? named -> DuplicateEvents.counted(named, written.context(), repeated::get)
               : UnaryOperator.identity();
       state =
           user.apply(
@@ -107,7 +107,7 @@ public final class NaiveFold<S, E> {
         seen = event.context().contains(one.getKey()) ? seen.with(one.getValue()) : seen;
       }
     }
-    return Repeated.seeing(event, seen);
+    return DuplicateEvents.seeing(event, seen);
   }
 
   /** Returns the event that counts for the request behind {@code event}, if that is another. */
@@ -146,7 +146,7 @@ public final class NaiveFold<S, E> {
       ReplicatedEvent<E> written, ReplicatedEvent<E> event, List<Rival<E>> rivals) {
     Resolution resolution = resolution(written);
     if (resolution != null) {
-      Resolution about = Repeated.about(resolution, written, event, this::isOpen);
+      Resolution about = DuplicateEvents.about(resolution, written, event, this::isOpen);
       return Escalation.judge(event, about, escalation(about.conflict()));
     }
     S before = state;
@@ -181,7 +181,7 @@ public final class NaiveFold<S, E> {
     Resolution said = model.commutes() ? null : user.resolution(event);
     return said == null || !FoldRules.seesRepeated(event)
         ? said
-        : Repeated.renamed(said, event.context(), repeated::get);
+        : DuplicateEvents.renamed(said, event.context(), repeated::get);
   }
 
   /** Returns the conflict with this id as it stands after all that is folded so far, or null. */

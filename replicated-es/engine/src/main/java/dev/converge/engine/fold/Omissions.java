@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rivals that a fold has left out of its index to bound its memory. Plain data, stored with a
- * checkpoint. Internal to a node.
+ * The conflicting events that a fold has left out of its index to bound its memory. Plain data,
+ * stored with a snapshot. Internal to a node.
  *
  * @param upTo of each replica, the last event that was omitted
  * @param gaps where omitted events were

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OriginIndex<S, E> {
   private final long remembered;
-  private final Repeated repeated;
+  private final DuplicateEvents repeated;
   private final Map<OriginId, Uses<S, E>> byRequest = new HashMap<>();
 
   /** Counted requests that have left memory, in the total order. */
@@ -57,7 +57,7 @@ final class OriginIndex<S, E> {
    * @param remembered for how many milliseconds of event time a request is remembered
    * @param repeated is told what events stand for
    */
-  OriginIndex(long remembered, Repeated repeated) {
+  OriginIndex(long remembered, DuplicateEvents repeated) {
     this.remembered = remembered;
     this.repeated = repeated;
   }

@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A conflict with a list of rivals. */
+/** A conflict with a list of conflicting events. */
 final class PlainConflict<S, E> implements Conflict<S, E> {
   private static final Comparator<Rival<?>> IN_ORDER =
       (a, b) -> ReplicatedEvent.TOTAL_ORDER.compare(a.event(), b.event());

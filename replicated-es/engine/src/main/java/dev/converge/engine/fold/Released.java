@@ -16,11 +16,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that were released: a prefix of the total order, and of each replica's events. Their
- * effect is in the state that the others are folded on.
+ * The released events: a prefix of the total order, and of each replica's events. Their effect is
+ * in the state that the other events are folded on.
  *
- * <p>Two parts. What every event to come has seen is <em>dropped</em>. The rest is <em>kept</em>:
- * it is judged for good and never applied again, and later events still meet it as a rival.
+ * <p>Those that every future event has seen are <em>dropped</em>. The others are <em>kept</em>:
+ * their outcome is fixed and they are never applied again, but later events can still conflict with
+ * them.
  */
 final class Released<S, E> {
   private long size;

@@ -23,9 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conflicts handed to persons and their decisions, as the entries of the fold have them: kept
- * with the entries, so a fold that starts at a checkpoint meets those before it as they are. What
- * of them has left memory is held apart until it is settled.
+ * The conflicts escalated to people, and their decisions. They are kept with the fold's entries, so
+ * a fold that resumes from an intermediate state finds the earlier ones unchanged. Those whose
+ * events have left memory are kept separately until they are settled.
  */
 final class Resolutions<S, E> {
   private final ConflictIndex<S, E> conflicts;
@@ -77,7 +77,7 @@ final class Resolutions<S, E> {
       add(entry, resolution);
     }
     Resolution about =
-        Repeated.about(
+        DuplicateEvents.about(
             resolution,
             entry.event,
             entry.seeing(),

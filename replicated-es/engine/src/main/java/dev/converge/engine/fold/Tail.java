@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events in memory, in the total order, folded on top of those that were released: what is to
- * be judged again, from which checkpoint, and until where.
+ * The events in memory, in the total order, folded on top of the released ones. It tracks which
+ * must be decided again, from which intermediate state, and up to where.
  */
 final class Tail<S, E> {
   private final boolean commutes;
@@ -17,7 +17,7 @@ final class Tail<S, E> {
   private final Resolutions<S, E> resolutions;
   private final Judge<S, E> judge;
   private final Timeline<S, E> timeline = new Timeline<>();
-  private final Checkpoints<S, E> checkpoints = new Checkpoints<>();
+  private final IntermediateStates<S, E> checkpoints = new IntermediateStates<>();
 
   /** The state before the first entry. */
   private S base;
@@ -91,7 +91,7 @@ final class Tail<S, E> {
     }
     conflicts.settled();
     int at = settled++;
-    if (Checkpoints.isDue(lastCheckpoint, at, settled)) {
+    if (IntermediateStates.isDue(lastCheckpoint, at, settled)) {
       checkpoints.add(entry, state);
       lastCheckpoint = at;
       checkpoints.thin(timeline::position, settled);
@@ -103,7 +103,7 @@ final class Tail<S, E> {
    *
    * @param from the first new entry: nothing differs before it
    */
-  void see(Repeated repeated, Entry<S, E> from) {
+  void see(DuplicateEvents repeated, Entry<S, E> from) {
     for (int i = timeline.position(from); i < timeline.size(); i++) {
       Entry<S, E> entry = timeline.get(i);
       if (entry.see(repeated.seenBy(entry.event))) {
@@ -164,7 +164,7 @@ final class Tail<S, E> {
     Entry<S, E> before = checkpoints.before(last);
     int at = timeline.size() - 1;
     if (last.checkpoint == null
-        && Checkpoints.isDue(before == null ? -1 : timeline.position(before), at, at + 1)) {
+        && IntermediateStates.isDue(before == null ? -1 : timeline.position(before), at, at + 1)) {
       checkpoints.add(last, state);
     }
   }
@@ -227,7 +227,7 @@ final class Tail<S, E> {
         } else {
           entry.checkpoint = now;
         }
-      } else if (Checkpoints.isDue(last, i, timeline.size())) {
+      } else if (IntermediateStates.isDue(last, i, timeline.size())) {
         checkpoints.add(entry, now);
         last = i;
       }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A requested change to the replica set. Immutable and thread-safe.
  *
- * @param admission who should come in, if somebody
- * @param retired who should leave
- * @param force whether those who are left decide even if they are no majority. <strong>Unsafe:
- *     </strong> if those who are left out decide something else meanwhile, there are two sets that
- *     go on apart, and what was final on one side need not be on the other
+ * @param admission the replica to admit, if any
+ * @param retired the replicas to retire
+ * @param force whether the remaining members decide even without a majority.
+ *     <strong>Unsafe:</strong> if the excluded members decide another change meanwhile, two sets
+ *     continue separately, and what was final in one need not be in the other
  */
 public record Change(
     @Nullable Admission admission, NavigableSet<ReplicaId> retired, boolean force) {

@@ -6,14 +6,14 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
 
 /**
- * The entry in a sponsor's log from which a replica counts. It is later than the sponsor's promise,
- * so nobody has called anything after it final without having it, and the joiner's clock starts at
- * it, so its events are all later. Immutable and thread-safe.
+ * The entry in a sponsor's log from which a joiner counts as a member. It is later than the
+ * sponsor's watermark, so no node treats a later event as final without having it. The joiner's
+ * clock starts at it, so the joiner's events are all later. Immutable and thread-safe.
  *
  * @param change the decision that admits the joiner
- * @param time of this entry; later than every promise of the sponsor before it
- * @param holds {origin → LSN}: what the sponsor has. The joiner starts with no less, whoever gives
- *     it the snapshot: others may have let go of that
+ * @param time the entry's time; later than every earlier watermark of the sponsor
+ * @param holds {origin → LSN} that the sponsor has. The joiner starts with at least these rows,
+ *     whichever member it copies from, because others may have released them
  */
 public record JoinRecord(EpochChange change, HybridTimestamp time, VersionVector holds) {
   /**

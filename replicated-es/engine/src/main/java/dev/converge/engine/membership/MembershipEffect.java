@@ -20,7 +20,7 @@ public sealed interface MembershipEffect {
   /** A request to this replica, as sponsor, to write a {@link JoinRecord} into its log, once. */
   record Sponsor(EpochChange change) implements MembershipEffect {}
 
-  /** The retirement of this replica, to be passed to {@link ReplicaLife}. */
+  /** The retirement of this replica, to be passed to {@link ReplicaLifecycle}. */
   record Retired(long cutOff) implements MembershipEffect {}
 
   /** The open proposal came to nothing: somebody else's was decided, or is under way. */

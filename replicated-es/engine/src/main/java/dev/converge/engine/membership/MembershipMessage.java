@@ -7,7 +7,7 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between members about the next epoch. Messages may be lost, doubled, late and out of
+ * A message between members about the next epoch. Messages may be lost, duplicated, late and out of
  * order. {@code epoch} is the one that the sender is in.
  */
 public sealed interface MembershipMessage {

@@ -17,7 +17,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One step of {@link Membership}: takes its state apart, changes it, and puts it together. */
+/** One step of {@link Membership}, on a mutable copy of its state. */
 final class MembershipTurn {
   private final ReplicaId self;
   private final ReplicaSet first;

@@ -10,12 +10,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordinator's open attempt. Not durable: whoever finds votes for it after a crash finishes it.
+ * A coordinator's open attempt. It is not durable: after a crash, the next coordinator that finds
+ * votes for it completes it.
  *
- * @param change what is asked for
- * @param answers who promised what, so far
- * @param value what to vote for, once enough have promised
- * @param votes who voted for it, so far
+ * @param change the requested change
+ * @param answers the responses to Prepare so far, by member
+ * @param value the change to vote on, once enough members have responded
+ * @param votes the members that have voted for it so far
  */
 record Proposal(
     Ballot ballot,

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Small sorted sets that never change. */
+/** Small immutable sorted sets. */
 final class Sets {
   static final NavigableSet<ReplicaId> NONE = Collections.unmodifiableNavigableSet(new TreeSet<>());
 

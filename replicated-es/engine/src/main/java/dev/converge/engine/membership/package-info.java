@@ -9,11 +9,12 @@
  *
  * <ul>
  *   <li>{@link dev.converge.engine.membership.Membership}: consensus on the next epoch.
- *   <li>{@link dev.converge.engine.membership.ReplicaLife}: whether this replica may accept writes.
+ *   <li>{@link dev.converge.engine.membership.ReplicaLifecycle}: whether this replica may accept
+ *       writes.
  *   <li>{@link dev.converge.engine.membership.MemberFrontiers}: finality and stability over the
  *       current members.
- *   <li>{@link dev.converge.engine.membership.CarryOver}: re-issuing, under a new incarnation, the
- *       writes that a retired replica acknowledged but never replicated.
+ *   <li>{@link dev.converge.engine.membership.EventRecoveryPlan}: re-issuing, under a new
+ *       incarnation, the writes that a retired replica acknowledged but never replicated.
  * </ul>
  */
 @NullMarked

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Events minted or admitted that are not yet known to be stored, in the order given out. */
+/**
+ * The created or admitted events that are not yet known to be stored, in the order in which they
+ * were returned.
+ */
 final class InFlight<E> {
   private final Map<Dot, ReplicatedEvent<E>> events = new LinkedHashMap<>();
 

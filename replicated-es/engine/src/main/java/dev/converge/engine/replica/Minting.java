@@ -16,7 +16,10 @@ import dev.converge.engine.fold.EventContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Own events: the next name, a time later than all there is, and what counts as seen. */
+/**
+ * Creates local events: assigns the next dot, a time later than all known events, and the causal
+ * context.
+ */
 final class Minting<S, E> {
   private final ReplicaId self;
   private final EntityModel<S, E> model;

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The receiving side of replication: sorts what comes into what to store now, what must wait, what
- * is known, and what is wrong. Idempotent: a batch that comes twice changes nothing the second
- * time. Single-threaded.
+ * The receiving side of replication: sorts received events into those to store now, those that must
+ * wait, duplicates and invalid ones. Idempotent: a duplicate batch changes nothing.
+ * Single-threaded.
  *
  * @param <E> the type of payloads
  */

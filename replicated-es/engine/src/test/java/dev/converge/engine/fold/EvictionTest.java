@@ -41,7 +41,7 @@ class EvictionTest {
               new ArrayList<>(RandomHistory.of(random, 1 + random.nextInt(maxSize)));
           events.sort(ReplicatedEvent.TOTAL_ORDER);
           NaiveFold.Result<S, Note> expected = NaiveFold.fold(model, events);
-          RivalNeeds needs = new RivalNeeds();
+          ConflictingEventNeeds needs = new ConflictingEventNeeds();
           while (!foldsExactly(model, events, expected, needs, random)) {
             inexact++;
           }
@@ -53,12 +53,12 @@ class EvictionTest {
       EntityModel<S, Note> model,
       List<ReplicatedEvent<Note>> events,
       NaiveFold.Result<S, Note> expected,
-      RivalNeeds needs,
+      ConflictingEventNeeds needs,
       Random random) {
     IndexedFold<S, Note> fold = new IndexedFold<>(model);
     for (int i = 0; i < events.size(); i++) {
       fold.insert(List.of(events.get(i)));
-      RivalNeeds missed = fold.eviction().missed();
+      ConflictingEventNeeds missed = fold.eviction().missed();
       if (!missed.isEmpty()) {
         assertThat(needs.covers(missed)).as("%s was missed despite %s", missed, needs).isFalse();
         needs.add(missed);
@@ -131,7 +131,7 @@ class EvictionTest {
               fold.find(new Dot(ReplicaId.of("b"), i)).orElseThrow().decision().why().orElseThrow())
           .endsWith("over " + new Dot(ReplicaId.of("a"), i));
       fold.eviction().evict(2);
-      fold.eviction().omit(fold.releasedVector(), new RivalNeeds());
+      fold.eviction().omit(fold.releasedVector(), new ConflictingEventNeeds());
       assertThat(fold.kept()).isLessThanOrEqualTo(4);
     }
     assertThat(fold.eviction().missed().isEmpty()).isTrue();

@@ -4,8 +4,8 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.membership.CarryOver;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.support.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,6 +125,6 @@ final class Books {
     if (row.event() == null) {
       throw new AssertionError("not an event: " + row);
     }
-    return CarryOver.originOf(row.event());
+    return EventRecoveryPlan.originOf(row.event());
   }
 }

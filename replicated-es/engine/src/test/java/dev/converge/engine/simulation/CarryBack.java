@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.membership.CarryOver;
+import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.support.Note;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ final class CarryBack {
   private final Shell shell;
   private final World world;
   private final Disk disk;
-  private final List<CarryOver> plans = new ArrayList<>();
+  private final List<EventRecoveryPlan> plans = new ArrayList<>();
   private int next;
 
   CarryBack(Shell shell, World world, Disk disk) {
@@ -27,7 +27,7 @@ final class CarryBack {
   void start() {
     if (!disk.attic.isEmpty()) {
       // After a crash half way this starts again: what is back already is found by its name.
-      shell.entities().all().forEach(entity -> plans.add(new CarryOver(entity.vector())));
+      shell.entities().all().forEach(entity -> plans.add(new EventRecoveryPlan(entity.vector())));
       shell.later(1, this::carryNext);
     }
   }
@@ -42,8 +42,8 @@ final class CarryBack {
     if (old == null) {
       throw new AssertionError("only events are carried back, not " + row);
     }
-    CarryOver plan = plans.get(row.entity());
-    OriginId name = CarryOver.originOf(old);
+    EventRecoveryPlan plan = plans.get(row.entity());
+    OriginId name = EventRecoveryPlan.originOf(old);
     Optional<Dot> held = shell.entity(row.entity()).find(name);
     if (held.isPresent()) {
       plan.cameBack(old, held.get());

@@ -8,13 +8,13 @@ import dev.converge.engine.membership.Admission;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.LifeEffect;
-import dev.converge.engine.membership.LifeInput;
+import dev.converge.engine.membership.LifecycleEffect;
+import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipEffect;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.membership.Step;
 import java.util.Collection;
@@ -34,7 +34,7 @@ final class Epochs {
   private final Disk disk;
   private final Journal journal;
   private Membership membership;
-  private ReplicaLife life;
+  private ReplicaLifecycle life;
   private Frontiers frontiers;
   private long quietUntil;
   private long proposedAt;
@@ -57,9 +57,9 @@ final class Epochs {
                 old.vote(),
                 old.fenced()));
     this.life =
-        ReplicaLife.start(
+        ReplicaLifecycle.start(
                 disk.id,
-                disk.isMember ? ReplicaLife.Disk.SURE : ReplicaLife.Disk.EMPTY,
+                disk.isMember ? ReplicaLifecycle.Disk.SURE : ReplicaLifecycle.Disk.EMPTY,
                 disk.held(),
                 List.of())
             .state();
@@ -88,7 +88,7 @@ final class Epochs {
     if (!shell.isOver()) {
       EpochChange retirement = membership.retirementOf(disk.id);
       if (retirement != null) {
-        live(new LifeInput.Retired(retirement.cutOff(disk.id)));
+        live(new LifecycleInput.Retired(retirement.cutOff(disk.id)));
       }
     }
     shell.later(10 + world.random().nextInt(30), this::again);
@@ -160,7 +160,7 @@ final class Epochs {
     } else if (effect instanceof MembershipEffect.Sponsor) {
       sponsor();
     } else if (effect instanceof MembershipEffect.Retired retired) {
-      live(new LifeInput.Retired(retired.cutOff()));
+      live(new LifecycleInput.Retired(retired.cutOff()));
     } else if (effect instanceof MembershipEffect.GaveUp) {
       world.count(Coverage.OVERTAKEN_PROPOSALS);
     } else if (effect instanceof MembershipEffect.Diverged diverged) {
@@ -189,14 +189,14 @@ final class Epochs {
     return new JoinRecord(change, frontiers.finalTime(), frontiers.stable());
   }
 
-  private void live(LifeInput input) {
-    Step<ReplicaLife, LifeEffect> step = life.step(input);
+  private void live(LifecycleInput input) {
+    Step<ReplicaLifecycle, LifecycleEffect> step = life.step(input);
     life = step.state();
-    for (LifeEffect effect : step.effects()) {
-      if (effect instanceof LifeEffect.ComeBack back) {
+    for (LifecycleEffect effect : step.effects()) {
+      if (effect instanceof LifecycleEffect.ComeBack back) {
         world.count(Coverage.RETIRED_ALIVE);
         node.comeBack(back.after());
-      } else if (effect instanceof LifeEffect.RaisePromise raise) {
+      } else if (effect instanceof LifecycleEffect.RaisePromise raise) {
         disk.promise = new Promise(disk.ownLsn(), raise.time());
       }
     }
@@ -207,7 +207,7 @@ final class Epochs {
   }
 
   boolean isJoining() {
-    return life.phase() == ReplicaLife.Phase.JOINING;
+    return life.phase() == ReplicaLifecycle.Phase.JOINING;
   }
 
   // What is stored
@@ -226,7 +226,7 @@ final class Epochs {
   void stored() {
     VersionVector held = disk.held();
     if (held.get(disk.id) > life.held().get(disk.id)) {
-      live(new LifeInput.Stored(held));
+      live(new LifecycleInput.Stored(held));
     }
     take(new MembershipInput.Stored(world.mutation() == Mutation.FENCE_IGNORED ? told() : held));
     held.forEach(frontiers::received);
@@ -331,7 +331,7 @@ final class Epochs {
 
   /** Signals that the join record and a snapshot have come, and are stored. */
   void joined(JoinRecord record) {
-    live(new LifeInput.Joined(record));
+    live(new LifecycleInput.Joined(record));
   }
 
   // What is known

@@ -8,16 +8,16 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.frontier.Promise;
-import dev.converge.engine.membership.CarryOver;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.LifeEffect;
-import dev.converge.engine.membership.LifeInput;
+import dev.converge.engine.membership.LifecycleEffect;
+import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipEffect;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.Step;
 import dev.converge.engine.support.Note;
 import java.util.List;
@@ -64,7 +64,7 @@ final class Actions {
     }
     if (event.time().compareTo(after) <= 0) {
       // Refused by the journal: minted again, later.
-      OriginId origin = CarryOver.originOf(event);
+      OriginId origin = EventRecoveryPlan.originOf(event);
       event = mint(node, minted.write(), origin, event.context(), node.seen().next());
     }
     node.buffer = null;
@@ -182,7 +182,7 @@ final class Actions {
           node.call(new Frontiers.Joined(unrecorded(node, began.change())));
         }
       } else if (effect instanceof MembershipEffect.Retired retired) {
-        live(node, new LifeInput.Retired(retired.cutOff()));
+        live(node, new LifecycleInput.Retired(retired.cutOff()));
       } else if (effect instanceof MembershipEffect.Diverged diverged) {
         throw new AssertionError(
             "two sets of replicas: " + diverged.here() + " and " + diverged.there());
@@ -195,11 +195,11 @@ final class Actions {
     return new JoinRecord(change, node.frontiers.finalTime, node.frontiers.stable);
   }
 
-  void live(Node node, LifeInput input) {
-    Step<ReplicaLife, LifeEffect> step = node.life.step(input);
+  void live(Node node, LifecycleInput input) {
+    Step<ReplicaLifecycle, LifecycleEffect> step = node.life.step(input);
     node.life = step.state();
-    for (LifeEffect effect : step.effects()) {
-      if (effect instanceof LifeEffect.ComeBack back) {
+    for (LifecycleEffect effect : step.effects()) {
+      if (effect instanceof LifecycleEffect.ComeBack back) {
         node.comesBackAfter = back.after();
         node.buffer = null;
       }
@@ -221,15 +221,15 @@ final class Actions {
     joiner.copyFrom(from);
     joiner.membership = Membership.joining(joiner.id, from.membership, from.held());
     if (record == null) {
-      ReplicaLife.Disk sure = ReplicaLife.Disk.SURE;
-      joiner.life = ReplicaLife.start(joiner.id, sure, from.held(), List.of()).state();
+      ReplicaLifecycle.Disk sure = ReplicaLifecycle.Disk.SURE;
+      joiner.life = ReplicaLifecycle.start(joiner.id, sure, from.held(), List.of()).state();
       joiner.restart();
       for (EpochChange change : joiner.membership.durable().changes()) {
         joiner.call(new Frontiers.Joined(unrecorded(joiner, change)));
       }
       return;
     }
-    joiner.life = joiner.life.step(new LifeInput.Joined(record)).state();
+    joiner.life = joiner.life.step(new LifecycleInput.Joined(record)).state();
     joiner.promise = record.start();
     joiner.restart();
     joiner.stored();

@@ -7,11 +7,11 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.frontier.Promise;
-import dev.converge.engine.membership.CarryOver;
+import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.LifeInput;
+import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.support.Note;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,7 +53,8 @@ final class Failures {
     if (fault == Fault.DOT_REUSED) {
       node.empty(same);
       node.life =
-          ReplicaLife.start(same, ReplicaLife.Disk.SURE, VersionVector.empty(), List.of()).state();
+          ReplicaLifecycle.start(same, ReplicaLifecycle.Disk.SURE, VersionVector.empty(), List.of())
+              .state();
     } else {
       node.empty(new ReplicaId(same.name(), same.incarnation() + 1));
     }
@@ -76,14 +77,15 @@ final class Failures {
     node.restart();
     Collection<ReplicaId> others = new ArrayList<>(node.membership.set().members());
     others.remove(node.id);
-    ReplicaLife.Disk disk =
-        fault == Fault.NO_GIVE_BACK ? ReplicaLife.Disk.SURE : ReplicaLife.Disk.UNSURE;
-    node.life = ReplicaLife.start(node.id, disk, node.held(), others).state();
+    ReplicaLifecycle.Disk disk =
+        fault == Fault.NO_GIVE_BACK ? ReplicaLifecycle.Disk.SURE : ReplicaLifecycle.Disk.UNSURE;
+    node.life = ReplicaLifecycle.start(node.id, disk, node.held(), others).state();
     world.excuse();
   }
 
   static void trustDisk(Node node) {
-    node.life = ReplicaLife.start(node.id, ReplicaLife.Disk.SURE, node.held(), List.of()).state();
+    node.life =
+        ReplicaLifecycle.start(node.id, ReplicaLifecycle.Disk.SURE, node.held(), List.of()).state();
   }
 
   /** Restarts a superseded replica as its successor, with the same journal. */
@@ -91,9 +93,9 @@ final class Failures {
     node.id = record.joiner();
     node.membership = Membership.joining(node.id, node.membership, node.held());
     node.life =
-        ReplicaLife.start(node.id, ReplicaLife.Disk.EMPTY, node.held(), List.of())
+        ReplicaLifecycle.start(node.id, ReplicaLifecycle.Disk.EMPTY, node.held(), List.of())
             .state()
-            .step(new LifeInput.Joined(record))
+            .step(new LifecycleInput.Joined(record))
             .state();
     node.promise = record.start();
     node.hasPromised = false;
@@ -110,7 +112,8 @@ final class Failures {
     }
     Flight.Tell known = peer.heard.get(node.id);
     Promise promise = known == null ? new Promise(0, HybridTimestamp.ZERO) : known.promise();
-    actions.live(node, new LifeInput.PeerHas(peer.id, theirs.size(), same, peer.held(), promise));
+    actions.live(
+        node, new LifecycleInput.PeerHas(peer.id, theirs.size(), same, peer.held(), promise));
     for (Flight flight : world.flights) {
       if (flight.from() == node.slot
           && flight.to() == peer.slot
@@ -124,8 +127,8 @@ final class Failures {
   void carry(Node node) {
     Entry entry = node.carry.get(0);
     ReplicatedEvent<Note> old = Objects.requireNonNull(entry.event());
-    CausalContext context = new CarryOver(node.dots()).contextOf(old);
-    OriginId origin = CarryOver.originOf(old);
+    CausalContext context = new EventRecoveryPlan(node.dots()).contextOf(old);
+    OriginId origin = EventRecoveryPlan.originOf(old);
     node.carry = List.copyOf(node.carry.subList(1, node.carry.size()));
     actions.own(
         node,

@@ -7,7 +7,7 @@ import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.MembershipEffect;
 import dev.converge.engine.membership.MembershipInput;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ final class Moves {
         moves.own(node);
         moves.membership(node);
       }
-      if (node.life.phase() == ReplicaLife.Phase.OVER) {
+      if (node.life.phase() == ReplicaLifecycle.Phase.OVER) {
         Supplier<String> name = () -> node.id + " comes back as a new incarnation";
         moves.add(name, null, node.slot, (actions, copy) -> actions.failures().comeBack(copy));
       }
@@ -142,7 +142,8 @@ final class Moves {
       if (set.superseded().stream().anyMatch(member -> World.slotOf(member) == node.slot)) {
         propose(node, Scope.Event.CLOSE_LOG, Change.retire(set.superseded()));
       }
-    } else if (node.life.phase() == ReplicaLife.Phase.CHECKING && node.life.awaited().size() == 1) {
+    } else if (node.life.phase() == ReplicaLifecycle.Phase.CHECKING
+        && node.life.awaited().size() == 1) {
       if (fault == Fault.NO_SUCCESSOR) {
         Supplier<String> name = () -> node.id + " stops waiting";
         add(name, Scope.Event.SUCCEED, node.slot, (actions, copy) -> Failures.trustDisk(copy));
@@ -252,7 +253,7 @@ final class Moves {
         add(name, null, to.slot, (actions, copy) -> actions.ship(copy, origin, entry));
       }
     }
-    if (to.life.phase() == ReplicaLife.Phase.CHECKING && to.life.awaited().contains(from.id)) {
+    if (to.life.phase() == ReplicaLifecycle.Phase.CHECKING && to.life.awaited().contains(from.id)) {
       Supplier<String> name = () -> from.id + " tells " + to.id + " at the handshake what it has";
       add(name, null, to.slot, (actions, copy) -> actions.failures().handshake(copy, from));
     }

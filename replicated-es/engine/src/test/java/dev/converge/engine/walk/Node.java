@@ -7,10 +7,10 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.EpochChange;
-import dev.converge.engine.membership.LifeInput;
+import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.engine.support.Note;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Node {
   boolean hasPromised;
 
   Membership membership;
-  ReplicaLife life;
+  ReplicaLifecycle life;
 
   /** Retired events that come back under the present incarnation. Durable. */
   List<Entry> carry = List.of();
@@ -59,7 +59,7 @@ final class Node {
   private @Nullable VersionVector dots;
   private @Nullable List<Dot> finals;
 
-  Node(Pool pool, int slot, ReplicaId id, ReplicaLife life, boolean watches) {
+  Node(Pool pool, int slot, ReplicaId id, ReplicaLifecycle life, boolean watches) {
     this.pool = pool;
     this.watches = watches;
     this.slot = slot;
@@ -150,7 +150,7 @@ final class Node {
   }
 
   boolean isJoining() {
-    return life.phase() == ReplicaLife.Phase.JOINING;
+    return life.phase() == ReplicaLifecycle.Phase.JOINING;
   }
 
   /** Returns whether the record that lets a replica join has come. */
@@ -172,8 +172,8 @@ final class Node {
   boolean takes(ReplicaId origin, Entry entry) {
     ReplicatedEvent<Note> event = entry.event();
     return !isJoining()
-        && life.phase() != ReplicaLife.Phase.OVER
-        && (!origin.equals(id) || life.phase() == ReplicaLife.Phase.FETCHING)
+        && life.phase() != ReplicaLifecycle.Phase.OVER
+        && (!origin.equals(id) || life.phase() == ReplicaLifecycle.Phase.FETCHING)
         && isKnown(origin)
         && membership.mayStore(origin, log(origin).size() + 1)
         && (event == null
@@ -228,7 +228,9 @@ final class Node {
     heard = new TreeMap<>();
     membership = Membership.first(id, pool.first);
     frontiers = Frontiers.start(pool, id);
-    life = ReplicaLife.start(id, ReplicaLife.Disk.EMPTY, VersionVector.empty(), List.of()).state();
+    life =
+        ReplicaLifecycle.start(id, ReplicaLifecycle.Disk.EMPTY, VersionVector.empty(), List.of())
+            .state();
   }
 
   /** Restarts the process from the disk's contents. */
@@ -271,7 +273,7 @@ final class Node {
   }
 
   void stored() {
-    life = life.step(new LifeInput.Stored(held())).state();
+    life = life.step(new LifecycleInput.Stored(held())).state();
     membership = membership.step(new MembershipInput.Stored(held())).state();
   }
 

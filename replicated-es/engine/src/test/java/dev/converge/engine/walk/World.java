@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,8 +38,10 @@ final class World {
     World world = new World(scope.toArray(), pool);
     for (int i = 0; i < SIZE; i++) {
       ReplicaId id = firstId(i);
-      ReplicaLife.Disk disk = i < scope.members() ? ReplicaLife.Disk.SURE : ReplicaLife.Disk.EMPTY;
-      ReplicaLife life = ReplicaLife.start(id, disk, VersionVector.empty(), List.of()).state();
+      ReplicaLifecycle.Disk disk =
+          i < scope.members() ? ReplicaLifecycle.Disk.SURE : ReplicaLifecycle.Disk.EMPTY;
+      ReplicaLifecycle life =
+          ReplicaLifecycle.start(id, disk, VersionVector.empty(), List.of()).state();
       world.nodes[i] = new Node(pool, i, id, life, scope.watches(i));
     }
     return world;

@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * States as CBOR, in two encodings that one reader reads. Hashes use the sorted one, so that equal
- * states compare equal. Checkpoints use the one in iteration order, because a handler may depend on
+ * states compare equal. Snapshots use the one in iteration order, because a handler may depend on
  * the order of a set or a map.
  */
 public abstract class CborStates<S> {
@@ -100,7 +100,7 @@ public abstract class CborStates<S> {
   }
 
   /**
-   * Encodes a state for a checkpoint, which after compaction is its only copy.
+   * Encodes a state for a snapshot, which after compaction is its only copy.
    *
    * @throws WireException if reading it back would give another state
    */

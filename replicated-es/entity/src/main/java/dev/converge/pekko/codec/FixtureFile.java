@@ -33,7 +33,7 @@ public record FixtureFile(
    *
    * @param shown the event's {@code toString()}, for people
    * @param seen the vector of its context, as a session token
-   * @param state the state after it, as in a checkpoint; null if the type has none
+   * @param state the state after it, as in a snapshot; null if the type has none
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Step(

@@ -12,17 +12,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replicated event as it stands in a journal and travels between replicas: the envelope, and
- * the payload as bytes.
+ * One replicated event as it is stored and sent between replicas: the envelope, and the payload as
+ * bytes.
  *
- * <p>Immutable by agreement: nobody writes into the arrays.
+ * <p>The arrays must not be modified.
  *
- * @param dot the event's unique name
+ * @param dot the event's unique id
  * @param time its hybrid time, the first key of the total order
- * @param context what it depends on, without itself
- * @param schemaVersion the version of the payload's form, from 1
- * @param originId names the client's operation, if the event has one
- * @param fields what it says beside these parts
+ * @param context the events that it depends on, excluding itself
+ * @param schemaVersion the payload's schema version, from 1
+ * @param originId identifies the client's request, if the event has one
+ * @param fields its additional metadata
  * @param hash SHA-256 over all the rest
  * @param payload the event, as the entity type's codec wrote it
  */

@@ -1,4 +1,4 @@
-/** An event as bytes, and the error of whoever reads bytes that are not what they should be. */
+/** The encoded representation of an event, and the exception for invalid bytes. */
 @NullMarked
 package dev.converge.pekko.wire;
 

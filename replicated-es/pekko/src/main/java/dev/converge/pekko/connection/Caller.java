@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A peer can have two addresses: the one that it has announced, and its standard address from
  * the configuration or the replica set. Either may be outdated or blocked, so they take turns.
- * Single-threaded; time and chance are arguments.
+ * Single-threaded; time and randomness are arguments.
  */
 final class Caller {
   /** A call that is not answered within so many milliseconds has failed. */

@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of a connection, without its socket: takes the bytes that came, and has those that are to
- * be written. The caller sends messages, the listener only signs of life. Whatever waits ends with
- * the connection, so nothing old arrives over the next one. Single-threaded; time is an argument.
+ * One end of a connection, without its socket: consumes received bytes, and provides those to
+ * write. The calling end sends messages, and the listening end only heartbeats. Queued messages are
+ * dropped with the connection, so nothing old arrives over the next one. Single-threaded; time is
+ * an argument.
  */
 final class Connection {
   /**

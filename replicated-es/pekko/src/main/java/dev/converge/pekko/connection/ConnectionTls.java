@@ -2,7 +2,7 @@ package dev.converge.pekko.connection;
 
 import javax.net.ssl.SSLEngine;
 
-/** TLS for connections between nodes. Its engines let in nobody but nodes. Thread-safe. */
+/** TLS for connections between nodes. Its engines accept only nodes. Thread-safe. */
 public interface ConnectionTls {
   /** Creates an engine for an outgoing connection. */
   SSLEngine client(String host, int port);

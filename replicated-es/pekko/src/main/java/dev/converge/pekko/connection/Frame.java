@@ -1,11 +1,11 @@
 package dev.converge.pekko.connection;
 
 /**
- * The unit of what is written to a connection: its kind, a channel, two bytes of length, and so
- * many bytes.
+ * The unit that is written to a connection: a kind, a channel, a two-byte length, and that many
+ * bytes.
  *
- * @param channel whom a message is for; 0 in other frames
- * @param payload not to be written into
+ * @param channel the recipient of a message; 0 in other frames
+ * @param payload must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Frame(Kind kind, int channel, byte[] payload) {

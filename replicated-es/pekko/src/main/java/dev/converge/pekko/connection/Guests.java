@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The listening addresses of those who are connected to this node, whether peers or not. A region
- * has an entry for each connection of its workers. Thread-safe.
+ * The listening addresses of the nodes that are connected to this node, whether peers or not. A
+ * region has an entry for each connection of its workers. Thread-safe.
  */
 final class Guests {
   private final Map<String, List<String>> addresses = new HashMap<>();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Connection} between the threads that send and the one that has the socket. */
+/** Shares a {@link Connection} between the sending threads and the socket's thread. */
 final class Line {
   private final Connection connection;
   private final Predicate<String> cut;

@@ -19,7 +19,7 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Joins a {@link Line} to a socket of Pekko's: bytes between them, and the time. */
+/** Connects a {@link Line} to a Pekko socket: passes bytes between them, and supplies the time. */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private static final Duration TICK = Duration.ofMillis(100);
 

@@ -24,10 +24,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TCP of Pekko's streams, with our settings. Thread-safe.
+ * TCP sockets of Pekko Streams, with Converge's settings. Thread-safe.
  *
  * @param clientHost the local address to connect from; empty for any
- * @param tls how connections are encrypted; empty for not at all
+ * @param tls the encryption of connections; empty for none
  */
 record Sockets(
     ActorSystem system, Materializer materializer, String clientHost, Optional<ConnectionTls> tls) {

@@ -1,8 +1,8 @@
 /**
  * Connections between nodes: plain TCP, of which this node opens one to each peer, to send, and
  * takes one from each, to listen. Both ends prove that they know a common secret, say something at
- * least twice a second, and close what is silent. So whoever is told that a connection stands can
- * rely on it, and hears within the silence timeout that it does not.
+ * least twice a second, and close what is silent. So a connection that is reported as open is
+ * usable, and its loss is reported within the silence timeout.
  *
  * <p>{@link dev.converge.pekko.connection.PeerConnections} is the shell, with sockets and timers.
  * What it does is decided without them:

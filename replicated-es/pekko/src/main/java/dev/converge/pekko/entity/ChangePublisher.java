@@ -22,11 +22,11 @@ final class ChangePublisher<S> {
     this.host = host;
   }
 
-  static <A> void answer(EntityMsg.Look<A> look, LiveEntity<?, ?, ?> live) {
+  static <A> void respond(EntityMsg.Query<A> look, LiveEntity<?, ?, ?> live) {
     try {
-      look.answer().complete(UserCode.call("the state codec", () -> look.question().apply(live)));
+      look.response().complete(UserCode.call("the state codec", () -> look.query().apply(live)));
     } catch (RuntimeException e) {
-      look.answer().completeExceptionally(e);
+      look.response().completeExceptionally(e);
     }
   }
 
@@ -34,10 +34,10 @@ final class ChangePublisher<S> {
     if (check(await, live)) {
       return;
     }
-    state.waiters.removeIf(waiter -> waiter.answer().isDone());
+    state.waiters.removeIf(waiter -> waiter.response().isDone());
     if (state.waiters.size() >= MAX_WAITERS) {
       await
-          .answer()
+          .response()
           .completeExceptionally(
               new EntityUnavailableException(
                   "too many requests are waiting for this entity; retry later", null));
@@ -62,7 +62,7 @@ final class ChangePublisher<S> {
     }
     state.feeds.add(feed);
     try {
-      feed.offer(live.answer());
+      feed.offer(live.response());
     } catch (FoldException e) {
       feed.ended().completeExceptionally(e);
     }
@@ -77,33 +77,33 @@ final class ChangePublisher<S> {
       return;
     }
     try {
-      EntityAnswer<S> answer = live.answer();
-      state.feeds.removeIf(feed -> offer(feed, answer));
+      EntityAnswer<S> response = live.response();
+      state.feeds.removeIf(feed -> offer(feed, response));
     } catch (FoldException e) {
       state.feeds.forEach(feed -> feed.ended().completeExceptionally(e));
       state.feeds.clear();
     }
   }
 
-  @SuppressWarnings("unchecked") // only the entity's own are there
-  private static <S> boolean offer(Feed<?> feed, EntityAnswer<S> answer) {
+  @SuppressWarnings("unchecked") // the list has only this entity's feeds
+  private static <S> boolean offer(Feed<?> feed, EntityAnswer<S> response) {
     if (feed.ended().isDone()) {
       return true;
     }
-    ((Feed<S>) feed).offer(answer);
+    ((Feed<S>) feed).offer(response);
     return false;
   }
 
   private static <A> boolean check(EntityMsg.Await<A> await, LiveEntity<?, ?, ?> live) {
-    CompletableFuture<A> answer = await.answer();
-    if (answer.isDone()) {
+    CompletableFuture<A> response = await.response();
+    if (response.isDone()) {
       return true;
     }
     try {
-      A found = await.question().apply(live);
-      return found != null && answer.complete(found);
+      A found = await.query().apply(live);
+      return found != null && response.complete(found);
     } catch (RuntimeException e) {
-      return answer.completeExceptionally(e);
+      return response.completeExceptionally(e);
     }
   }
 }

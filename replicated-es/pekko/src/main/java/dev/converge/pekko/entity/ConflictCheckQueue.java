@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The entities that are to be looked at, in the order in which they came, a few at a time. One that
- * cannot be loaded comes again, behind the others and after longer and longer pauses. Time is
- * counted in ticks. Whoever owns it guards it.
+ * A queue of the entities to check for open conflicts, in arrival order and a few at a time. An
+ * entity that cannot be loaded is queued again with exponential backoff. Time is counted in ticks.
+ * Not thread-safe.
  */
 final class ConflictCheckQueue {
   /** The limit on waiting entities, and separately on remembered failures. */
@@ -34,14 +34,14 @@ final class ConflictCheckQueue {
     return waiting.isEmpty() && inProgress.isEmpty() && failed.isEmpty();
   }
 
-  /** Returns whether more can be taken in. */
+  /** Returns whether more entities can be added. */
   boolean hasRoom() {
     return waiting.size() < CAPACITY && failed.size() < CAPACITY;
   }
 
   /**
-   * Takes one in. One that is in progress will see what there is now, and one that has failed keeps
-   * its pause.
+   * Adds an entity. One that is being checked will see the current rows, and one that has failed
+   * keeps its backoff.
    */
   void add(String key) {
     if (!inProgress.contains(key) && !failed.containsKey(key)) {
@@ -69,18 +69,16 @@ final class ConflictCheckQueue {
   }
 
   /** Records the success or failure of a check. */
-  void ended(String key, boolean isLookedAt, long tick) {
+  void ended(String key, boolean isChecked, long tick) {
     inProgress.remove(key);
     Failed last = failed.remove(key);
-    if (!isLookedAt) {
+    if (!isChecked) {
       long pause = PAUSE_TICKS.after(last == null ? 0 : last.pause());
       failed.put(key, new Failed(pause, tick + pause));
     }
   }
 
-  /**
-   * Returns whether every entity was tried at least once. O(those that were not yet), or O(all).
-   */
+  /** Returns whether every entity was tried at least once. O(untried entities), or O(all). */
   boolean hasTriedAll() {
     return failed.keySet().containsAll(waiting) && failed.keySet().containsAll(inProgress);
   }

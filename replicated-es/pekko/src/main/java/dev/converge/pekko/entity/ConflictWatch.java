@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows which entities have conflicts that wait for a person. Live ones say so. Of types whose
- * conflicts may be handed to persons, cold ones are woken, a few at a time, when rows of theirs
- * have come. Up to where the logs were looked at is kept, with the names, also of those that could
- * not be loaded yet, so nothing is lost by a crash. Thread-safe.
+ * Tracks the entities whose conflicts await a human decision. Live entities report this themselves.
+ * For types that escalate conflicts, entities outside memory are loaded, a few at a time, when new
+ * rows arrive. The scan position is stored with the keys, including those that could not be loaded
+ * yet, so a crash loses nothing. Thread-safe.
  */
 final class ConflictWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ConflictWatch.class);
@@ -35,13 +35,13 @@ final class ConflictWatch {
   private static final int PAGE = 500;
   private static final long PAGE_BYTES = 1L << 20;
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
   private final Set<String> conflicted = new ConcurrentSkipListSet<>();
 
-  /** Guarded by this. What finds no room in it stays in the logs. */
+  /** Guarded by this. Entities that do not fit are found by a later scan of the logs. */
   private final ConflictCheckQueue toCheck = new ConflictCheckQueue();
 
-  /** {origin → LSN}: rows up to here were put on the list, or need not be; guarded by this. */
+  /** {origin → LSN} up to which rows are queued or need no check; guarded by this. */
   private VersionVector scanned = VersionVector.empty();
 
   /** True if any type escalates; otherwise logs are not scanned. */
@@ -52,10 +52,10 @@ final class ConflictWatch {
   private boolean changed;
   private long ticks;
 
-  ConflictWatch(EntityRuntime hosting) {
-    this.hosting = hosting;
-    this.watches = hosting.types().values().stream().anyMatch(EntityType::escalates);
-    hosting
+  ConflictWatch(EntityRuntime runtime) {
+    this.runtime = runtime;
+    this.watches = runtime.types().values().stream().anyMatch(EntityType::escalates);
+    runtime
         .log()
         .state(STATE)
         .ifPresent(
@@ -64,7 +64,7 @@ final class ConflictWatch {
                 Conflicts stored = CborRecords.readPartial(bytes, Conflicts.class);
                 scanned = CborRecords.vector(stored.scanned());
                 stored.keys().stream()
-                    .filter(key -> !hosting.isErased(key))
+                    .filter(key -> !runtime.isErased(key))
                     .forEach(key -> conflicted.add(key));
                 stored.notLoaded().stream().filter(this::escalates).forEach(toCheck::add);
               } catch (WireException e) {
@@ -103,11 +103,11 @@ final class ConflictWatch {
 
   private void scan(LogRow row) {
     if (row.lsn() != scanned.get(row.origin()) + 1) {
-      return; // the log is read from where it was left
+      return; // a later scan resumes from the last position
     }
     if (row.entry() instanceof LogEntry.Event event
         && escalates(event.key())
-        && hosting.directory().slot(event.key()) == null) {
+        && runtime.directory().slot(event.key()) == null) {
       if (!toCheck.hasRoom()) {
         return;
       }
@@ -117,7 +117,7 @@ final class ConflictWatch {
   }
 
   private boolean escalates(String key) {
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
     return type != null && type.escalates();
   }
 
@@ -129,12 +129,12 @@ final class ConflictWatch {
       }
       ticks++;
       changed |= watches && ticks % SAVE_EACH == 0 && !saved.equals(scanned);
-      if (!changed && toCheck.isEmpty() && (!watches || scanned.covers(hosting.log().held()))) {
+      if (!changed && toCheck.isEmpty() && (!watches || scanned.covers(runtime.log().held()))) {
         return;
       }
       busy = true;
     }
-    CompletableFuture.runAsync(this::work, hosting.blocking())
+    CompletableFuture.runAsync(this::work, runtime.blocking())
         .whenComplete(
             (done, error) -> {
               if (error != null) {
@@ -148,7 +148,7 @@ final class ConflictWatch {
 
   private void work() {
     if (watches) {
-      readOn();
+      resumeScan();
     }
     VersionVector upTo;
     List<String> keys;
@@ -157,10 +157,10 @@ final class ConflictWatch {
       keys = toCheck.next(ticks);
     }
     for (String key : keys) {
-      CompletableFuture<Boolean> looked = new CompletableFuture<>();
-      // The entity itself says whether it has some, when it has settled.
-      hosting.give(key, new EntityMsg.Look<>(LiveEntity::hasConflicts, looked));
-      looked.whenComplete((open, error) -> looked(key, error));
+      CompletableFuture<Boolean> checked = new CompletableFuture<>();
+      // The entity reports its conflicts itself once it has settled.
+      runtime.give(key, new EntityMsg.Query<>(LiveEntity::hasConflicts, checked));
+      checked.whenComplete((open, error) -> checked(key, error));
     }
     List<String> notLoaded;
     synchronized (this) {
@@ -171,7 +171,7 @@ final class ConflictWatch {
       notLoaded = toCheck.failed();
     }
     List<String> names = List.copyOf(conflicted);
-    hosting
+    runtime
         .log()
         .putState(
             STATE, CborRecords.write(new Conflicts(CborRecords.vector(upTo), names, notLoaded)))
@@ -184,8 +184,8 @@ final class ConflictWatch {
             });
   }
 
-  private synchronized void looked(String key, @Nullable Throwable error) {
-    boolean isOver = error == null || hosting.isErased(key);
+  private synchronized void checked(String key, @Nullable Throwable error) {
+    boolean isOver = error == null || runtime.isErased(key);
     if (!isOver) {
       LOG.debug("the conflict scan of {} failed and will be retried", key, error);
     }
@@ -194,8 +194,8 @@ final class ConflictWatch {
   }
 
   /** Scans rows that arrived while the watch was stopped or its queue was full. */
-  private void readOn() {
-    for (Map.Entry<ReplicaId, Long> end : hosting.log().held().entries().entrySet()) {
+  private void resumeScan() {
+    for (Map.Entry<ReplicaId, Long> end : runtime.log().held().entries().entrySet()) {
       long after;
       synchronized (this) {
         after = scanned.get(end.getKey());
@@ -204,11 +204,11 @@ final class ConflictWatch {
         }
       }
       try {
-        List<LogRow> page = hosting.log().log(end.getKey(), after, PAGE, PAGE_BYTES);
+        List<LogRow> page = runtime.log().log(end.getKey(), after, PAGE, PAGE_BYTES);
         synchronized (this) {
           for (LogRow row : page) {
             if (row.lsn() > scanned.get(row.origin()) && toCheck.hasRoom()) {
-              // Rows in front of it were compacted away.
+              // Compaction has removed the rows before it.
               scanned = scanned.with(row.origin(), row.lsn() - 1);
               scan(row);
             }
@@ -229,9 +229,9 @@ final class ConflictWatch {
   /**
    * The stored progress.
    *
-   * @param scanned up to where the logs were looked at
+   * @param scanned the positions up to which the logs were scanned
    * @param keys the entities with conflicts
-   * @param notLoaded those of which that is not known yet; the first release does not say
+   * @param notLoaded the entities that could not be checked yet; release 1 omits them
    */
   record Conflicts(String scanned, List<String> keys, List<String> notLoaded) {
     Conflicts(String scanned, List<String> keys, @Nullable List<String> notLoaded) {

@@ -37,9 +37,9 @@ public final class DispatchProgress {
   /**
    * Records that these rows were dispatched.
    *
-   * @return whether another frontier counts now
+   * @return whether a new frontier has taken effect
    */
-  @SuppressWarnings("NullAway") // the one value that Void has
+  @SuppressWarnings("NullAway") // null is the only value of Void
   boolean add(List<LogRow> rows) {
     List<Waiter> reached = new ArrayList<>();
     boolean moved;
@@ -62,8 +62,8 @@ public final class DispatchProgress {
   /**
    * Offers a newly known frontier.
    *
-   * @param held what was held then, or later
-   * @return whether it counts now
+   * @param held the rows stored at that time, or later
+   * @return whether it has taken effect
    */
   synchronized boolean offer(Frontier known, VersionVector held) {
     next = known;
@@ -83,11 +83,11 @@ public final class DispatchProgress {
   }
 
   /**
-   * Completes once these rows have been handed out.
+   * Completes once these rows have been dispatched.
    *
    * @return fails with a {@link java.util.concurrent.TimeoutException} after the limit
    */
-  @SuppressWarnings("NullAway") // the one value that Void has
+  @SuppressWarnings("NullAway") // null is the only value of Void
   public CompletableFuture<Void> await(VersionVector rows, Duration limit) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     synchronized (this) {

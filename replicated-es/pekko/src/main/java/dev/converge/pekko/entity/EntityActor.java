@@ -31,16 +31,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One live entity: work in, journal writes out, then answers. What to write and what it means is
- * {@link LiveEntity}'s and the engine's business.
+ * The actor of one live entity: takes work, writes its events to the journal, and then responds.
+ * {@link LiveEntity} and the engine decide what to write.
  *
- * <p>It stores own events only. Others' are stored by the node, and come through the {@link Inbox}
- * when they are, as do its own, with their places. Nothing is answered before what it rests on is
- * stored. It writes to the node's log by itself, not by Pekko's {@code EventSourcedBehavior}: see
- * replicated-es/DESIGN.md, "The journal".
+ * <p>It stores only local events; the node stores those of other replicas. Both arrive in the
+ * {@link Inbox} after their commit, with their positions. No response is sent before the events
+ * that it depends on are stored. It writes to the node's log directly, not through Pekko's {@code
+ * EventSourcedBehavior}: see replicated-es/DESIGN.md, "The journal".
  *
  * <table>
- * <caption>The life of the actor</caption>
+ * <caption>State transitions</caption>
  * <tr><th>is</th><th>on</th><th>becomes</th></tr>
  * <tr><td>loading</td><td>what was read from the journal</td><td>ready; stopped if a row is
  * damaged</td></tr>
@@ -60,7 +60,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private final String id;
   private final String key;
   private final EntityHost host;
-  private final EntityHandle slot;
+  private final EntityHandle handle;
   private final ActorState state;
   private final EntityAlarms alarms;
   private final Refolder<S, E> refolder;
@@ -88,13 +88,13 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private record Storing<C, E, S>(WorkBatch<C, E, S> batch, boolean wantsFold) {}
 
   private EntityActor(
-      EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot, ActorState state) {
+      EntityType<C, E, S> type, String id, EntityHost host, EntityHandle handle, ActorState state) {
     this.entity = type.factory().apply(id);
     this.kind = EntityKind.of(type, entity);
     this.id = id;
     this.key = type.key(id);
     this.host = host;
-    this.slot = slot;
+    this.handle = handle;
     this.state = state;
     this.alarms = new EntityAlarms(key, host);
     state.isWatched = type.escalates();
@@ -103,7 +103,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
             new EntityStorage<>(
                 key, kind, host.log(), host.checkpoints(), () -> !host.isRefolding(key)),
             host,
-            slot);
+            handle);
     this.publisher = new ChangePublisher<>(key, state, host);
     this.snapshots = new SnapshotSchedule<>(key, kind, host);
     refolder.start(List.of(), true);
@@ -115,11 +115,11 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   /** Returns the actor of an entity; null if its type's code fails, see {@code state.reason}. */
   static <C, E, S> Mailbox.@Nullable Actor create(
-      EntityType<C, E, S> type, String id, EntityHost host, EntityHandle slot, ActorState state) {
+      EntityType<C, E, S> type, String id, EntityHost host, EntityHandle handle, ActorState state) {
     try {
-      return new EntityActor<>(type, id, host, slot, state);
+      return new EntityActor<>(type, id, host, handle, state);
     } catch (Throwable e) {
-      state.reason = EntityAlarms.codeFailed(slot.key, host, e);
+      state.reason = EntityAlarms.codeFailed(handle.key, host, e);
       return null;
     }
   }
@@ -127,7 +127,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   @Override
   public boolean receive(EntityMsg message) {
     try {
-      if (message instanceof EntityMsg.WorkCame) {
+      if (message instanceof EntityMsg.WorkArrived) {
         onWork();
       } else if (message instanceof EntityMsg.Stored stored) {
         onStored(stored);
@@ -162,7 +162,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     state.hasUnfoldedRows = !refolder.isIdle() || (live != null && live.memory().hasDeferred());
     refolder.cancel();
     postponed.returnTo(state);
-    host.waitsForFrontier(slot, false);
+    host.waitsForFrontier(handle, false);
   }
 
   private void onReadFailed(Throwable failure) {
@@ -182,11 +182,11 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     return host.log().isErased(key) ? erased() : EntityErrors.unreadable(failure);
   }
 
-  /** Ends this actor by its own decision; what is in the inbox is dealt with by the registry. */
+  /** Stops this actor. The registry handles the work that remains in the inbox. */
   private void stop(@Nullable RuntimeException why) {
     stopping = true;
     state.reason = why;
-    slot.tell(new EntityMsg.Stop());
+    handle.tell(new EntityMsg.Stop());
   }
 
   @SuppressWarnings("unchecked") // from the storage of this entity
@@ -205,7 +205,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     state.hasChanged = true;
     postponed.returnTo(state);
-    // At once: a frontier that came first would let go what a command was waiting for.
+    // Immediately: a frontier update that came first would release events that a command needs.
     onWork();
   }
 
@@ -243,7 +243,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
   }
 
-  /** Discards the memory if a decision in it needed omitted rivals; returns whether it did. */
+  /**
+   * Discards the memory if a decision in it needed omitted conflicting events; returns whether it
+   * did.
+   */
   private boolean reloadIfInexact(LiveEntity<C, E, S> present) {
     RefoldNeed missed = present.memory().missed();
     if (missed != null) {
@@ -266,7 +269,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
   }
 
-  /** Decides all waiting work in order, stores it in one batch, and then answers. */
+  /** Decides all waiting work in order, stores it in one batch, and then responds. */
   private void onWork() {
     LiveEntity<C, E, S> present = live;
     if (present == null || refolder.isBlocking() || stopping || storing != null) {
@@ -277,7 +280,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       return;
     }
     Frontier frontier = host.frontier();
-    List<EntityMsg.Work> batch = state.takeWork(slot.inbox);
+    List<EntityMsg.Work> batch = state.takeWork(handle.inbox);
     if (!takeRows(present) || reloadIfInexact(present)) {
       state.backlog = batch;
       return;
@@ -294,7 +297,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       if (minting == null && (work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase)) {
         minting = host.clock().writing();
       }
-      wanted = !deal(present, commit, work);
+      wanted = !process(present, commit, work);
       if (present.isSpoiled()) {
         reload(batch, wanted ? Math.max(1, i) : i + 1);
         return;
@@ -314,8 +317,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     state.committing = batch.subList(0, batch.size() - state.backlog.size());
     storing = new Storing<>(commit, wanted);
-    // What comes meanwhile, its own rows first of all, is looked at when it is stored.
-    slot.inbox.attended();
+    // What arrives meanwhile, including this batch's rows, is handled after the commit.
+    handle.inbox.attended();
     Consumer<@Nullable Throwable> span = host.traces().commits(key, commit.followed());
     host.log()
         .write(key, commit.events())
@@ -323,15 +326,15 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
             (done, error) -> {
               Throwable cause = error == null ? null : Failures.cause(error);
               span.accept(cause);
-              slot.tell(new EntityMsg.Stored(cause));
+              handle.tell(new EntityMsg.Stored(cause));
             });
   }
 
   /** Decides a piece of work; returns false if it needs a fold of the journal first. */
-  private boolean deal(
+  private boolean process(
       LiveEntity<C, E, S> present, WorkBatch<C, E, S> commit, EntityMsg.Work work) {
     try {
-      commit.deal(work);
+      commit.process(work);
       return true;
     } catch (RefoldNeededException e) {
       if (!present.memory().cannotMeet(e.wanted())) {
@@ -340,9 +343,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         return false;
       }
       if (work instanceof EntityMsg.Write write && present.decider().markStale(write.request())) {
-        return deal(present, commit, work);
+        return process(present, commit, work);
       }
-      work.answer()
+      work.response()
           .completeExceptionally(
               new EntityUnavailableException(
                   "the journal no longer contains the events of "
@@ -369,7 +372,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   private void onStored(EntityMsg.Stored stored) {
     endMinting();
-    slot.inbox.unattended();
+    handle.inbox.unattended();
     Storing<C, E, S> under = storing;
     LiveEntity<C, E, S> present = live;
     storing = null;
@@ -385,12 +388,12 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     state.committing = List.of();
     Frontier after = host.frontier();
-    // Own rows are in the inbox by now, with their places.
+    // The batch's rows are in the inbox by now, with their positions.
     takeRows(present);
     end(present, under.batch(), after, under.wantsFold());
     if (stopping) {
       onStop();
-    } else if (live == present && !slot.isOutdated.get()) {
+    } else if (live == present && !handle.isOutdated.get()) {
       host.stateReader().stored(kind.type().name(), key, present.memory());
     }
   }
@@ -407,31 +410,31 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     if (!stopping) {
       present.knows(frontier);
     }
-    // Before events that the answers speak of leave memory.
-    commit.answer();
+    // Before the events that the responses refer to leave memory.
+    commit.respond();
     if (present.memory().missed() != null) {
-      state.backlog.addAll(0, commit.looking());
+      state.backlog.addAll(0, commit.queries());
       reloadIfInexact(present);
       return;
     }
     if (!stopping) {
-      if (commit.hasLooks() || waitsForFrontier) {
+      if (commit.hasQueries() || waitsForFrontier) {
         settle(present, frontier);
       } else {
         state.hasChanged = true;
         alarms.reportConflicts(present, !refolder.isIdle());
       }
     }
-    // After that, so that what is final is seen to be.
-    commit.look();
+    // After settling, so that queries see which events are final.
+    commit.runQueries();
     watchFrontier();
     trim(present);
     refoldIfNeeded(present.memory(), wanted);
     if (!stopping
         && !refolder.isBlocking()
-        && (!slot.inbox.isEmpty() || slot.inbox.hasRows() || !state.backlog.isEmpty())
-        && slot.inbox.mustTell()) {
-      slot.tell(new EntityMsg.WorkCame());
+        && (!handle.inbox.isEmpty() || handle.inbox.hasRows() || !state.backlog.isEmpty())
+        && handle.inbox.mustNotify()) {
+      handle.tell(new EntityMsg.WorkArrived());
     }
   }
 
@@ -457,24 +460,24 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       waitsForFrontier = waits;
       state.isWatched = waits || kind.type().escalates();
       state.isAwaited = waits;
-      host.waitsForFrontier(slot, waits);
+      host.waitsForFrontier(handle, waits);
     }
   }
 
   /**
-   * Takes in the rows that came.
+   * Applies the rows that have arrived.
    *
-   * @return whether work can go on
+   * @return whether work can continue
    */
   private boolean takeRows(LiveEntity<C, E, S> present) {
-    CommittedRows.Taken taken = slot.inbox.rows.take();
+    CommittedRows.Taken taken = handle.inbox.rows.take();
     List<LoggedEvent> rows = taken.rows();
     if (host.log().isErased(key)) {
       takeFormer(present, rows);
       stop(erased());
       return false;
     }
-    if (slot.inbox.rows.areOwnLost()) {
+    if (handle.inbox.rows.areOwnLost()) {
       LOG.info("{} received more rows than it can buffer; reloading it from the journal", key);
       stop(null);
       return false;
@@ -492,7 +495,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
   }
 
-  /** Takes in the rows committed before the erasure, on which pending answers depend. */
+  /** Applies the rows committed before the erasure, on which pending responses depend. */
   private void takeFormer(LiveEntity<C, E, S> present, List<LoggedEvent> rows) {
     try {
       present.take(rows.stream().filter(row -> !Erased.shows(row.record())).toList());
@@ -502,7 +505,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   }
 
   private void onFrontierMoved() {
-    slot.frontierTold.set(false);
+    handle.isFrontierNotified.set(false);
     LiveEntity<C, E, S> present = live;
     if (present != null && !refolder.isBlocking() && !stopping && storing == null) {
       Frontier frontier = host.frontier();
@@ -540,17 +543,17 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     state.parked = present.memory().parked().count();
     state.unsettled = present.unsettled();
     publisher.changed(present);
-    // The frontier may have moved while this was not yet to be seen.
+    // The frontier may have moved before this status was visible to other threads.
     Frontier now = host.frontier();
     if (!now.equals(frontier)) {
-      slot.frontierMoved(now);
+      handle.frontierMoved(now);
     }
   }
 
   private void onStop() {
     stopping = true;
     if (storing != null) {
-      return; // until it is known what became of that
+      return; // until the outcome of the write is known
     }
     state.clean = true;
     if (live != null && state.reason == null && refolder.isIdle() && !live.memory().hasDeferred()) {

@@ -21,7 +21,7 @@ final class EntityAlarms {
   /** The last reported failure of the fold; null if it succeeded. */
   private @Nullable FoldException broken;
 
-  /** The last reported answer to whether the entity has conflicts; null before the first report. */
+  /** Whether the entity had conflicts at the last report; null before the first report. */
   private @Nullable Boolean conflicts;
 
   EntityAlarms(String key, EntityHost host) {

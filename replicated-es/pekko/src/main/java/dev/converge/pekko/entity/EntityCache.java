@@ -44,14 +44,14 @@ final class EntityCache {
   /** The registry's side. Called from any thread. */
   interface Owner {
     /** Creates an entity's actor; returns null if its type's code fails. */
-    Mailbox.@Nullable Actor actor(EntityHandle slot, ActorState state);
+    Mailbox.@Nullable Actor actor(EntityHandle handle, ActorState state);
 
     /**
      * Asks for a call of {@link EntityCache#removed} and for the redelivery of the entity's work.
      */
-    void stopped(EntityHandle slot, ActorState state);
+    void stopped(EntityHandle handle, ActorState state);
 
-    /** Asks for a call of {@link EntityCache#balanceAsAsked}. */
+    /** Asks for a call of {@link EntityCache#balanceOnRequest}. */
     void needsBalance();
   }
 
@@ -106,7 +106,7 @@ final class EntityCache {
   /** The started entities that are still loading or storing for their first requests. */
   private final AtomicInteger arriving = new AtomicInteger();
 
-  private final AtomicBoolean isBalanceAsked = new AtomicBoolean();
+  private final AtomicBoolean isBalanceRequested = new AtomicBoolean();
   private volatile boolean hasDeferred;
 
   /** The part of the directory's bytes that is about to be freed. */
@@ -141,11 +141,11 @@ final class EntityCache {
     if (size() >= allowedSize() && !evict(order.victim(Integer.MAX_VALUE))) {
       return null;
     }
-    EntityHandle slot = new EntityHandle(key, new ActorState(directory.bytes));
-    directory.slots.put(key, slot);
-    deferred.add(slot);
-    arrivals.add(slot);
-    return slot;
+    EntityHandle handle = new EntityHandle(key, new ActorState(directory.bytes));
+    directory.slots.put(key, handle);
+    deferred.add(handle);
+    arrivals.add(handle);
+    return handle;
   }
 
   /** Evicts what exceeds the limits, and starts the deferred entities that fit. */
@@ -172,14 +172,14 @@ final class EntityCache {
     hasDeferred = !deferred.isEmpty();
   }
 
-  void balanceAsAsked() {
-    isBalanceAsked.set(false);
+  void balanceOnRequest() {
+    isBalanceRequested.set(false);
     balance();
   }
 
   /** Asks for a balance if other partitions need what this one uses. Called from any thread. */
   void balanceIfOver() {
-    if (isOver(directory.live.get()) && isBalanceAsked.compareAndSet(false, true)) {
+    if (isOver(directory.live.get()) && isBalanceRequested.compareAndSet(false, true)) {
       owner.needsBalance();
     }
   }
@@ -212,14 +212,15 @@ final class EntityCache {
     return count < MIN_ARRIVING || (count < maxArriving && !isOverLimit());
   }
 
-  private void start(EntityHandle slot) {
+  private void start(EntityHandle handle) {
     arriving.incrementAndGet();
-    order.add(slot);
-    ActorState state = slot.cacheEntry.takeState();
+    order.add(handle);
+    ActorState state = handle.cacheEntry.takeState();
     state.weighs(EntityMemory.BASE_BYTES);
-    Mailbox mailbox = new Mailbox(executor, () -> owner.actor(slot, state), new Turns(slot, state));
-    slot.cacheEntry.mailbox = mailbox;
-    slot.started(mailbox::tell);
+    Mailbox mailbox =
+        new Mailbox(executor, () -> owner.actor(handle, state), new Turns(handle, state));
+    handle.cacheEntry.mailbox = mailbox;
+    handle.started(mailbox::tell);
     mailbox.start();
   }
 
@@ -231,39 +232,39 @@ final class EntityCache {
   }
 
   /** Tells an entity to leave memory, unless it has been told. */
-  void leave(EntityHandle slot) {
-    Entry entry = slot.cacheEntry;
+  void leave(EntityHandle handle) {
+    Entry entry = handle.cacheEntry;
     if (entry.isLeaving) {
       return;
     }
-    order.remove(slot);
+    order.remove(handle);
     entry.isLeaving = true;
-    entry.leavingBytes = slot.status.bytes();
+    entry.leavingBytes = handle.status.bytes();
     countLeaving(entry.leavingBytes);
-    if (deferred.remove(slot)) {
+    if (deferred.remove(handle)) {
       ActorState state = entry.takeState();
       state.clean = true;
-      owner.stopped(slot, state);
+      owner.stopped(handle, state);
     } else {
-      slot.tell(new EntityMsg.Stop());
+      handle.tell(new EntityMsg.Stop());
     }
   }
 
   /** Keeps work for the next actor of a leaving entity; returns false if too much waits. */
-  boolean hold(EntityHandle slot, EntityMsg.Work work) {
-    List<EntityMsg.Work> held = slot.cacheEntry.held;
+  boolean hold(EntityHandle handle, EntityMsg.Work work) {
+    List<EntityMsg.Work> held = handle.cacheEntry.held;
     return held.size() < MAX_HELD && held.add(work);
   }
 
   /** Forgets an entity whose actor has stopped, and returns the work {@linkplain #hold held}. */
-  List<EntityMsg.Work> removed(EntityHandle slot, ActorState state) {
-    directory.slots.remove(slot.key, slot);
-    directory.unsettled.remove(slot);
-    directory.waiting.remove(slot);
-    order.remove(slot);
+  List<EntityMsg.Work> removed(EntityHandle handle, ActorState state) {
+    directory.slots.remove(handle.key, handle);
+    directory.unsettled.remove(handle);
+    directory.waiting.remove(handle);
+    order.remove(handle);
     state.weighs(0);
-    countLeaving(-slot.cacheEntry.leavingBytes);
-    return slot.cacheEntry.held;
+    countLeaving(-handle.cacheEntry.leavingBytes);
+    return handle.cacheEntry.held;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the registry writes it
@@ -273,22 +274,22 @@ final class EntityCache {
 
   /** Stops all actors without waiting for their commits. */
   void abort() {
-    for (EntityHandle slot : directory.slots.values()) {
-      if (slot.cacheEntry.mailbox != null) {
-        slot.cacheEntry.mailbox.abort();
+    for (EntityHandle handle : directory.slots.values()) {
+      if (handle.cacheEntry.mailbox != null) {
+        handle.cacheEntry.mailbox.abort();
       }
     }
   }
 
   /** The bookkeeping after each turn of one entity; runs on that entity's turn. */
   private final class Turns implements Mailbox.Listener {
-    private final EntityHandle slot;
+    private final EntityHandle handle;
     private final ActorState state;
     private boolean isArriving = true;
     private boolean isUnsettled;
 
-    Turns(EntityHandle slot, ActorState state) {
-      this.slot = slot;
+    Turns(EntityHandle handle, ActorState state) {
+      this.handle = handle;
       this.state = state;
     }
 
@@ -297,16 +298,16 @@ final class EntityCache {
       if (isUnsettled != (state.hasChanged || state.unsettled != null)) {
         isUnsettled = !isUnsettled;
         if (isUnsettled) {
-          directory.unsettled.add(slot);
+          directory.unsettled.add(handle);
         } else {
-          directory.unsettled.remove(slot);
+          directory.unsettled.remove(handle);
         }
       }
       // An entity in constant use always awaits the journal, and must not hold up the cold ones.
       boolean hasArrived =
-          (!awaitsJournal || slot.uses.get() >= EvictionOrder.USES_TO_KEEP) && arrive();
+          (!awaitsJournal || handle.uses.get() >= EvictionOrder.USES_TO_KEEP) && arrive();
       if (((hasArrived && hasDeferred) || (!awaitsJournal && isOverLimit()))
-          && isBalanceAsked.compareAndSet(false, true)) {
+          && isBalanceRequested.compareAndSet(false, true)) {
         owner.needsBalance();
       }
     }
@@ -323,7 +324,7 @@ final class EntityCache {
     @Override
     public void stopped() {
       arrive();
-      owner.stopped(slot, state);
+      owner.stopped(handle, state);
     }
   }
 }

@@ -57,9 +57,9 @@ final class EntityCacheGroup {
   long followedBytes(long smallBytes) {
     long followed = 0;
     for (EntityCache member : members) {
-      for (EntityHandle slot : member.directory().waiting) {
-        long size = slot.status.bytes();
-        followed += size > smallBytes && !slot.isIdle() ? size : 0;
+      for (EntityHandle handle : member.directory().waiting) {
+        long size = handle.status.bytes();
+        followed += size > smallBytes && !handle.isIdle() ? size : 0;
       }
     }
     return followed;

@@ -11,12 +11,12 @@ import dev.converge.pekko.wire.LogRow;
 import java.time.Duration;
 import java.util.List;
 
-/** The parts of a node that its entities rest on. */
+/** The node components that entities depend on. */
 public interface EntityEnvironment {
   /** Returns the node's journal. */
   ReplicaLog log();
 
-  /** Returns the checkpoint store. */
+  /** Returns the snapshot store. */
   CheckpointStore checkpoints();
 
   /** Returns the remaining journal queries. */
@@ -44,28 +44,28 @@ public interface EntityEnvironment {
      */
     List<String> keys(String prefix, String after, int limit);
 
-    /** Reads all rows of an entity; returns what is wrong with them. */
+    /** Reads all rows of an entity, and returns the errors of the damaged ones. */
     List<DamagedRowException> damaged(String key);
 
-    /** Puts a good copy in the place of a damaged row; false if the row is not damaged. */
+    /** Replaces a damaged row with an intact copy; returns false if the row is not damaged. */
     boolean repair(LogRow copy);
   }
 
-  /** Times and numbers by which entities behave. */
+  /** The timeouts and limits of entities. */
   interface Settings {
     /** Returns how long an idle entity stays in memory. */
     Duration idleTime();
 
-    /** Returns the default time limit for an answer. */
+    /** Returns the default request timeout. */
     Duration askTimeout();
 
     /** Returns the most entities allowed in memory at once. */
     int maxLive();
 
-    /** Returns the number of newly released events that triggers a checkpoint. */
+    /** Returns the number of newly released events that triggers a snapshot. */
     long checkpointEvents();
 
-    /** Returns the least time between two checkpoints of an entity. */
+    /** Returns the least time between two snapshots of an entity. */
     Duration checkpointInterval();
   }
 }

@@ -27,11 +27,11 @@ final class EntityHandle {
   final EntityCache.Entry cacheEntry;
   final Wakeups.Entry wakeupEntry = new Wakeups.Entry();
 
-  /** The futures of unanswered requests. */
-  final Set<CompletableFuture<?>> asked = ConcurrentHashMap.newKeySet();
+  /** The futures of pending requests. */
+  final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
 
   /** True while a frontier notification has been sent but not yet processed. */
-  final AtomicBoolean frontierTold = new AtomicBoolean();
+  final AtomicBoolean isFrontierNotified = new AtomicBoolean();
 
   /** True if the stored data was replaced after this entity was loaded; it is about to leave. */
   final AtomicBoolean isOutdated = new AtomicBoolean();
@@ -61,9 +61,9 @@ final class EntityHandle {
 
   /** Returns whether the entity can leave memory, as no caller waits for it. */
   boolean isIdle() {
-    // A caller can have its answer, and ask for another entity, before the answer is removed here.
-    for (CompletableFuture<?> answer : asked) {
-      if (!answer.isDone()) {
+    // A caller can get its response, and request another entity, before the future is removed here.
+    for (CompletableFuture<?> response : pending) {
+      if (!response.isDone()) {
         return false;
       }
     }
@@ -71,30 +71,30 @@ final class EntityHandle {
   }
 
   /**
-   * Gives it work.
+   * Queues work for the entity.
    *
-   * @return false if it is gone, so that another has to be found or made
+   * @return false if the entity has stopped, so that the caller must find or create its successor
    */
-  @SuppressWarnings("CollectionUndefinedEquality") // which future it is, is what counts
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   boolean give(EntityMsg.Work work) {
-    CompletableFuture<?> answer = work.answer();
-    asked.add(answer);
+    CompletableFuture<?> response = work.response();
+    pending.add(response);
     int used = uses.get();
     if (used < EvictionOrder.USES_TO_KEEP) {
       uses.set(used + 1);
     }
     switch (inbox.add(work)) {
       case CLOSED -> {
-        asked.remove(answer);
+        pending.remove(response);
         return false;
       }
       case FULL ->
-          answer.completeExceptionally(
+          response.completeExceptionally(
               new EntityUnavailableException(
                   "too many concurrent requests for this entity; retry later", null));
       case YES -> wake();
     }
-    answer.whenComplete((value, error) -> asked.remove(answer));
+    response.whenComplete((value, error) -> pending.remove(response));
     return true;
   }
 
@@ -102,7 +102,7 @@ final class EntityHandle {
     actor.set(mailbox);
   }
 
-  /** Tells the actor, if it is there; what is in the inbox it looks at when it starts. */
+  /** Sends a message to the actor, if it has started. It reads the inbox when it starts. */
   void tell(EntityMsg message) {
     Consumer<EntityMsg> mailbox = actor.get();
     if (mailbox != null) {
@@ -110,29 +110,29 @@ final class EntityHandle {
     }
   }
 
-  /** Tells the actor that there is something in the inbox, unless it knows. */
+  /** Notifies the actor of new contents in the inbox, unless a notification is pending. */
   void wake() {
     usedAt.set(System.nanoTime());
-    if (actor.get() != null && inbox.mustTell()) {
-      tell(new EntityMsg.WorkCame());
+    if (actor.get() != null && inbox.mustNotify()) {
+      tell(new EntityMsg.WorkArrived());
     }
   }
 
-  /** Has the actor take its rows and look at the frontier, in one turn. */
+  /** Makes the actor apply its rows and check the frontier, in one turn. */
   void catchUp() {
     if (inbox.hasRows()) {
       usedAt.set(System.nanoTime());
-      if (actor.get() != null && frontierTold.compareAndSet(false, true)) {
+      if (actor.get() != null && isFrontierNotified.compareAndSet(false, true)) {
         tell(new EntityMsg.FrontierMoved());
       }
     }
   }
 
-  /** Tells the actor that the frontier has moved, if that is news to it. */
+  /** Notifies the actor that the frontier has moved, if that affects it. */
   void frontierMoved(Frontier frontier) {
     Unsettled waitsFor = status.unsettled();
     if ((status.hasChanged() || (waitsFor != null && waitsFor.isMovedBy(frontier)))
-        && frontierTold.compareAndSet(false, true)) {
+        && isFrontierNotified.compareAndSet(false, true)) {
       tell(new EntityMsg.FrontierMoved());
     }
   }

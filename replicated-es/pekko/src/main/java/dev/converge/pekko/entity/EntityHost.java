@@ -25,10 +25,10 @@ interface EntityHost {
   /** Returns the node's journal. */
   ReplicaLog log();
 
-  /** Returns the checkpoint store. */
+  /** Returns the snapshot store. */
   CheckpointStore checkpoints();
 
-  /** Returns whether an entity's checkpoints are being replaced, so that it must write none. */
+  /** Returns whether an entity's snapshots are being replaced, so that it must write none. */
   boolean isRefolding(String key);
 
   /** Returns the reader whose observer is offered the states after writes. */
@@ -63,7 +63,7 @@ interface EntityHost {
   boolean failing(String key, @Nullable String why);
 
   /** Sets whether an entity gets frontier updates immediately rather than periodically. */
-  void waitsForFrontier(EntityHandle slot, boolean waits);
+  void waitsForFrontier(EntityHandle handle, boolean waits);
 
   /** Returns whether subscribers may keep another entity of so many bytes in memory. */
   boolean hasRoomToFollow(long bytes);
@@ -77,7 +77,10 @@ interface EntityHost {
   /** Returns the executor for long folds of the journal, which runs only a few at a time. */
   Executor longFolds();
 
-  /** Returns the same for entities that answer nothing meanwhile, and must not wait for others. */
+  /**
+   * Like {@link #longFolds}, for entities that cannot respond meanwhile and must not wait for
+   * others.
+   */
   Executor longLoads();
 
   /** Returns the executor for the loads of large entities, which runs only a few at a time. */
@@ -86,12 +89,12 @@ interface EntityHost {
   /** Returns this replica's floor as {origin → LSN}. */
   VersionVector ownFloor();
 
-  /** Returns the number of newly released events that triggers a checkpoint. */
+  /** Returns the number of newly released events that triggers a snapshot. */
   long checkpointEvents();
 
   /**
-   * Returns the least time between checkpoints. An entity that leaves memory also writes one, given
-   * a tenth of {@link #checkpointEvents}.
+   * Returns the least time between snapshots. An entity that leaves memory also writes one, given a
+   * tenth of {@link #checkpointEvents}.
    */
   Duration checkpointInterval();
 

@@ -16,19 +16,19 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** A message to an entity's actor. Messages never leave the node, so answers are futures. */
+/** A message to an entity's actor. Messages never leave the node, so responses are futures. */
 public sealed interface EntityMsg {
   /** A request that is queued in the entity's {@link Inbox} and processed in order. */
   sealed interface Work extends EntityMsg {
     /** Returns the future that is completed with the result. */
-    CompletableFuture<?> answer();
+    CompletableFuture<?> response();
   }
 
   /** Work that may write. */
   sealed interface Write extends Work {
     /** Returns the future that is completed after the commit. */
     @Override
-    CompletableFuture<EntityAnswer<Object>> answer();
+    CompletableFuture<EntityAnswer<Object>> response();
 
     /** Returns the request's id and its sender's context. */
     CommandRequest request();
@@ -41,43 +41,43 @@ public sealed interface EntityMsg {
   }
 
   /**
-   * Run a command.
+   * A request to run a command.
    *
-   * @param command the entity's own
+   * @param command a command of the entity's type
    */
   record Run(
       Object command,
       CommandRequest request,
-      CompletableFuture<EntityAnswer<Object>> answer,
+      CompletableFuture<EntityAnswer<Object>> response,
       AtomicBoolean fenced)
       implements Write {}
 
   /**
-   * Decide a conflict.
+   * A request to decide a conflict.
    *
-   * @param conflict which
-   * @param choice for what
+   * @param conflict the conflict's id
+   * @param choice the decision
    */
   record Decide(
       Dot conflict,
       Choice<Object> choice,
       CommandRequest request,
-      CompletableFuture<EntityAnswer<Object>> answer,
+      CompletableFuture<EntityAnswer<Object>> response,
       AtomicBoolean fenced)
       implements Write {}
 
   /**
-   * Write an event of a former incarnation of this replica again, if it is not there.
+   * A request to write an event of a former incarnation of this replica again, unless it exists.
    *
-   * @param name under which it counts once
-   * @param seen what its author had seen, in today's names
+   * @param name the request id by which it is deduplicated
+   * @param seen what its author had seen, with the new dots of recovered events
    */
-  record Bring(
+  record Recover(
       EventRecord former,
       OriginId name,
       CausalContext seen,
       Set<Dot> notLater,
-      CompletableFuture<EntityAnswer<Object>> answer,
+      CompletableFuture<EntityAnswer<Object>> response,
       AtomicBoolean fenced)
       implements Write {
     @Override
@@ -87,51 +87,51 @@ public sealed interface EntityMsg {
   }
 
   /**
-   * Write the record that the entity is erased. Nothing is done after it.
+   * A request to write the erasure record, after which the entity accepts no work.
    *
-   * @param reason as people gave it
-   * @param answer the record, after the commit
+   * @param reason the reason that the caller gave
+   * @param response completed with the record after the commit
    */
-  record Erase(String reason, CompletableFuture<EventRecord> answer) implements Work {}
+  record Erase(String reason, CompletableFuture<EventRecord> response) implements Work {}
 
   /**
-   * Look at the entity.
+   * A read of the entity.
    *
-   * @param question asked once, when nothing is being stored
-   * @param mayLag whether it may be asked without stored events that a long fold is merging
+   * @param query called once, while no write is in flight
+   * @param mayLag whether it may run without the stored events that a long fold is merging
    */
-  record Look<A>(
-      Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer, boolean mayLag)
+  record Query<A>(
+      Function<LiveEntity<?, ?, ?>, A> query, CompletableFuture<A> response, boolean mayLag)
       implements Work {
-    public Look(Function<LiveEntity<?, ?, ?>, A> question, CompletableFuture<A> answer) {
-      this(question, answer, false);
+    public Query(Function<LiveEntity<?, ?, ?>, A> query, CompletableFuture<A> response) {
+      this(query, response, false);
     }
   }
 
   /**
-   * Wait for something.
+   * A wait for a condition.
    *
-   * @param question asked whenever the entity has changed, until it gives something
+   * @param query called after each change of the entity, until it returns a value
    */
-  record Await<A>(Function<LiveEntity<?, ?, ?>, @Nullable A> question, CompletableFuture<A> answer)
+  record Await<A>(Function<LiveEntity<?, ?, ?>, @Nullable A> query, CompletableFuture<A> response)
       implements Work {}
 
   /**
-   * Tell of each change.
+   * A subscription to the entity's changes.
    *
-   * @param feed whom
+   * @param feed the subscriber's feed
    */
   record Subscribe(Feed<?> feed) implements Work {
     @Override
-    public CompletableFuture<Done> answer() {
+    public CompletableFuture<Done> response() {
       return feed.ended();
     }
   }
 
   /** A signal that the inbox has work. */
-  record WorkCame() implements EntityMsg {}
+  record WorkArrived() implements EntityMsg {}
 
-  /** The frontier has moved, or it is time to look. */
+  /** A signal that the frontier has moved, or that a periodic check is due. */
   record FrontierMoved() implements EntityMsg {}
 
   /**
@@ -142,9 +142,9 @@ public sealed interface EntityMsg {
   record Stored(@Nullable Throwable error) implements EntityMsg {}
 
   /**
-   * The entity was folded from the journal.
+   * The completed fold of the journal.
    *
-   * @param fold of that entity's types
+   * @param fold a fold with the entity's state and event types
    */
   record Loaded(JournalFold<?, ?> fold) implements EntityMsg {}
 
@@ -152,19 +152,19 @@ public sealed interface EntityMsg {
   record FoldIsLong(boolean hasManyRows) implements EntityMsg {}
 
   /**
-   * A long fold has nearly reached the end of the journal.
+   * A signal that a long fold has nearly reached the end of the journal.
    *
-   * @param fold of that entity's types
+   * @param fold a fold with the entity's state and event types
    */
   record CaughtUp(JournalFold<?, ?> fold) implements EntityMsg {}
 
   /**
-   * The journal could not be read.
+   * A failure to read the journal.
    *
-   * @param error why
+   * @param error the cause
    */
   record ReadFailed(Throwable error) implements EntityMsg {}
 
-  /** Leave memory. */
+  /** A request to leave memory. */
   record Stop() implements EntityMsg {}
 }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to the entities of one partition, across its openings. It moves the partition's
- * subscriptions from one runtime to the next. Thread-safe; nothing blocks.
+ * The route to the entities of one partition, which stays valid when the partition reopens. It
+ * moves the partition's subscriptions from one runtime to the next. Thread-safe; nothing blocks.
  */
 public final class EntityRoute {
   private final PartitionId partition;

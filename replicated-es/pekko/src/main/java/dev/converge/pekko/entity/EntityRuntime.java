@@ -54,8 +54,8 @@ import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live entities of a node: hands work and rows to them, tells them of the frontier.
- * Thread-safe; nothing blocks.
+ * The runtime of a partition's live entities. It passes requests, committed rows and frontier
+ * updates to them. Thread-safe; nothing blocks.
  */
 public final class EntityRuntime implements EntityHost {
 
@@ -64,7 +64,7 @@ public final class EntityRuntime implements EntityHost {
 
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /** Entities that nobody waits for look at the frontier so often. */
+  /** The interval at which entities without waiting callers check the frontier. */
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
   /** The pause in large commits after which a load counts as ended. */
@@ -87,18 +87,18 @@ public final class EntityRuntime implements EntityHost {
   private final Registry.Directory directory;
   private final CompletableFuture<Done> stopped;
   private final ActorRef<Registry.Msg> registry;
-  private final DispatchProgress handedOut;
+  private final DispatchProgress dispatchProgress;
   private final Wakeups wakeups;
 
   /** True while a frontier notification has been sent but not yet processed. */
-  private final AtomicBoolean frontierTold = new AtomicBoolean();
+  private final AtomicBoolean isFrontierNotified = new AtomicBoolean();
 
   private final ConflictWatch conflicts;
   private final Preloader preloader;
   private final OldEventCache oldEvents;
   private final StateReader stateReader = new StateReader(this);
 
-  /** Null if no type has a hook: then nothing is done for them. */
+  /** Null if no type has a hook. */
   private final @Nullable HookRunner hooks;
 
   /**
@@ -130,7 +130,7 @@ public final class EntityRuntime implements EntityHost {
     // These read the database and may fail, so they come before anything that must be released.
     this.conflicts = new ConflictWatch(this);
     this.hooks = hookFactory.start(this, system.settings().config());
-    this.preloader = new Preloader(this::hasCheckpoints, this::preload, executor);
+    this.preloader = new Preloader(this::hasSnapshots, this::preload, executor);
     // An entity's weight includes its events.
     long bytes = budget.bytes(Share.ENTITIES) + budget.bytes(Share.EVENTS);
     EntityCache.Limits limits =
@@ -140,10 +140,10 @@ public final class EntityRuntime implements EntityHost {
             Registry.create(this::actor, this::unseen, limits, caches, directory),
             shared.registryName,
             Props.empty());
-    // The listener first: what is committed from now on is handed out, what is held now was before.
-    this.handedOut = new DispatchProgress();
+    // The listener comes first, so that each row is either dispatched or already stored.
+    this.dispatchProgress = new DispatchProgress();
     parts.log().addRowListener(this::committed);
-    handedOut.begin(parts.log().held());
+    dispatchProgress.begin(parts.log().held());
     parts.replicas().onFrontier(this::frontierMoved);
     frontierMoved();
     shared.countHookCalls();
@@ -179,24 +179,24 @@ public final class EntityRuntime implements EntityHost {
 
   /** Signals that events may leave memory. */
   void settleAgain() {
-    if (frontierTold.compareAndSet(false, true)) {
+    if (isFrontierNotified.compareAndSet(false, true)) {
       tell(new Registry.Sweep(this::newestFrontier));
     }
   }
 
   /** Returns the newest frontier and re-enables notifications. */
   private Frontier newestFrontier() {
-    frontierTold.set(false);
-    return handedOut.frontier();
+    isFrontierNotified.set(false);
+    return dispatchProgress.frontier();
   }
 
-  private Mailbox.@Nullable Actor actor(EntityHandle slot, ActorState state) {
-    String key = slot.key;
+  private Mailbox.@Nullable Actor actor(EntityHandle handle, ActorState state) {
+    String key = handle.key;
     EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
     if (type == null) {
       throw new IllegalStateException("entity type not found for '" + key + "'");
     }
-    return EntityActor.create(type, Keys.idOf(key), this, slot, state);
+    return EntityActor.create(type, Keys.idOf(key), this, handle, state);
   }
 
   private void unseen(String key) {
@@ -213,10 +213,10 @@ public final class EntityRuntime implements EntityHost {
           oldEvents.forget(event.key());
           directory.failing.remove(event.key());
         }
-        EntityHandle slot = directory.slots.get(event.key());
-        if (slot != null) {
-          slot.inbox.rows.add(LoggedEvent.of(row, event), parts.log().self());
-          touched.add(slot);
+        EntityHandle handle = directory.slots.get(event.key());
+        if (handle != null) {
+          handle.inbox.rows.add(LoggedEvent.of(row, event), parts.log().self());
+          touched.add(handle);
         } else {
           preloader.committed(event);
         }
@@ -227,25 +227,25 @@ public final class EntityRuntime implements EntityHost {
     if (hooks != null) {
       hooks.committed(rows);
     }
-    if (handedOut.add(rows)) {
+    if (dispatchProgress.add(rows)) {
       tellFrontier();
     }
   }
 
-  private boolean hasCheckpoints(String key) {
+  private boolean hasSnapshots(String key) {
     EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
     return type != null && type.states() != null;
   }
 
   private CompletionStage<Boolean> preload(String key) {
     CompletableFuture<Boolean> loaded = new CompletableFuture<>();
-    give(key, new EntityMsg.Look<>(live -> true, loaded, true));
+    give(key, new EntityMsg.Query<>(live -> true, loaded, true));
     return loaded.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void tellFrontier() {
-    Frontier frontier = handedOut.frontier();
-    directory.waiting.forEach(slot -> slot.frontierMoved(frontier));
+    Frontier frontier = dispatchProgress.frontier();
+    directory.waiting.forEach(handle -> handle.frontierMoved(frontier));
     if (hooks != null) {
       executor.execute(hooks::turn);
     }
@@ -253,22 +253,22 @@ public final class EntityRuntime implements EntityHost {
 
   private void frontierMoved() {
     Frontier known = parts.replicas().frontier();
-    if (handedOut.offer(known, parts.log().held())) {
+    if (dispatchProgress.offer(known, parts.log().held())) {
       tellFrontier();
     }
   }
 
-  /** Gives work to an entity, which wakes if it is not live. */
+  /** Sends work to an entity, and loads the entity if it is not in memory. */
   public void give(String key, EntityMsg.Work work) {
     if (isErased(key)) {
-      work.answer().completeExceptionally(EntityErrors.erased(parts.log(), key));
+      work.response().completeExceptionally(EntityErrors.erased(parts.log(), key));
       return;
     }
-    EntityHandle slot = directory.slot(key);
-    if (slot == null
-        || slot.cacheEntry.isLeaving()
+    EntityHandle handle = directory.slot(key);
+    if (handle == null
+        || handle.cacheEntry.isLeaving()
         || directory.inFlight.any(key)
-        || !slot.give(work)) {
+        || !handle.give(work)) {
       directory.inFlight.sent(key);
       if (!tell(new Registry.Deliver(key, work))) {
         directory.turnAway(work);
@@ -281,11 +281,11 @@ public final class EntityRuntime implements EntityHost {
     return parts.log().isErased(key);
   }
 
-  /** Erases an entity, of which nothing but the record is answered from then on. */
+  /** Erases an entity. From then on, requests get only the erasure record. */
   CompletionStage<EventRecord> erase(String key, String reason) {
-    CompletableFuture<EventRecord> answer = new CompletableFuture<>();
-    give(key, new EntityMsg.Erase(reason, answer));
-    return answer.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<EventRecord> response = new CompletableFuture<>();
+    give(key, new EntityMsg.Erase(reason, response));
+    return response.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Returns the types that are hosted, by name. */
@@ -298,13 +298,13 @@ public final class EntityRuntime implements EntityHost {
     return parts;
   }
 
-  /** Returns the commands and reads that entities have not answered yet. */
+  /** Returns the count of commands and reads that are in flight. */
   public Backlog backlog() {
     return backlog;
   }
 
-  public DispatchProgress handedOut() {
-    return handedOut;
+  public DispatchProgress dispatchProgress() {
+    return dispatchProgress;
   }
 
   public Registry.Directory directory() {
@@ -326,7 +326,7 @@ public final class EntityRuntime implements EntityHost {
   public CompletionStage<Dot> bring(
       String key, EventRecord former, OriginId name, CausalContext seen) {
     if (Erased.isErased(former) || isErased(key)) {
-      return CompletableFuture.completedFuture(former.dot()); // nothing of it comes back
+      return CompletableFuture.completedFuture(former.dot()); // erased events are not recovered
     }
     if (!types.containsKey(Keys.typeOf(key))) {
       return CompletableFuture.failedFuture(
@@ -344,11 +344,12 @@ public final class EntityRuntime implements EntityHost {
     return RecoveredWrites.notLater(this, type, key, former, seen)
         .thenCompose(
             notLater -> {
-              CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
+              CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
               give(
                   key,
-                  new EntityMsg.Bring(former, name, seen, notLater, answer, new AtomicBoolean()));
-              return answer;
+                  new EntityMsg.Recover(
+                      former, name, seen, notLater, response, new AtomicBoolean()));
+              return response;
             })
         .toCompletableFuture()
         .orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -357,7 +358,7 @@ public final class EntityRuntime implements EntityHost {
 
   /** Evicts live entities so that they reload, after an import replaced all stored data. */
   public void imported() {
-    handedOut.begin(parts.log().held());
+    dispatchProgress.begin(parts.log().held());
     if (hooks != null) {
       hooks.imported();
     }
@@ -386,25 +387,25 @@ public final class EntityRuntime implements EntityHost {
   }
 
   /**
-   * Asks an entity of events that have left memory. Blocks.
+   * Runs a query on events that have left memory. Blocks.
    *
-   * @param wanted which these are
+   * @param wanted the events to read
    * @param gone the end of what has left memory
-   * @param question gives what does not change when more events come; asked of those that are
-   *     wanted, and maybe more
+   * @param query runs on the wanted events, and possibly more; its result must not depend on later
+   *     events
    * @throws EntityUnavailableException if the journal cannot be read now
-   * @throws EntityErasedException if it is erased
-   * @throws dev.converge.pekko.EntityDamagedException if a row of it is damaged
+   * @throws EntityErasedException if the entity is erased
+   * @throws dev.converge.pekko.EntityDamagedException if one of its rows is damaged
    */
-  <C, E, S, A> A lookAtOld(
+  <C, E, S, A> A queryOldEvents(
       EntityType<C, E, S> type,
       String key,
       Wanted wanted,
       Place gone,
-      Function<EntityReplica<S, E>, A> question) {
+      Function<EntityReplica<S, E>, A> query) {
     EntityStorage<S, E> archive = EntityStorage.of(type, key, log(), checkpoints());
     try {
-      return oldEvents.look(archive, wanted, gone, question);
+      return oldEvents.look(archive, wanted, gone, query);
     } catch (JournalException | UnreadableException | JournalFold.TooLargeException e) {
       throw isErased(key) ? EntityErrors.erased(log(), key) : EntityErrors.unreadable(e);
     }
@@ -473,7 +474,7 @@ public final class EntityRuntime implements EntityHost {
 
   @Override
   public Frontier frontier() {
-    return handedOut.frontier();
+    return dispatchProgress.frontier();
   }
 
   @Override
@@ -497,11 +498,11 @@ public final class EntityRuntime implements EntityHost {
   }
 
   @Override
-  public void waitsForFrontier(EntityHandle slot, boolean waits) {
+  public void waitsForFrontier(EntityHandle handle, boolean waits) {
     if (waits) {
-      directory.waiting.add(slot);
+      directory.waiting.add(handle);
     } else {
-      directory.waiting.remove(slot);
+      directory.waiting.remove(handle);
     }
   }
 
@@ -588,14 +589,15 @@ public final class EntityRuntime implements EntityHost {
     Map<String, Long> parked = new TreeMap<>();
     Map<String, List<String>> late = new TreeMap<>();
     List<EntityHandle> slots = new ArrayList<>(directory.slots.values());
-    for (EntityHandle slot : slots) {
-      notSettled += slot.status.unsettled() != null ? 1 : 0;
-      if (slot.status.parked() > 0) {
-        parked.put(Keys.shown(slot.key), slot.status.parked());
+    for (EntityHandle handle : slots) {
+      notSettled += handle.status.unsettled() != null ? 1 : 0;
+      if (handle.status.parked() > 0) {
+        parked.put(Keys.shown(handle.key), handle.status.parked());
       }
-      if (!slot.status.cameTooLate().isEmpty()) {
+      if (!handle.status.cameTooLate().isEmpty()) {
         late.put(
-            Keys.shown(slot.key), slot.status.cameTooLate().stream().map(Dot::toString).toList());
+            Keys.shown(handle.key),
+            handle.status.cameTooLate().stream().map(Dot::toString).toList());
       }
     }
     return new Census(slots.size(), notSettled, parked, late);

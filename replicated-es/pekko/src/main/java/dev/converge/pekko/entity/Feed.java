@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One subscriber to an entity's changes. Of what it has not asked for yet only the newest is kept.
- * Its code runs on an executor, never on the entity's thread. Thread-safe.
+ * One subscription to an entity's changes. Without demand, only the newest state is kept. The
+ * subscriber runs on an executor, never on the entity's thread. Thread-safe.
  */
 public final class Feed<S> implements Flow.Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
@@ -27,10 +27,10 @@ public final class Feed<S> implements Flow.Subscription {
   private final AtomicReference<@Nullable EntityAnswer<S>> newest = new AtomicReference<>();
   private final AtomicLong requested = new AtomicLong();
 
-  /** Signals that have not been looked at: whoever finds none before its own looks. */
+  /** The unprocessed signals. The thread that raises the count from zero starts the delivery. */
   private final AtomicInteger signals = new AtomicInteger();
 
-  /** The last that was offered. Of the entity's thread. */
+  /** The last offered state. Confined to the entity's thread. */
   private @Nullable EntityAnswer<S> last;
 
   /**
@@ -64,14 +64,14 @@ public final class Feed<S> implements Flow.Subscription {
   }
 
   /** Publishes the entity if it has changed. For one thread at a time. */
-  public void offer(EntityAnswer<S> answer) {
+  public void offer(EntityAnswer<S> response) {
     EntityAnswer<S> before = last;
-    last = answer;
+    last = response;
     if (before == null
-        || !before.version().equals(answer.version())
-        || before.isFinal() != answer.isFinal()
-        || before.parked() != answer.parked()) {
-      newest.set(answer);
+        || !before.version().equals(response.version())
+        || before.isFinal() != response.isFinal()
+        || before.parked() != response.parked()) {
+      newest.set(response);
       drain();
     }
   }
@@ -114,10 +114,10 @@ public final class Feed<S> implements Flow.Subscription {
       return;
     }
     if (requested.get() > 0) {
-      EntityAnswer<S> answer = newest.getAndSet(null);
-      if (answer != null) {
+      EntityAnswer<S> response = newest.getAndSet(null);
+      if (response != null) {
         requested.updateAndGet(held -> held == Long.MAX_VALUE ? held : held - 1);
-        signal(to -> to.onNext(answer));
+        signal(to -> to.onNext(response));
       }
     }
     if (ended.isDone()) {

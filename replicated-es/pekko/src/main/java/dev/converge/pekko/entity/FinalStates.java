@@ -15,9 +15,9 @@ import dev.converge.pekko.entity.storage.FoldStart;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * all entities evicts none from memory. Thread-safe; blocks on the database.
  */
 public final class FinalStates {
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
 
-  public FinalStates(EntityRuntime hosting) {
-    this.hosting = hosting;
+  public FinalStates(EntityRuntime runtime) {
+    this.runtime = runtime;
   }
 
   /** What this node can tell about an entity at that time. */
@@ -58,7 +58,7 @@ public final class FinalStates {
       implements Result {}
 
   /** The events up to a time, and the snapshots from which they can be folded. */
-  private record Prefix(VersionVector dots, List<StoredCheckpoint> checkpoints) {}
+  private record Prefix(VersionVector dots, List<StoredSnapshot> checkpoints) {}
 
   /**
    * Returns an entity's state after exactly the events up to a time, which must be final here.
@@ -67,14 +67,14 @@ public final class FinalStates {
    * @throws FeedGoneException if the entity was compacted beyond that time
    */
   public Result at(@Nullable EntityType<?, ?, ?> type, String key, HybridTimestamp time) {
-    if (hosting.isErased(key)) {
+    if (runtime.isErased(key)) {
       return new Absent();
     }
     try {
       Result result = read(type, key, time);
-      return hosting.isErased(key) ? new Absent() : result;
+      return runtime.isErased(key) ? new Absent() : result;
     } catch (RuntimeException e) {
-      if (hosting.isErased(key)) {
+      if (runtime.isErased(key)) {
         return new Absent();
       }
       boolean isOfJournal =
@@ -94,14 +94,14 @@ public final class FinalStates {
   }
 
   private Prefix prefix(String key, HybridTimestamp time) {
-    CheckpointStore store = hosting.checkpoints();
-    List<StoredCheckpoint> before = store.checkpoints(key);
+    CheckpointStore store = runtime.checkpoints();
+    List<StoredSnapshot> before = store.checkpoints(key);
     while (true) {
-      StoredCheckpoint start = newestUpTo(before, time);
+      StoredSnapshot start = newestUpTo(before, time);
       VersionVector dots = dotsUpTo(key, start, time);
       // Compaction removes older snapshots before it removes rows, so this proves that the scan has
       // missed no row.
-      List<StoredCheckpoint> after = store.checkpoints(key);
+      List<StoredSnapshot> after = store.checkpoints(key);
       if (start == null ? isIntact(key, after) : reachesBackTo(after, start.position())) {
         return new Prefix(dots, after);
       }
@@ -112,34 +112,33 @@ public final class FinalStates {
     }
   }
 
-  private boolean isIntact(String key, List<StoredCheckpoint> checkpoints) {
-    return FoldStart.isWhole(
+  private boolean isIntact(String key, List<StoredSnapshot> checkpoints) {
+    return FoldStart.isComplete(
         checkpoints,
-        EntityStorage.rows(hosting.log(), key, 0),
-        hosting.checkpoints()::compactedLogs);
+        EntityStorage.rows(runtime.log(), key, 0),
+        runtime.checkpoints()::compactedLogs);
   }
 
-  private static boolean reachesBackTo(List<StoredCheckpoint> checkpoints, long position) {
+  private static boolean reachesBackTo(List<StoredSnapshot> checkpoints, long position) {
     return checkpoints.stream().anyMatch(checkpoint -> checkpoint.position() <= position);
   }
 
-  private static @Nullable StoredCheckpoint newestUpTo(
-      List<StoredCheckpoint> newestFirst, HybridTimestamp time) {
-    for (StoredCheckpoint checkpoint : newestFirst) {
+  private static @Nullable StoredSnapshot newestUpTo(
+      List<StoredSnapshot> newestFirst, HybridTimestamp time) {
+    for (StoredSnapshot checkpoint : newestFirst) {
       if (FoldStart.dotsOf(checkpoint) != null
-          && CheckpointHeader.timeOf(checkpoint.bytes()).compareTo(time) <= 0) {
+          && SnapshotHeader.timeOf(checkpoint.bytes()).compareTo(time) <= 0) {
         return checkpoint;
       }
     }
     return null;
   }
 
-  private VersionVector dotsUpTo(
-      String key, @Nullable StoredCheckpoint start, HybridTimestamp time) {
+  private VersionVector dotsUpTo(String key, @Nullable StoredSnapshot start, HybridTimestamp time) {
     VersionVector dots =
-        start == null ? VersionVector.empty() : CheckpointHeader.dotsOf(start.bytes());
-    long position = start == null ? 0 : CheckpointHeader.read(start.bytes()).position();
-    for (LoggedEvent row : EntityStorage.rows(hosting.log(), key, position)) {
+        start == null ? VersionVector.empty() : SnapshotHeader.dotsOf(start.bytes());
+    long position = start == null ? 0 : SnapshotHeader.read(start.bytes()).position();
+    for (LoggedEvent row : EntityStorage.rows(runtime.log(), key, position)) {
       EventRecord event = decoded(row);
       Dot dot = event.dot();
       if (event.time().compareTo(time) <= 0 && !dots.contains(dot)) {
@@ -161,7 +160,7 @@ public final class FinalStates {
     EntityMemory<S, E> memory;
     try {
       memory =
-          EntityStorage.of(type, key, hosting.log(), hosting.checkpoints())
+          EntityStorage.of(type, key, runtime.log(), runtime.checkpoints())
               .loadUpTo(prefix.dots(), prefix.checkpoints());
     } catch (JournalException
         | UnreadableException

@@ -4,10 +4,10 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
  * Counts of the work in transit through the {@link Registry}. While there is any, later work for
- * the same entity takes the same route, so that the commands of one sender are dealt with in the
- * order they were sent in. Counted by stripes of keys: a collision costs a detour, not the order.
+ * the same entity takes the same route, so that the commands of one sender keep their order. Keys
+ * share counters by hash: a collision costs a detour, but does not affect the order.
  *
- * <p>Thread-safe; all operations O(1).
+ * <p>Thread-safe; all operations are O(1).
  */
 final class InFlightCounts {
   private static final int STRIPES = 1 << 12;

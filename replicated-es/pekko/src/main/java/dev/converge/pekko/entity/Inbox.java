@@ -9,11 +9,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * One entity's queue of work and committed rows. Work that arrives during a commit is taken
- * together afterwards, and shares the next commit: a hot entity does many commands in one
- * transaction, an idle one answers at once.
+ * together afterwards, and shares the next commit: a busy entity runs many commands in one
+ * transaction, and an idle one responds at once.
  *
- * <p>One thread adds work, one adds rows, another takes. Bounded: at most {@value #CAPACITY} pieces
- * of work wait, and {@link CommittedRows} bounds the rows.
+ * <p>One thread adds work, one adds rows, and another takes them. At most {@value #CAPACITY} work
+ * items wait, and {@link CommittedRows} bounds the rows.
  */
 public final class Inbox {
   /** The most work items that may wait; further ones are refused. */
@@ -26,7 +26,7 @@ public final class Inbox {
 
   private final Queue<EntityMsg.Work> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
-  private final AtomicBoolean told = new AtomicBoolean();
+  private final AtomicBoolean isNotified = new AtomicBoolean();
   private volatile boolean closed;
 
   /** The result of adding work. */
@@ -48,8 +48,8 @@ public final class Inbox {
       return Added.FULL;
     }
     queue.add(work);
-    // SUBTLE: who closes empties the queue afterwards; only if that came too early is it still
-    // here.
+    // The closing thread drains the queue afterwards. The work is still here only if that drain
+    // missed it.
     return closed && queue.remove(work) ? Added.CLOSED : Added.YES;
   }
 
@@ -58,27 +58,25 @@ public final class Inbox {
     closed = true;
   }
 
-  /**
-   * Returns whether the entity must be told now that there is work: true once until the next take.
-   */
-  boolean mustTell() {
-    return told.compareAndSet(false, true);
+  /** Returns whether the entity must be notified of work; true once until the next take. */
+  boolean mustNotify() {
+    return isNotified.compareAndSet(false, true);
   }
 
   /** Suppresses notifications while the entity polls the inbox itself. */
   void attended() {
-    told.set(true);
+    isNotified.set(true);
   }
 
   /** Re-enables notifications. */
   void unattended() {
-    told.set(false);
+    isNotified.set(false);
   }
 
-  /** Takes what waits, in order, up to a batch. Whoever took must ask {@link #isEmpty} after it. */
+  /** Takes up to one batch of work, in order. The caller must check {@link #isEmpty} afterwards. */
   List<EntityMsg.Work> take() {
-    // First, so that what comes from now on is told again.
-    told.set(false);
+    // First, so that work which arrives from now on causes a new notification.
+    isNotified.set(false);
     List<EntityMsg.Work> batch = new ArrayList<>();
     while (batch.size() < BATCH) {
       EntityMsg.Work work = queue.poll();

@@ -51,9 +51,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the local replica of an entity, and waits for what a level asks for. */
+/** A reference to the local replica of an entity. It waits for the requested consistency level. */
 public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
   private final PartitionId partition;
   private final EntityType<C, E, S> type;
   private final String key;
@@ -62,18 +62,18 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
 
   /** Creates a reference to the entity of an id. */
   public LocalRef(
-      EntityRuntime hosting, PartitionId partition, EntityType<C, E, S> type, String id) {
-    this(hosting, partition, type, type.key(id), id, null);
+      EntityRuntime runtime, PartitionId partition, EntityType<C, E, S> type, String id) {
+    this(runtime, partition, type, type.key(id), id, null);
   }
 
   private LocalRef(
-      EntityRuntime hosting,
+      EntityRuntime runtime,
       PartitionId partition,
       EntityType<C, E, S> type,
       String key,
       String id,
       @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards) {
-    this.hosting = hosting;
+    this.runtime = runtime;
     this.partition = partition;
     this.type = type;
     this.key = key;
@@ -83,7 +83,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
 
   @Override
   public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
-    return new LocalRef<>(hosting, partition, type, key, id, guards);
+    return new LocalRef<>(runtime, partition, type, key, id, guards);
   }
 
   @Override
@@ -91,18 +91,18 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     return id;
   }
 
-  /** The time that is left for an answer. */
+  /** The time that is left for a request. */
   private final class Deadline {
     private final long at;
     private final Duration limit;
 
     Deadline(@Nullable Duration limit) {
-      this.limit = limit == null ? hosting.settings().askTimeout() : limit;
-      this.at = hosting.nanoTime() + this.limit.toNanos();
+      this.limit = limit == null ? runtime.settings().askTimeout() : limit;
+      this.at = runtime.nanoTime() + this.limit.toNanos();
     }
 
     Duration left() {
-      return Duration.ofNanos(Math.max(1_000_000, at - hosting.nanoTime()));
+      return Duration.ofNanos(Math.max(1_000_000, at - runtime.nanoTime()));
     }
   }
 
@@ -110,7 +110,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   public CompletionStage<EntityAnswer<S>> run(C command, RunOptions options) {
     return write(
         options,
-        (request, answer) -> new EntityMsg.Run(command, request, answer, new AtomicBoolean()));
+        (request, response) -> new EntityMsg.Run(command, request, response, new AtomicBoolean()));
   }
 
   @Override
@@ -119,8 +119,8 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     Predicate<EntityAnswer<?>> untyped = present -> condition.test(typed(present));
     return write(
         options,
-        (request, answer) ->
-            new EntityMsg.Run(command, request.onlyIf(untyped), answer, new AtomicBoolean()));
+        (request, response) ->
+            new EntityMsg.Run(command, request.onlyIf(untyped), response, new AtomicBoolean()));
   }
 
   @Override
@@ -129,24 +129,24 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
       Dot conflict, Choice<C> choice, RunOptions options) {
     return write(
         options,
-        (request, answer) ->
+        (request, response) ->
             new EntityMsg.Decide(
-                conflict, (Choice<Object>) choice, request, answer, new AtomicBoolean()));
+                conflict, (Choice<Object>) choice, request, response, new AtomicBoolean()));
   }
 
   private CompletionStage<EntityAnswer<S>> write(
       RunOptions options,
       BiFunction<CommandRequest, CompletableFuture<EntityAnswer<Object>>, EntityMsg.Write>
           message) {
-    String why = hosting.parts().replicas().refusesWrites();
+    String why = runtime.parts().replicas().refusesWrites();
     if (why != null) {
       return CompletableFuture.failedFuture(new EntityUnavailableException(why, null));
     }
-    Span span = hosting.traces().command(type.name(), id);
-    CompletionStage<EntityAnswer<S>> answer = write(options, span, message);
+    Span span = runtime.traces().command(type.name(), id);
+    CompletionStage<EntityAnswer<S>> response = write(options, span, message);
     return span == null
-        ? answer
-        : answer.whenComplete(
+        ? response
+        : response.whenComplete(
             (done, error) -> WriteTraces.end(span, error == null ? null : Failures.cause(error)));
   }
 
@@ -158,21 +158,21 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     Deadline deadline = new Deadline(options.limit());
     SessionToken token = options.seen();
     VersionVector sent =
-        token == null ? null : partition.own(token.positions(), hosting.log().held());
-    if (sent != null && hosting.parts().replicas().isGivenUp(sent)) {
+        token == null ? null : partition.own(token.positions(), runtime.log().held());
+    if (sent != null && runtime.parts().replicas().isGivenUp(sent)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
     // The part of the client's token that some node can still have.
-    VersionVector seen = sent == null ? null : hosting.parts().replicas().reachable(sent);
+    VersionVector seen = sent == null ? null : runtime.parts().replicas().reachable(sent);
     CompletionStage<EntityAnswer<S>> written =
         (seen == null
                 ? write(options, null, span, deadline, message)
                 : here(seen, "the history that the client has seen", deadline)
                     .thenCompose(here -> write(options, seen, span, deadline, message)))
-            .thenApply(this::requireStanding);
+            .thenApply(this::requireStillWritable);
     return options.level() instanceof WriteLevel.Local
         ? written
-        : written.thenCompose(answer -> spread(answer, options.level(), deadline));
+        : written.thenCompose(response -> awaitReplication(response, options.level(), deadline));
   }
 
   /**
@@ -180,16 +180,16 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
    * write may lie beyond the cut-off, and counts only once it is recovered under the new
    * incarnation.
    */
-  private EntityAnswer<S> requireStanding(EntityAnswer<S> answer) {
-    String why = hosting.parts().replicas().refusesWrites();
-    if (why != null && !answer.written().isEmpty()) {
+  private EntityAnswer<S> requireStillWritable(EntityAnswer<S> response) {
+    String why = runtime.parts().replicas().refusesWrites();
+    if (why != null && !response.written().isEmpty()) {
       throw new EntityUnavailableException(
           "the write is stored on this node, but the node has stopped accepting writes ("
               + why
               + "); check later whether the write took effect",
           null);
     }
-    return answer;
+    return response;
   }
 
   private CompletionStage<EntityAnswer<S>> write(
@@ -215,17 +215,17 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
                 options.author(),
                 span,
                 null,
-                hosting.parts().replicas().ownFloor());
-    CompletableFuture<EntityAnswer<Object>> answer = new CompletableFuture<>();
+                runtime.parts().replicas().ownFloor());
+    CompletableFuture<EntityAnswer<Object>> response = new CompletableFuture<>();
     if (guards == null) {
-      return give(message.apply(request, answer), answer, deadline);
+      return give(message.apply(request, response), response, deadline);
     }
     return guards
         .get()
         .thenCompose(
             guard ->
                 this.<EntityAnswer<Object>, EntityAnswer<S>>give(
-                    message.apply(request.guardedBy(guard), answer), answer, deadline));
+                    message.apply(request.guardedBy(guard), response), response, deadline));
   }
 
   /**
@@ -238,33 +238,34 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
         known().isPresent() ? CompletableFuture.completedFuture(known().get()) : erase(reason);
     return options.level() instanceof WriteLevel.Local
         ? erased
-        : erased.thenCompose(erasure -> spread(erasure, options.level(), deadline));
+        : erased.thenCompose(erasure -> awaitReplication(erasure, options.level(), deadline));
   }
 
   private Optional<Erasure> known() {
-    return hosting.log().erasure(key).map(Erasure::of);
+    return runtime.log().erasure(key).map(Erasure::of);
   }
 
   private CompletionStage<Erasure> erase(String reason) {
-    String why = hosting.parts().replicas().refusesWrites();
+    String why = runtime.parts().replicas().refusesWrites();
     if (why != null) {
       return CompletableFuture.failedFuture(new EntityUnavailableException(why, null));
     }
-    CompletableFuture<EventRecord> answer = new CompletableFuture<>();
+    CompletableFuture<EventRecord> response = new CompletableFuture<>();
     return this.<EventRecord, EventRecord>give(
-            new EntityMsg.Erase(reason, answer), answer, new Deadline(null))
+            new EntityMsg.Erase(reason, response), response, new Deadline(null))
         .thenApply(Erasure::of)
         .exceptionallyCompose(
-            error -> // somebody else was first
+            error -> // another request erased it first
             known()
                     .<CompletionStage<Erasure>>map(CompletableFuture::completedFuture)
                     .orElseGet(() -> CompletableFuture.failedFuture(error)));
   }
 
-  private CompletionStage<Erasure> spread(Erasure erasure, WriteLevel level, Deadline deadline) {
+  private CompletionStage<Erasure> awaitReplication(
+      Erasure erasure, WriteLevel level, Deadline deadline) {
     ReplicaId by = erasure.dot().replica();
-    VersionVector rows = VersionVector.empty().with(by, hosting.log().held().get(by));
-    return spread(
+    VersionVector rows = VersionVector.empty().with(by, runtime.log().held().get(by));
+    return awaitReplication(
         erasure,
         rows,
         level,
@@ -275,33 +276,33 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
                 error));
   }
 
-  private CompletionStage<EntityAnswer<S>> spread(
-      EntityAnswer<S> answer, WriteLevel level, Deadline deadline) {
-    ReplicaId self = hosting.self();
-    VersionVector all = answer.token().positions();
+  private CompletionStage<EntityAnswer<S>> awaitReplication(
+      EntityAnswer<S> response, WriteLevel level, Deadline deadline) {
+    ReplicaId self = runtime.self();
+    VersionVector all = response.token().positions();
     boolean isOwn =
-        !answer.written().isEmpty()
-            && answer.written().stream().allMatch(dot -> dot.replica().equals(self));
+        !response.written().isEmpty()
+            && response.written().stream().allMatch(dot -> dot.replica().equals(self));
     VersionVector rows = isOwn ? VersionVector.empty().with(self, all.get(self)) : all;
-    return spread(
-        answer,
+    return awaitReplication(
+        response,
         rows,
         level,
         deadline,
         (reason, error) ->
             new WriteLevelNotReachedException(
-                "the write is committed locally and will be replicated; " + reason, answer));
+                "the write is committed locally and will be replicated; " + reason, response));
   }
 
   /** Waits until enough replicas have the rows of what was written. */
-  private <A> CompletionStage<A> spread(
+  private <A> CompletionStage<A> awaitReplication(
       A written,
       VersionVector rows,
       WriteLevel level,
       Deadline deadline,
       BiFunction<String, Throwable, RuntimeException> failure) {
     int count = level instanceof WriteLevel.Replicas some ? some.count() : 0;
-    return hosting
+    return runtime
         .parts()
         .replicas()
         .heldBy(count, rows, deadline.left())
@@ -320,19 +321,19 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   }
 
   private CompletionStage<Void> here(VersionVector rows, String what, Deadline deadline) {
-    return SessionWait.here(hosting, rows, what, deadline.left(), deadline.limit);
+    return SessionWait.here(runtime, rows, what, deadline.left(), deadline.limit);
   }
 
   @Override
   public CompletionStage<EntityAnswer<S>> get(ReadLevel level, @Nullable Duration limit) {
     Deadline deadline = new Deadline(limit);
     if (level instanceof ReadLevel.Session session) {
-      return SessionWait.reach(hosting, partition, session.token(), deadline.limit)
-          .thenCompose(here -> look(LiveEntity::answer, deadline))
+      return SessionWait.reach(runtime, partition, session.token(), deadline.limit)
+          .thenCompose(here -> read(LiveEntity::response, deadline))
           .thenApply(this::typed);
     }
     if (level instanceof ReadLevel.Majority) {
-      return hosting
+      return runtime
           .parts()
           .replicas()
           .majorityHolds(deadline.left())
@@ -348,11 +349,11 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
                 return held;
               })
           .thenCompose(held -> here(held, "the history held by a majority", deadline))
-          .thenCompose(here -> look(LiveEntity::answer, deadline))
+          .thenCompose(here -> read(LiveEntity::response, deadline))
           .thenApply(this::typed);
     }
-    CompletableFuture<EntityAnswer<?>> answer = new CompletableFuture<>();
-    return give(new EntityMsg.Look<>(LiveEntity::answer, answer, true), answer, deadline);
+    CompletableFuture<EntityAnswer<?>> response = new CompletableFuture<>();
+    return give(new EntityMsg.Query<>(LiveEntity::response, response, true), response, deadline);
   }
 
   @Override
@@ -366,14 +367,14 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
       throw new IllegalArgumentException("from must be at least 0 and limit at least 1");
     }
     Deadline deadline = new Deadline(null);
-    return this.<InMemory<?>>look(
+    return this.<InMemory<?>>read(
             live -> new InMemory<>(live.history(from, limit), live.gone()), deadline)
         .thenCompose(
             live ->
                 live.page().from() > from
                     ? CompletableFuture.supplyAsync(
                         () -> old(from, limit, maxBytes, this.<InMemory<E>>typed(live)),
-                        hosting.blocking())
+                        runtime.blocking())
                     : CompletableFuture.completedFuture(live.page()))
         .thenApply(this::typed);
   }
@@ -384,7 +385,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   /** Returns a page that reaches back into released history. */
   private HistoryPage<E> old(int from, int limit, long maxBytes, InMemory<E> live) {
     HistoryPage<E> old =
-        hosting.lookAtOld(
+        runtime.queryOldEvents(
             type,
             key,
             Wanted.page(from, limit, maxBytes),
@@ -415,7 +416,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   public CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit) {
     Predicate<LiveEntity<?, ?, ?>> isFinal = finality(version);
     return this.<EntityAnswer<?>>await(
-            live -> isFinal.test(live) ? live.answer() : null,
+            live -> isFinal.test(live) ? live.response() : null,
             version + " did not become final on this node",
             new Deadline(limit))
         .thenApply(this::typed);
@@ -432,55 +433,54 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   }
 
   private <A> CompletionStage<A> await(
-      Function<LiveEntity<?, ?, ?>, @Nullable A> question, String what, Deadline deadline) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
-    hosting.give(key, new EntityMsg.Await<>(question, answer));
-    return answer
+      Function<LiveEntity<?, ?, ?>, @Nullable A> query, String what, Deadline deadline) {
+    CompletableFuture<A> response = new CompletableFuture<>();
+    runtime.give(key, new EntityMsg.Await<>(query, response));
+    return response
         .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
         .handle((value, error) -> known(value, error, what, deadline));
   }
 
   @Override
   public CompletionStage<List<OpenConflict<E>>> conflicts() {
-    return this.<List<?>>look(LiveEntity::conflicts, new Deadline(null)).thenApply(this::typed);
+    return this.<List<?>>read(LiveEntity::conflicts, new Deadline(null)).thenApply(this::typed);
   }
 
   @Override
   public Flow.Publisher<EntityAnswer<S>> changes() {
     return subscriber -> {
       Feed<S> feed =
-          new Feed<>(Objects.requireNonNull(subscriber, "subscriber"), hosting.executor());
+          new Feed<>(Objects.requireNonNull(subscriber, "subscriber"), runtime.executor());
       feed.begin();
-      hosting.give(key, new EntityMsg.Subscribe(feed));
+      runtime.give(key, new EntityMsg.Subscribe(feed));
     };
   }
 
-  private <A> CompletionStage<A> look(
-      Function<LiveEntity<?, ?, ?>, A> question, Deadline deadline) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
-    return give(new EntityMsg.Look<>(question, answer), answer, deadline);
+  private <A> CompletionStage<A> read(Function<LiveEntity<?, ?, ?>, A> query, Deadline deadline) {
+    CompletableFuture<A> response = new CompletableFuture<>();
+    return give(new EntityMsg.Query<>(query, response), response, deadline);
   }
 
   /** Restores the static type of the actor's answer, which holds the entity type's own objects. */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-  private <A> A typed(Object answer) {
-    return (A) answer;
+  private <A> A typed(Object response) {
+    return (A) response;
   }
 
   @SuppressWarnings("unchecked") // as above
   private <A, B> CompletionStage<B> give(
-      EntityMsg.Work work, CompletableFuture<A> answer, Deadline deadline) {
-    hosting.give(key, work);
-    hosting.backlog().add(1);
-    boolean isRead = work instanceof EntityMsg.Look<?>;
+      EntityMsg.Work work, CompletableFuture<A> response, Deadline deadline) {
+    runtime.give(key, work);
+    runtime.backlog().add(1);
+    boolean isRead = work instanceof EntityMsg.Query<?>;
     return (CompletionStage<B>)
-        answer
+        response
             .orTimeout(deadline.left().toMillis(), TimeUnit.MILLISECONDS)
             .handle(
                 (value, error) -> {
-                  hosting.backlog().finish(1);
+                  runtime.backlog().finish(1);
                   if (isRead && error == null) {
-                    requireConfirmed(hosting.log());
+                    requireConfirmed(runtime.log());
                   }
                   return known(value, error, "the entity did not respond", deadline);
                 });

@@ -34,7 +34,7 @@ final class Mailbox {
 
   /** The owner of the actor. Called on the actor's turn. */
   interface Listener {
-    /** Signals the end of a turn after which the actor goes on. */
+    /** Signals the end of a turn after which the actor continues. */
     void turnEnded(boolean awaitsJournal);
 
     /** Signals that the actor has stopped, or could not be created. */
@@ -88,17 +88,17 @@ final class Mailbox {
   }
 
   private void turn() {
-    boolean goesOn = false;
+    boolean continues = false;
     try {
-      goesOn = receive();
+      continues = receive();
     } catch (RuntimeException e) {
       LOG.error("stopping an entity because of an unexpected error", e);
     } finally {
-      if (!goesOn) {
+      if (!continues) {
         stop();
       }
     }
-    if (goesOn) {
+    if (continues) {
       isTaken.set(false);
       if (isClosed || !messages.isEmpty()) {
         schedule();

@@ -23,10 +23,10 @@ import java.util.concurrent.CompletionStage;
 
 /** A look-up of event outcomes, from the live entity or else from a fold of old events. */
 public final class Outcomes {
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
 
-  public Outcomes(EntityRuntime hosting) {
-    this.hosting = hosting;
+  public Outcomes(EntityRuntime runtime) {
+    this.runtime = runtime;
   }
 
   /**
@@ -48,7 +48,7 @@ public final class Outcomes {
   /**
    * Returns the outcomes of some events of an entity.
    *
-   * @param type the entity's
+   * @param type the entity's type
    */
   public <E> CompletionStage<Found<E>> of(
       EntityType<?, E, ?> type, String key, Collection<Dot> dots) {
@@ -64,18 +64,19 @@ public final class Outcomes {
   private <C, E, S> CompletionStage<WithStates<E, S>> lookUp(
       EntityType<C, E, S> type, String key, Collection<Dot> dots, boolean needsStates) {
     CompletableFuture<InMemory<E, S>> found = new CompletableFuture<>();
-    hosting.give(
-        key, new EntityMsg.Look<>(live -> Outcomes.<E, S>inMemory(live, dots, needsStates), found));
+    runtime.give(
+        key,
+        new EntityMsg.Query<>(live -> Outcomes.<E, S>inMemory(live, dots, needsStates), found));
     return found
         .thenCompose(
             live ->
                 live.others().isEmpty()
                     ? CompletableFuture.completedFuture(live.known())
                     : CompletableFuture.supplyAsync(
-                        () -> old(type, key, live, needsStates), hosting.blocking()))
+                        () -> old(type, key, live, needsStates), runtime.blocking()))
         .exceptionallyCompose(
             error ->
-                hosting.isErased(key)
+                runtime.isErased(key)
                     ? CompletableFuture.completedFuture(Outcomes.<E, S>empty(0))
                     : CompletableFuture.failedFuture(error));
   }
@@ -86,7 +87,7 @@ public final class Outcomes {
   }
 
   /**
-   * The part of the answer that a live entity gives.
+   * The part of the result that a live entity provides.
    *
    * @param others the events that must be folded from the journal
    * @param gone the end of that fold
@@ -133,7 +134,7 @@ public final class Outcomes {
   private <C, E, S> WithStates<E, S> old(
       EntityType<C, E, S> type, String key, InMemory<E, S> live, boolean needsStates) {
     try {
-      return hosting.lookAtOld(
+      return runtime.queryOldEvents(
           type,
           key,
           Wanted.events(live.others()),

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The work that waits until an entity's journal is folded again. Work sees every row that was
- * committed before it arrived, except that local reads and writes without a context go on during a
- * long fold: to them the deferred events are still on their way. Confined to the actor.
+ * The work that waits until an entity is refolded. Work sees every row that was committed before it
+ * arrived, except that local reads and writes without a context continue during a long fold, as if
+ * the deferred events had not arrived yet. Confined to the actor.
  */
 final class PostponedWork {
   private static final int CAPACITY = 1_000;
@@ -60,17 +60,17 @@ final class PostponedWork {
           && request.condition() == null
           && (request.name() == null || request.name().author() == null);
     }
-    return work instanceof EntityMsg.Look<?> look
+    return work instanceof EntityMsg.Query<?> look
         ? look.mayLag()
         : !(work instanceof EntityMsg.Write);
   }
 
   private void postpone(EntityMsg.Work work, EntityMemory<?, ?> memory) {
     if (waiting.size() >= CAPACITY) {
-      forgetAnswered();
+      forgetCompleted();
     }
     if (waiting.size() >= CAPACITY) {
-      work.answer()
+      work.response()
           .completeExceptionally(
               new EntityUnavailableException(
                   "the entity is merging late events, and too many requests are waiting;"
@@ -88,16 +88,16 @@ final class PostponedWork {
     horizons.putIfAbsent(work, memory.lastPosition());
   }
 
-  private void forgetAnswered() {
-    waiting.removeIf(work -> work.answer().isDone());
+  private void forgetCompleted() {
+    waiting.removeIf(work -> work.response().isDone());
     if (!horizons.isEmpty()) {
-      horizons.keySet().removeIf(work -> work.answer().isDone());
+      horizons.keySet().removeIf(work -> work.response().isDone());
     }
   }
 
   /** Moves the waiting work to the front of an entity's backlog, to be admitted again. */
   void returnTo(ActorState state) {
-    forgetAnswered();
+    forgetCompleted();
     if (!waiting.isEmpty()) {
       waiting.addAll(state.backlog);
       state.backlog = waiting;

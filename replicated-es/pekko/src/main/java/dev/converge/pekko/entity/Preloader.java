@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the entities that receive many events from other nodes but no requests at this one. Only a
- * live entity writes checkpoints, so the first request after a failover would otherwise fold its
+ * live entity writes snapshots, so the first request after a failover would otherwise fold its
  * whole history, and its journal could not be compacted. Thread-safe.
  */
 final class Preloader {
@@ -28,7 +28,7 @@ final class Preloader {
   /** An entity that finds no room is offered again after its next {@link #EVENTS} events. */
   static final int MAX_WAITING = 10_000;
 
-  private final Predicate<String> hasCheckpoints;
+  private final Predicate<String> hasSnapshots;
   private final Function<String, CompletionStage<?>> load;
   private final Executor executor;
   private final Set<String> waiting = new LinkedHashSet<>();
@@ -37,21 +37,21 @@ final class Preloader {
   /**
    * Creates the preloader.
    *
-   * @param hasCheckpoints tells by an entity's key whether its type is hosted and has a state codec
+   * @param hasSnapshots tells by an entity's key whether its type is hosted and has a state codec
    * @param load completes when the entity is live, or has failed
    */
   Preloader(
-      Predicate<String> hasCheckpoints,
+      Predicate<String> hasSnapshots,
       Function<String, CompletionStage<?>> load,
       Executor executor) {
-    this.hasCheckpoints = hasCheckpoints;
+    this.hasSnapshots = hasSnapshots;
     this.load = load;
     this.executor = executor;
   }
 
   /** Notes a committed event of an entity that is not live. Does not block. */
   void committed(LogEntry.Event event) {
-    if (sequence(event) % EVENTS == 0 && hasCheckpoints.test(event.key()) && add(event.key())) {
+    if (sequence(event) % EVENTS == 0 && hasSnapshots.test(event.key()) && add(event.key())) {
       executor.execute(this::loadNext);
     }
   }

@@ -19,14 +19,14 @@ final class RecentRepairs {
 
   private static final Wire<List<String>> KEYS = Wire.STRING.list();
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
 
-  RecentRepairs(EntityRuntime hosting) {
-    this.hosting = hosting;
+  RecentRepairs(EntityRuntime runtime) {
+    this.runtime = runtime;
   }
 
   List<String> keys() {
-    return hosting
+    return runtime
         .log()
         .state(STATE)
         .map(bytes -> KEYS.read(new BinaryReader(bytes, DecodingLimits.INPUT_SIZE)))
@@ -39,7 +39,7 @@ final class RecentRepairs {
     keys.remove(key);
     keys.add(key);
     List<String> newest = keys.subList(Math.max(0, keys.size() - MAX_KEYS), keys.size());
-    hosting
+    runtime
         .log()
         .putState(STATE, KEYS.write(new BinaryWriter(), newest).toByteArray())
         .toCompletableFuture()

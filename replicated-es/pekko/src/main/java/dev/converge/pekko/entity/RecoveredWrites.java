@@ -27,15 +27,15 @@ final class RecoveredWrites {
    * writer that arrives meanwhile counts as later.
    */
   static <E> CompletionStage<Set<Dot>> notLater(
-      EntityRuntime hosting,
+      EntityRuntime runtime,
       EntityType<?, E, ?> type,
       String key,
       EventRecord former,
       CausalContext seen) {
     CompletableFuture<Writers<E>> found = new CompletableFuture<>();
-    hosting.give(
-        key, new EntityMsg.Look<>(live -> RecoveredWrites.<Object, E>writers(live, seen), found));
-    return found.thenCompose(writers -> notLater(hosting, type, key, former, writers));
+    runtime.give(
+        key, new EntityMsg.Query<>(live -> RecoveredWrites.<Object, E>writers(live, seen), found));
+    return found.thenCompose(writers -> notLater(runtime, type, key, former, writers));
   }
 
   @SuppressWarnings("unchecked") // the entity is of that type
@@ -52,7 +52,7 @@ final class RecoveredWrites {
   }
 
   private static <E> CompletionStage<Set<Dot>> notLater(
-      EntityRuntime hosting,
+      EntityRuntime runtime,
       EntityType<?, E, ?> type,
       String key,
       EventRecord former,
@@ -61,7 +61,7 @@ final class RecoveredWrites {
     if (resolver == null || writers.unseen().isEmpty()) {
       return CompletableFuture.completedFuture(Set.of());
     }
-    return new Outcomes(hosting)
+    return new Outcomes(runtime)
         .of(type, key, writers.unseen())
         .thenApply(
             found -> {

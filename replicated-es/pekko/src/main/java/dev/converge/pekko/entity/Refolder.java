@@ -31,7 +31,7 @@ final class Refolder<S, E> {
   private static final long SHORT_ROWS = 5_000;
 
   /**
-   * A load that meets a larger event or checkpoint goes on in the background. Decoding one can take
+   * A load that meets a larger event or snapshot continues in the background. Decoding one can take
    * a hundred times its size, so only a few are decoded at a time, and small loads do not wait.
    */
   private static final int SMALL_BYTES = 64 << 10;
@@ -44,9 +44,9 @@ final class Refolder<S, E> {
 
   private final EntityStorage<S, E> storage;
   private final EntityHost host;
-  private final EntityHandle slot;
+  private final EntityHandle handle;
 
-  /** What {@link #command} has asked for so far; a checkpoint must meet all of it. */
+  /** What {@link #command} has asked for so far; a snapshot must meet all of it. */
   private final Set<RefoldNeed> commandNeeds = new LinkedHashSet<>();
 
   private EntityMsg.@Nullable Work command;
@@ -67,10 +67,10 @@ final class Refolder<S, E> {
 
   private volatile boolean isWanted = true;
 
-  Refolder(EntityStorage<S, E> storage, EntityHost host, EntityHandle slot) {
+  Refolder(EntityStorage<S, E> storage, EntityHost host, EntityHandle handle) {
     this.storage = storage;
     this.host = host;
-    this.slot = slot;
+    this.handle = handle;
   }
 
   /** Returns how many bytes of events the entity may keep in memory. */
@@ -103,7 +103,7 @@ final class Refolder<S, E> {
    * @param isLoad whether the entity has no memory, so that one with deferred events will do
    */
   void start(Collection<RefoldNeed> ofRows, boolean isLoad) {
-    if (command != null && command.answer().isDone()) {
+    if (command != null && command.response().isDone()) {
       command = null;
       commandNeeds.clear();
     }
@@ -116,10 +116,10 @@ final class Refolder<S, E> {
     phase = Phase.BLOCKING;
     EntityStorage.Load load = load(SHORT_ROWS, isLoad ? SMALL_BYTES : Integer.MAX_VALUE);
     run(
-        host.log().mayHave(slot.key) ? host.blocking() : Runnable::run,
+        host.log().mayHave(handle.key) ? host.blocking() : Runnable::run,
         () -> {
-          if (host.log().isErased(slot.key)) {
-            throw EntityErrors.erased(host.log(), slot.key);
+          if (host.log().isErased(handle.key)) {
+            throw EntityErrors.erased(host.log(), handle.key);
           }
           try {
             return new EntityMsg.Loaded(storage.load(load));
@@ -144,7 +144,7 @@ final class Refolder<S, E> {
     phase = Phase.BACKGROUND;
     if (pin == null) {
       pin = new CompletableFuture<>();
-      slot.asked.add(pin);
+      handle.pending.add(pin);
     }
     EntityStorage.Load load = load(hasManyRows ? Long.MAX_VALUE : SHORT_ROWS, Integer.MAX_VALUE);
     Executor ofMany = isLoad ? host.longLoads() : host.longFolds();
@@ -176,7 +176,7 @@ final class Refolder<S, E> {
       caughtUp = null;
       phase = Phase.BLOCKING;
       // Later rows come through the inbox. A fold that waited for them might never end.
-      fold.endAt(slot.inbox.rows.clear());
+      fold.endAt(handle.inbox.rows.clear());
       run(
           host.blocking(),
           () -> {
@@ -187,11 +187,11 @@ final class Refolder<S, E> {
   }
 
   /** Records the end of a fold. */
-  @SuppressWarnings("CollectionUndefinedEquality") // which future it is, is what counts
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   void ended() {
     phase = Phase.IDLE;
     if (pin != null) {
-      slot.asked.remove(pin);
+      handle.pending.remove(pin);
       pin = null;
     }
   }
@@ -205,6 +205,6 @@ final class Refolder<S, E> {
   private void run(Executor executor, Supplier<EntityMsg> fold) {
     CompletableFuture.supplyAsync(fold, executor)
         .exceptionally(error -> new EntityMsg.ReadFailed(Failures.cause(error)))
-        .thenAccept(slot::tell);
+        .thenAccept(handle::tell);
   }
 }

@@ -27,12 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local registry: finds the live actor of a key, wakes it if there is none, lets idle ones go.
- * Knows nothing of other nodes, so it works whatever the cluster does.
+ * The local registry of live entities. It finds the actor of a key, starts it if there is none, and
+ * evicts idle ones. It does not depend on other nodes, so it works in any state of the cluster.
  *
- * <p>While an entity is leaving memory, what comes for it waits and wakes it again. When one stops
- * by a failure, everybody who waits for its answer is told why; one whose journal is damaged stays
- * down until it is repaired.
+ * <p>Work for an entity that is leaving memory waits, and then loads it again. When an entity stops
+ * because of a failure, all its pending requests fail with the cause. An entity with a damaged
+ * journal stays down until it is repaired.
  */
 public final class Registry extends AbstractBehavior<Registry.Msg> {
   private static final Logger LOG = LoggerFactory.getLogger(Registry.class);
@@ -56,8 +56,8 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /**
    * Work for the entity with the given key.
    *
-   * @param key type and id
-   * @param message what it shall get
+   * @param key the entity's type and id
+   * @param message the work
    */
   public record Deliver(String key, EntityMsg.Work message) implements Msg {}
 
@@ -68,17 +68,18 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   public record Replaced() implements Msg {}
 
   /**
-   * Time has passed: entities look at the frontier, and idle ones leave memory.
+   * A periodic signal: entities check the frontier, and idle ones leave memory.
    *
-   * @param frontier the newest when it is looked at
+   * @param frontier supplies the newest frontier when the message is handled
    */
   public record Sweep(Supplier<Frontier> frontier) implements Msg {}
 
   /**
-   * An entity's stored data was repaired: it leaves memory, so that it is loaded again.
+   * A signal that an entity's stored data was repaired: it leaves memory, so that it is loaded
+   * again.
    *
-   * @param key type and id
-   * @param done completed when it can be asked
+   * @param key the entity's type and id
+   * @param done completed when the entity accepts requests
    */
   public record Repaired(String key, CompletableFuture<Done> done) implements Msg {}
 
@@ -88,7 +89,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /** The last message: all that was sent before the directory closed has been handled. */
   private record Terminate() implements Msg {}
 
-  private record Stopped(EntityHandle slot, ActorState state) implements Msg {}
+  private record Stopped(EntityHandle handle, ActorState state) implements Msg {}
 
   /** Memory is over its limit, or a deferred entity may be able to start. */
   private record Balance() implements Msg {}
@@ -104,7 +105,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     /** The entities that the deployed code cannot rebuild, with the reason. */
     public final Map<String, String> incompatible = new ConcurrentHashMap<>();
 
-    /** The entities whose checkpoints are being replaced, and which therefore write none. */
+    /** The entities whose snapshots are being replaced, and which therefore write none. */
     public final Set<String> refolding = ConcurrentHashMap.newKeySet();
 
     /** The estimated heap of all live entities. */
@@ -137,7 +138,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     /** Answers work that arrives during or after a stop. */
     void turnAway(EntityMsg.Work work) {
       if (work instanceof EntityMsg.Subscribe subscribe) {
-        subscribe.answer().complete(Done.getInstance());
+        subscribe.response().complete(Done.getInstance());
       } else {
         refuse(work, stopMessage);
       }
@@ -165,13 +166,13 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     EntityCache.Owner owner =
         new EntityCache.Owner() {
           @Override
-          public Mailbox.@Nullable Actor actor(EntityHandle slot, ActorState state) {
-            return entities.apply(slot, state);
+          public Mailbox.@Nullable Actor actor(EntityHandle handle, ActorState state) {
+            return entities.apply(handle, state);
           }
 
           @Override
-          public void stopped(EntityHandle slot, ActorState state) {
-            self.tell(new Stopped(slot, state));
+          public void stopped(EntityHandle handle, ActorState state) {
+            self.tell(new Stopped(handle, state));
           }
 
           @Override
@@ -225,20 +226,20 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
       directory.turnAway(work);
       return;
     }
-    EntityHandle slot = directory.slot(key);
-    if (slot == null) {
+    EntityHandle handle = directory.slot(key);
+    if (handle == null) {
       String damage = directory.damaged.get(key);
       if (damage != null) {
-        work.answer().completeExceptionally(new EntityDamagedException(damage));
+        work.response().completeExceptionally(new EntityDamagedException(damage));
         return;
       }
       String incompatibility = directory.incompatible.get(key);
       if (incompatibility != null) {
-        work.answer().completeExceptionally(new IncompatibleDataException(incompatibility, null));
+        work.response().completeExceptionally(new IncompatibleDataException(incompatibility, null));
         return;
       }
-      slot = cache.admit(key);
-      if (slot == null) {
+      handle = cache.admit(key);
+      if (handle == null) {
         refuse(
             work,
             "the limit of "
@@ -247,10 +248,10 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
         return;
       }
     }
-    if (!slot.cacheEntry.isLeaving() && slot.give(work)) {
+    if (!handle.cacheEntry.isLeaving() && handle.give(work)) {
       return;
     }
-    if (cache.hold(slot, work)) {
+    if (cache.hold(handle, work)) {
       directory.inFlight.sent(key);
     } else {
       refuse(work, "too many concurrent requests for this entity; retry later");
@@ -258,7 +259,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private Behavior<Msg> onBalance(Balance balance) {
-    cache.balanceAsAsked();
+    cache.balanceOnRequest();
     return this;
   }
 
@@ -272,55 +273,55 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     Frontier frontier = sweep.frontier().get();
     cache.expire();
     cache.balance();
-    for (EntityHandle slot : directory.unsettled) {
-      if (!slot.cacheEntry.isLeaving()) {
-        slot.frontierMoved(frontier);
+    for (EntityHandle handle : directory.unsettled) {
+      if (!handle.cacheEntry.isLeaving()) {
+        handle.frontierMoved(frontier);
       }
     }
     return this;
   }
 
   private Behavior<Msg> onStopped(Stopped stopped) {
-    EntityHandle slot = stopped.slot();
+    EntityHandle handle = stopped.handle();
     ActorState state = stopped.state();
-    List<EntityMsg.Work> held = cache.removed(slot, state);
-    slot.inbox.close();
+    List<EntityMsg.Work> held = cache.removed(handle, state);
+    handle.inbox.close();
     RuntimeException reason = state.reason;
-    boolean goesOn = state.fenced || (state.clean && reason == null);
-    List<EntityMsg.Work> again = goesOn ? unanswered(slot, state) : List.of();
+    boolean continues = state.fenced || (state.clean && reason == null);
+    List<EntityMsg.Work> again = continues ? unfinished(handle, state) : List.of();
     if (reason instanceof EntityDamagedException) {
       LOG.error(
           "{} is unavailable until it is repaired; other entities are not affected: {}",
-          slot.key,
+          handle.key,
           reason.getMessage());
-      remember(directory.damaged, slot.key, reason);
+      remember(directory.damaged, handle.key, reason);
     }
     if (reason instanceof IncompatibleDataException) {
       LOG.error("{}", reason.getMessage());
-      remember(directory.incompatible, slot.key, reason);
+      remember(directory.incompatible, handle.key, reason);
     }
-    if (!goesOn) {
+    if (!continues) {
       RuntimeException why =
           reason != null
               ? reason
               : new EntityUnavailableException(
                   "the entity stopped before it responded; see the node's log", null);
-      slot.asked.forEach(answer -> answer.completeExceptionally(why));
+      handle.pending.forEach(response -> response.completeExceptionally(why));
     }
     for (Repaired repaired : List.copyOf(repairs)) {
-      if (repaired.key().equals(slot.key)) {
+      if (repaired.key().equals(handle.key)) {
         repairs.remove(repaired);
         endRepair(repaired);
       }
     }
-    // After its slot is gone: who commits a row from now on sees that nobody takes it.
-    if (!goesOn || slot.inbox.hasRows() || state.hasUnfoldedRows) {
-      unseen.accept(slot.key);
+    // After the handle is removed, so that later commits see that the entity is not live.
+    if (!continues || handle.inbox.hasRows() || state.hasUnfoldedRows) {
+      unseen.accept(handle.key);
     }
-    again.forEach(work -> deliver(slot.key, work));
+    again.forEach(work -> deliver(handle.key, work));
     for (EntityMsg.Work work : held) {
-      deliver(slot.key, work);
-      directory.inFlight.arrived(slot.key);
+      deliver(handle.key, work);
+      directory.inFlight.arrived(handle.key);
     }
     cache.balance();
     closeIfStopped();
@@ -335,7 +336,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   /** Returns the work that a stopped actor left unanswered, for its successor. */
-  private List<EntityMsg.Work> unanswered(EntityHandle slot, ActorState state) {
+  private List<EntityMsg.Work> unfinished(EntityHandle handle, ActorState state) {
     List<EntityMsg.Work> again = new ArrayList<>();
     for (EntityMsg.Work work : state.committing) {
       if (work instanceof EntityMsg.Write write
@@ -350,22 +351,22 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
     again.addAll(state.backlog);
     again.addAll(state.waiters);
     state.feeds.forEach(feed -> again.add(new EntityMsg.Subscribe(feed)));
-    for (List<EntityMsg.Work> more = slot.inbox.take(); !more.isEmpty(); ) {
+    for (List<EntityMsg.Work> more = handle.inbox.take(); !more.isEmpty(); ) {
       again.addAll(more);
-      more = slot.inbox.take();
+      more = handle.inbox.take();
     }
-    again.removeIf(work -> work.answer().isDone());
+    again.removeIf(work -> work.response().isDone());
     return again;
   }
 
   private Behavior<Msg> onRepaired(Repaired repaired) {
-    EntityHandle slot = directory.slot(repaired.key());
-    if (slot == null) {
+    EntityHandle handle = directory.slot(repaired.key());
+    if (handle == null) {
       endRepair(repaired);
       return this;
     }
     repairs.add(repaired);
-    cache.leave(slot);
+    cache.leave(handle);
     return this;
   }
 
@@ -402,6 +403,6 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   }
 
   private static void refuse(EntityMsg.Work work, String why) {
-    work.answer().completeExceptionally(new EntityUnavailableException(why, null));
+    work.response().completeExceptionally(new EntityUnavailableException(why, null));
   }
 }

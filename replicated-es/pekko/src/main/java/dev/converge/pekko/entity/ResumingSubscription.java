@@ -62,7 +62,7 @@ final class ResumingSubscription<S> {
     new LocalRef<>(runtime, partition, type, id)
         .get(ReadLevel.session(token), catchUpLimit)
         .whenComplete(
-            (answer, error) -> {
+            (response, error) -> {
               if (error == null) {
                 subscribe.run();
               } else {
@@ -106,11 +106,11 @@ final class ResumingSubscription<S> {
     }
 
     @Override
-    public void onNext(EntityAnswer<S> answer) {
+    public void onNext(EntityAnswer<S> response) {
       ifCurrent(
           () -> {
-            seen = answer.token();
-            feed.offer(answer);
+            seen = response.token();
+            feed.offer(response);
           });
     }
 

@@ -20,29 +20,29 @@ public final class SessionWait {
    * @param limit null for the default timeout
    */
   public static CompletionStage<Void> reach(
-      EntityRuntime hosting, PartitionId partition, SessionToken token, @Nullable Duration limit) {
-    VersionVector seen = partition.own(token.positions(), hosting.log().held());
-    if (hosting.parts().replicas().isGivenUp(seen)) {
+      EntityRuntime runtime, PartitionId partition, SessionToken token, @Nullable Duration limit) {
+    VersionVector seen = partition.own(token.positions(), runtime.log().held());
+    if (runtime.parts().replicas().isGivenUp(seen)) {
       return CompletableFuture.failedFuture(new HistoryGivenUpException());
     }
-    Duration timeout = limit == null ? hosting.settings().askTimeout() : limit;
+    Duration timeout = limit == null ? runtime.settings().askTimeout() : limit;
     return here(
-        hosting,
-        hosting.parts().replicas().reachable(seen),
+        runtime,
+        runtime.parts().replicas().reachable(seen),
         "the history that the session has seen",
         timeout,
         timeout);
   }
 
   /**
-   * Completes once these rows are here and handed to the entities.
+   * Completes once these rows are stored and dispatched to the entities.
    *
    * @param left what remains of the request's {@code limit}
    */
   static CompletionStage<Void> here(
-      EntityRuntime hosting, VersionVector rows, String what, Duration left, Duration limit) {
-    return hosting
-        .handedOut()
+      EntityRuntime runtime, VersionVector rows, String what, Duration left, Duration limit) {
+    return runtime
+        .dispatchProgress()
         .await(rows, left)
         .exceptionally(
             error -> {

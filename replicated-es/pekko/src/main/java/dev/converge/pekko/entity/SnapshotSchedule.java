@@ -8,14 +8,14 @@ import dev.converge.pekko.entity.storage.OldEvents;
 import dev.converge.pekko.entity.storage.TentativeSnapshots;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.snapshot.CheckpointForm;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The schedule for writing an entity's checkpoints. Confined to the entity's actor. */
+/** The schedule for writing an entity's snapshots. Confined to the entity's actor. */
 final class SnapshotSchedule<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
 
@@ -26,7 +26,7 @@ final class SnapshotSchedule<S, E> {
   private final EntityKind<?, E, S> kind;
   private final EntityHost host;
 
-  /** The number of events that the last checkpoint covers. */
+  /** The number of events that the last snapshot covers. */
   private long covered;
 
   /** The number of events before the last history mark; initially those released at load time. */
@@ -39,10 +39,10 @@ final class SnapshotSchedule<S, E> {
   private @Nullable TentativeSnapshots<S, E> tentative;
 
   /**
-   * A tentative checkpoint that is stored as a final one once it is. Without it an entity that
-   * always evicts ahead of finality would never get one.
+   * A tentative snapshot that is stored as a final one once it is. Without it an entity that always
+   * evicts ahead of finality would never get one.
    */
-  private @Nullable EntityCheckpoint<S, E> candidate;
+  private @Nullable EntitySnapshot<S, E> candidate;
 
   private long lateBeforeCandidate;
 
@@ -56,7 +56,7 @@ final class SnapshotSchedule<S, E> {
   /**
    * Takes over from a fold of the journal.
    *
-   * @param isAgain whether the last checkpoint did not serve some events, which makes one due
+   * @param isAgain whether the last snapshot did not serve some events, which makes one due
    */
   void loaded(JournalFold<S, E> fold, boolean isAgain) {
     tentative = fold.tentative();
@@ -68,19 +68,19 @@ final class SnapshotSchedule<S, E> {
     }
   }
 
-  /** Writes a tentative checkpoint if one is due after events were evicted. */
+  /** Writes a tentative snapshot if one is due after events were evicted. */
   void trimmed(EntityMemory<S, E> memory) {
     if (tentative == null || !memory.isTentative()) {
       return;
     }
-    EntityCheckpoint<S, E> checkpoint = tentative.offer(memory, () -> Long.MAX_VALUE, 0);
+    EntitySnapshot<S, E> checkpoint = tentative.offer(memory, () -> Long.MAX_VALUE, 0);
     if (checkpoint != null && (candidate == null || lateBeforeCandidate != memory.lateEvents())) {
       candidate = checkpoint;
       lateBeforeCandidate = memory.lateEvents();
     }
   }
 
-  /** Writes a final checkpoint if one is due; the memory has all rows that the frontier needs. */
+  /** Writes a final snapshot if one is due; the memory has all rows that the frontier needs. */
   void settled(EntityMemory<S, E> memory, Frontier frontier) {
     if (!memory.isTentative()) {
       candidate = null;
@@ -89,7 +89,7 @@ final class SnapshotSchedule<S, E> {
       }
       return;
     }
-    EntityCheckpoint<S, E> next = candidate;
+    EntitySnapshot<S, E> next = candidate;
     if (next != null
         && next.fold().time().compareTo(memory.heldBack(frontier.finalTime())) <= 0
         && frontier.stable().covers(next.covered())) {
@@ -101,7 +101,7 @@ final class SnapshotSchedule<S, E> {
     }
   }
 
-  /** Returns whether few events are so large that a checkpoint is much quicker to load. */
+  /** Returns whether few events are so large that a snapshot is much quicker to load. */
   private static boolean areHeavy(EntityMemory<?, ?> memory, long events) {
     long bytes = events * memory.trimmer().eventBytes();
     return bytes >= Math.max(HEAVY_BYTES, 4 * memory.stateSize().bytes());
@@ -113,7 +113,7 @@ final class SnapshotSchedule<S, E> {
             && host.nanoTime() - written >= host.checkpointInterval().toNanos());
   }
 
-  /** Writes a checkpoint as the entity leaves memory, if enough events are new. */
+  /** Writes a snapshot as the entity leaves memory, if enough events are new. */
   void leaves(EntityMemory<S, E> memory) {
     long fresh = memory.replica().fold().released() - covered;
     if (tentative != null && memory.isTentative()) {
@@ -127,20 +127,20 @@ final class SnapshotSchedule<S, E> {
     write(memory, memory.replica().fold().released(), memory::checkpoint);
   }
 
-  private void write(EntityMemory<S, E> memory, long size, Supplier<EntityCheckpoint<S, E>> make) {
+  private void write(EntityMemory<S, E> memory, long size, Supplier<EntitySnapshot<S, E>> make) {
     written = host.nanoTime();
     covered = size;
     due = false;
-    CheckpointForm<S, E> form = kind.form();
-    if (form == null || !memory.mayStoreCheckpoint() || host.isRefolding(key)) {
+    SnapshotCodec<S, E> snapshotCodec = kind.snapshotCodec();
+    if (snapshotCodec == null || !memory.mayStoreSnapshot() || host.isRefolding(key)) {
       return;
     }
-    EntityCheckpoint<S, E> checkpoint = make.get();
+    EntitySnapshot<S, E> checkpoint = make.get();
     if (checkpoint.position() == 0) {
-      return; // as much as none
+      return; // it would cover nothing
     }
     try {
-      byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
+      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(checkpoint));
       memory.stateSize().measured(DecodedSize.of(bytes));
       if (covered - marked >= OldEvents.spacing(bytes, OldEvents.SPACING)) {
         marked = covered;

@@ -32,7 +32,7 @@ public final class StateReader {
   /** How long a live entity may take to respond before its journal is folded instead. */
   private static final Duration LIVE_LIMIT = Duration.ofSeconds(1);
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
   private final RecentRepairs repairs;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
 
@@ -64,9 +64,9 @@ public final class StateReader {
 
   private record Observation(Set<String> types, Observer observer) {}
 
-  StateReader(EntityRuntime hosting) {
-    this.hosting = hosting;
-    this.repairs = new RecentRepairs(hosting);
+  StateReader(EntityRuntime runtime) {
+    this.runtime = runtime;
+    this.repairs = new RecentRepairs(runtime);
   }
 
   /**
@@ -95,13 +95,13 @@ public final class StateReader {
   public <S> Reading<S> read(EntityType<?, ?, S> type, String id, BooleanSupplier isWanted) {
     String key = type.key(id);
     try {
-      Reading<S> reading = hosting.isErased(key) ? nothing() : present(type, key, isWanted);
-      return hosting.isErased(key) ? nothing() : reading;
+      Reading<S> reading = runtime.isErased(key) ? nothing() : present(type, key, isWanted);
+      return runtime.isErased(key) ? nothing() : reading;
     } catch (JournalException
         | UnreadableException
         | IncompatibleDataException
         | JournalFold.TooLargeException e) {
-      if (hosting.isErased(key)) {
+      if (runtime.isErased(key)) {
         return nothing();
       }
       throw EntityErrors.unreadable(e);
@@ -127,20 +127,20 @@ public final class StateReader {
   }
 
   private Optional<Reading<?>> ask(String key) {
-    EntityHandle slot = hosting.directory().slot(key);
-    if (slot == null || slot.cacheEntry.isLeaving() || slot.isOutdated.get()) {
+    EntityHandle handle = runtime.directory().slot(key);
+    if (handle == null || handle.cacheEntry.isLeaving() || handle.isOutdated.get()) {
       return Optional.empty();
     }
-    CompletableFuture<Optional<Reading<?>>> answer = new CompletableFuture<>();
-    EntityMsg.Look<Optional<Reading<?>>> look =
-        new EntityMsg.Look<>(live -> ifExact(live.memory()), answer);
+    CompletableFuture<Optional<Reading<?>>> response = new CompletableFuture<>();
+    EntityMsg.Query<Optional<Reading<?>>> look =
+        new EntityMsg.Query<>(live -> ifExact(live.memory()), response);
     try {
       // A row is in the journal a moment before it is in the entity's inbox.
-      hosting.handedOut().await(hosting.log().held(), LIVE_LIMIT).join();
-      if (!slot.give(look)) {
+      runtime.dispatchProgress().await(runtime.log().held(), LIVE_LIMIT).join();
+      if (!handle.give(look)) {
         return Optional.empty();
       }
-      return answer.orTimeout(LIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+      return response.orTimeout(LIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
       return Optional.empty(); // the fold reports the failure if it persists
     }
@@ -153,7 +153,7 @@ public final class StateReader {
             List.of(), FoldLimits.DEFAULT, false, Long.MAX_VALUE, Integer.MAX_VALUE, isWanted);
     try {
       return reading(
-          EntityStorage.of(type, key, hosting.log(), hosting.checkpoints()).load(load).finish());
+          EntityStorage.of(type, key, runtime.log(), runtime.checkpoints()).load(load).finish());
     } catch (JournalException
         | UnreadableException
         | JournalFold.TooLargeException
@@ -206,7 +206,7 @@ public final class StateReader {
   }
 
   void replaced() {
-    hosting.directory().slots.values().forEach(slot -> slot.isOutdated.set(true));
+    runtime.directory().slots.values().forEach(handle -> handle.isOutdated.set(true));
     observations.forEach(observation -> observation.observer().replaced());
   }
 }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Decides when entities hear of committed rows. Under load one that nobody watches is left asleep,
- * and folds several rows in one turn. No answer shows that, as an entity takes its rows before any
- * work. Thread-safe.
+ * Decides when entities are notified of committed rows. Under load, an entity that nobody watches
+ * is notified later, and folds several rows in one turn. Responses are not affected, because an
+ * entity applies its rows before any work. Thread-safe.
  */
 final class Wakeups {
   /** The number of rows in a commit from which the node counts as under load. */

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Work that is decided together: what it stores, and what is to be said once that is stored.
- * Refusals and looks wait too, as they may rest on what is not stored yet.
+ * Work that is decided together: the events to store, and the responses to send after the commit.
+ * Refusals and queries wait too, because they may depend on uncommitted events.
  */
 final class WorkBatch<C, E, S> {
   private static final Logger LOG = LoggerFactory.getLogger(WorkBatch.class);
@@ -45,8 +45,8 @@ final class WorkBatch<C, E, S> {
   private final ChangePublisher<S> publisher;
   private final List<EventRecord> events = new ArrayList<>();
   private final Map<EventRecord, Span> followed = new HashMap<>(0);
-  private final List<Runnable> answers = new ArrayList<>();
-  private final List<EntityMsg.Work> looking = new ArrayList<>();
+  private final List<Runnable> responses = new ArrayList<>();
+  private final List<EntityMsg.Work> queries = new ArrayList<>();
 
   /** The record by which this batch erases the entity; null if it does not. */
   private @Nullable EventRecord erasure;
@@ -74,27 +74,27 @@ final class WorkBatch<C, E, S> {
     return followed;
   }
 
-  /** Answers commands. */
-  void answer() {
-    answers.forEach(Runnable::run);
+  /** Sends the responses to commands. */
+  void respond() {
+    responses.forEach(Runnable::run);
   }
 
   /** Returns whether the batch contains reads. */
-  boolean hasLooks() {
-    return !looking.isEmpty();
+  boolean hasQueries() {
+    return !queries.isEmpty();
   }
 
-  /** Returns the work that only looks, if it has to be done later. */
-  List<EntityMsg.Work> looking() {
-    return looking;
+  /** Returns the read-only work, in case it must run later. */
+  List<EntityMsg.Work> queries() {
+    return queries;
   }
 
-  /** Answers who only looks. */
+  /** Runs the read-only work. */
   @SuppressWarnings("unchecked") // the typed EntityRef made the message
-  void look() {
-    for (EntityMsg.Work work : looking) {
-      if (work instanceof EntityMsg.Look<?> look) {
-        ChangePublisher.answer(look, live);
+  void runQueries() {
+    for (EntityMsg.Work work : queries) {
+      if (work instanceof EntityMsg.Query<?> look) {
+        ChangePublisher.respond(look, live);
       } else if (work instanceof EntityMsg.Await<?> await) {
         publisher.add(await, live);
       } else if (work instanceof EntityMsg.Subscribe subscribe) {
@@ -104,25 +104,26 @@ final class WorkBatch<C, E, S> {
   }
 
   /**
-   * Decides a piece of work.
+   * Decides a work item.
    *
-   * @throws RefoldNeededException if that needs what has left memory; nothing is done then
+   * @throws RefoldNeededException if that needs events that have left memory; nothing is changed
+   *     then
    */
   @SuppressWarnings("unchecked") // the typed EntityRef made the message
-  void deal(EntityMsg.Work work) {
-    if (work.answer().isDone()) {
+  void process(EntityMsg.Work work) {
+    if (work.response().isDone()) {
       return; // nobody waits any more
     }
     EventRecord record = erasure;
     if (record != null) {
       RuntimeException why = new EntityErasedException(Keys.shown(key), Erasure.of(record));
-      answers.add(() -> work.answer().completeExceptionally(why));
+      responses.add(() -> work.response().completeExceptionally(why));
     } else if (work instanceof EntityMsg.Run run) {
       write(run, () -> live.run((C) run.command(), run.request()));
     } else if (work instanceof EntityMsg.Decide decide) {
       Choice<C> choice = (Choice<C>) decide.choice();
       write(decide, () -> live.decide(decide.conflict(), choice, decide.request()));
-    } else if (work instanceof EntityMsg.Bring bring) {
+    } else if (work instanceof EntityMsg.Recover bring) {
       write(
           bring,
           () ->
@@ -131,7 +132,7 @@ final class WorkBatch<C, E, S> {
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
     } else {
-      looking.add(work);
+      queries.add(work);
     }
   }
 
@@ -140,9 +141,9 @@ final class WorkBatch<C, E, S> {
       EventRecord record = EventCreator.erase(live, erase.reason());
       events.add(record);
       erasure = record;
-      answers.add(() -> erase.answer().complete(record));
+      responses.add(() -> erase.response().complete(record));
     } catch (EntityUnavailableException e) {
-      answers.add(() -> erase.answer().completeExceptionally(e));
+      responses.add(() -> erase.response().completeExceptionally(e));
     }
   }
 
@@ -177,18 +178,18 @@ final class WorkBatch<C, E, S> {
     if (span != null && !decided.events().isEmpty()) {
       followed.put(decided.events().get(decided.events().size() - 1), span);
     }
-    answers.add(
+    responses.add(
         () ->
-            ((CompletableFuture) write.answer())
+            ((CompletableFuture) write.response())
                 .complete(EntityResponses.afterCommit(live, decided, write.request())));
   }
 
   private void fail(EntityMsg.Write write, RuntimeException failure) {
     if (live.isSpoiled()) {
       // This batch is abandoned, and the command must not be repeated with the others.
-      write.answer().completeExceptionally(failure);
+      write.response().completeExceptionally(failure);
     } else {
-      answers.add(() -> write.answer().completeExceptionally(failure));
+      responses.add(() -> write.response().completeExceptionally(failure));
     }
   }
 }

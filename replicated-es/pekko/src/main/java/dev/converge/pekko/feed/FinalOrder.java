@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the logs of all origins into the order of {@link FeedPlace}. A log is nearly in the order
- * of time, not quite: two entities may commit in another order than that in which their events got
- * their times. So a row is given out once no log can have an earlier one behind what was read of
- * it. One page's work; single-threaded.
+ * Merges the logs of all origins into the order of {@link FeedPlace}. A log is only nearly sorted
+ * by time, because two entities may commit in a different order than their events got their times.
+ * So a row is returned once no log can have an earlier unread row. An instance serves one page;
+ * single-threaded.
  */
 final class FinalOrder {
   /** A row in its place. */

@@ -47,7 +47,7 @@ final class Claims {
 
   /**
    * Gives a journal up for good, unless the later claim is this group's own. The other process may
-   * go on to create new tables, whose owner numbers are not comparable with the old ones.
+   * continue to create new tables, whose owner numbers are not comparable with the old ones.
    */
   void lost(DatabaseAddress journal, long owner) {
     ownerByUrl.replace(journal.url(), owner, NONE);

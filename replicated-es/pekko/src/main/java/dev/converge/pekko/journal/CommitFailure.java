@@ -25,7 +25,7 @@ public record CommitFailure(boolean isDiskFull, String message) {
               || (e instanceof SQLException sql && POSTGRESQL_DISK_FULL.equals(sql.getSQLState()))
               || String.valueOf(e.getMessage()).contains("No space left on device");
     }
-    return new CommitFailure(isDiskFull, Standby.said(error));
+    return new CommitFailure(isDiskFull, Standby.describe(error));
   }
 
   /** Returns whether this is the same failure, apart from numbers such as the time waited. */

@@ -271,13 +271,13 @@ final class CommitQueue implements AutoCloseable {
       LOG.error(LogTransaction.WENT_BACK);
       wentBack.complete(null);
     }
-    tell(outcome.missed());
-    tell(outcome.written());
+    notifyListeners(outcome.missed());
+    notifyListeners(outcome.written());
     outcome.refused().forEach(Job::fail);
     outcome.done().forEach(Runnable::run);
   }
 
-  private void tell(List<LogRow> rows) {
+  private void notifyListeners(List<LogRow> rows) {
     if (!rows.isEmpty()) {
       for (RowListener listener : listeners) {
         try {
@@ -318,7 +318,7 @@ final class CommitQueue implements AutoCloseable {
             ? "it is unknown whether the database committed "
             : "the database did not accept ";
     for (Job job : jobs) {
-      job.fail(new JournalException(what + job.what() + ": " + Standby.said(cause), cause));
+      job.fail(new JournalException(what + job.what() + ": " + Standby.describe(cause), cause));
     }
   }
 

@@ -5,10 +5,10 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.history.CheckpointRule;
 import dev.converge.pekko.journal.history.CompactionReport;
 import dev.converge.pekko.journal.history.JournalArchive;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.SnapshotRule;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.index.EntityIndex;
 import dev.converge.pekko.journal.index.EntityRuns;
 import dev.converge.pekko.journal.row.ReplicaTable;
@@ -39,14 +39,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes rows out of the journal that no replica needs any more, entity by entity, in small
- * transactions beside the writer. Thread-safe; blocks.
+ * Removes the rows that no replica needs any more from the journal, entity by entity, in small
+ * transactions alongside the committer. Thread-safe; blocks.
  */
 final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
   private static final int CHUNK = 500;
 
-  /** From so many rows on, reading an entity's checkpoints is cheaper than reading its keys. */
+  /** From so many rows on, reading an entity's snapshots is cheaper than reading its keys. */
   private static final int LONG_HISTORY = 100;
 
   private final DataSource source;
@@ -84,7 +84,7 @@ final class Compactor {
   /** See {@link JournalDatabase#compact}. */
   synchronized CompactionReport compact(
       Retention retention,
-      CheckpointRule rule,
+      SnapshotRule rule,
       @Nullable JournalArchive archive,
       String afterId,
       int maxEntities)
@@ -149,11 +149,11 @@ final class Compactor {
   }
 
   /**
-   * Compacts one entity and returns the number of rows removed; -1 if some could go but no
-   * checkpoint can replace them.
+   * Compacts one entity and returns the number of rows removed; -1 if some could go but no snapshot
+   * can replace them.
    */
   private long compact(
-      String id, Retention retention, CheckpointRule rule, @Nullable JournalArchive archive)
+      String id, Retention retention, SnapshotRule rule, @Nullable JournalArchive archive)
       throws SQLException {
     List<Long> positions = snapshots.positions(id);
     LongSummaryStatistics free = new LongSummaryStatistics();
@@ -167,7 +167,7 @@ final class Compactor {
     List<StoredRow> first = reader.keys(id, 1, newest);
     survey.accept(events(first));
     // Of a long history, every round would otherwise read all rows of the retention period.
-    List<StoredCheckpoint> candidates =
+    List<StoredSnapshot> candidates =
         first.size() < LONG_HISTORY ? null : candidates(id, 0, retention, rule);
     if (candidates != null) {
       newest = candidates.isEmpty() ? 0 : candidates.get(0).position();
@@ -207,19 +207,16 @@ final class Compactor {
   }
 
   /**
-   * Returns the position of the oldest checkpoint to start from that covers all that may leave, or
-   * else of the newest one to start from; -1 if there is none. An older one has less that is recent
-   * in it, so a backup can go back further.
+   * Returns the position of the oldest usable snapshot that covers all removable rows, or else of
+   * the newest usable one; -1 if there is none. An older snapshot lets a backup be restored to an
+   * earlier time.
    *
-   * @param free the positions of the rows that may leave
+   * @param free the positions of the removable rows
    */
   private static long base(
-      String id,
-      List<StoredCheckpoint> candidates,
-      LongSummaryStatistics free,
-      CheckpointRule rule) {
+      String id, List<StoredSnapshot> candidates, LongSummaryStatistics free, SnapshotRule rule) {
     long base = -1;
-    for (StoredCheckpoint checkpoint : candidates) {
+    for (StoredSnapshot checkpoint : candidates) {
       // The rule may read the whole entity, so it is asked only where rows would leave.
       if (checkpoint.position() < (base < 0 ? free.getMin() : free.getMax())) {
         break;
@@ -232,9 +229,9 @@ final class Compactor {
   }
 
   /**
-   * Lets go of the checkpoints before this one, which are of no use without the rows. It is the
-   * oldest then, which stays whatever is stored. By the thread that commits: a checkpoint that is
-   * stored at the same time might push this one out.
+   * Deletes the snapshots before this one, which are useless without the rows. It is then the
+   * oldest, which is always kept. This runs on the commit thread, because a concurrently stored
+   * snapshot could otherwise displace it.
    */
   private boolean isPinned(String id, long base) throws SQLException {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -252,9 +249,9 @@ final class Compactor {
     void accept(List<Key> page) throws SQLException;
   }
 
-  /** Returns the checkpoints from a position on that may replace rows, newest first. */
-  private List<StoredCheckpoint> candidates(
-      String id, long from, Retention retention, CheckpointRule rule) throws SQLException {
+  /** Returns the snapshots from a position on that may replace rows, newest first. */
+  private List<StoredSnapshot> candidates(
+      String id, long from, Retention retention, SnapshotRule rule) throws SQLException {
     return snapshots.checkpoints(id).stream()
         .filter(one -> one.position() >= from && rule.isCandidate(id, one, retention))
         .toList();

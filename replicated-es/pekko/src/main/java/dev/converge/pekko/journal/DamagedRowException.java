@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the journal is not what was written: bytes of it were lost or changed on the disk. Other
- * entities are not concerned. {@link JournalDatabase#repair} puts a peer's copy in its place.
+ * Thrown when a journal row is damaged: some of its bytes were lost or changed on disk. Other
+ * entities are not affected. {@link JournalDatabase#repair} replaces the row with a peer's copy.
  */
 public final class DamagedRowException extends JournalException {
   private static final long serialVersionUID = 1L;

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * A database in a file of the node's own.
+ * An embedded database file.
  *
  * @param dialect SQLite or H2
- * @param folder where it is
- * @param name without an ending
+ * @param folder its directory
+ * @param name its name without an extension
  */
 public record DatabaseFile(Dialect dialect, Path folder, String name) {
   /**
@@ -27,12 +27,12 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
   }
 
   /**
-   * Creates the folder and returns the database's address. An SQLite file takes over what an H2
-   * file of that name has, when it is opened.
+   * Creates the directory and returns the database's address. When an SQLite file is opened, it
+   * migrates the data of an H2 file with the same name.
    *
-   * @param isFlushed whether commits are forced to the disk
-   * @throws JournalException if there can be no such folder, its name cannot be in an address, or
-   *     an H2 file would begin anew beside an SQLite one
+   * @param isFlushed whether commits are flushed to disk
+   * @throws JournalException if the directory cannot be created, its name is invalid in an address,
+   *     or a new H2 file would be created beside an SQLite one
    */
   public DatabaseAddress address(boolean isFlushed) {
     char separator = backend().optionSeparator();
@@ -61,13 +61,13 @@ public record DatabaseFile(Dialect dialect, Path folder, String name) {
     return backend().path(folder, name);
   }
 
-  /** Returns whether the file exists, or an H2 file that it will take over. */
+  /** Returns whether the file exists, or an H2 file that it will migrate. */
   public boolean exists() {
     return backend().exists(folder, name);
   }
 
   /**
-   * Gives it another place on the same disk; all or nothing. It has to be closed.
+   * Moves the closed file within one disk, atomically.
    *
    * @throws IOException if that is not possible
    */

@@ -1,6 +1,6 @@
 package dev.converge.pekko.journal;
 
-/** An event is refused because its entity is erased, for good. */
+/** Thrown when an event is refused because its entity is permanently erased. */
 public final class ErasedException extends JournalException {
   private static final long serialVersionUID = 1L;
 

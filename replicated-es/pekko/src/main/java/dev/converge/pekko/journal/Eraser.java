@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Overwrites what erased entities have in the journal, in small transactions beside the writer:
- * rows keep their places and lose their contents, checkpoints go. Then it has the file scrubbed of
- * their former bytes. After a crash or an error it resumes at the stage in the table. Thread-safe.
+ * Removes the data of erased entities from the journal, in small transactions alongside the
+ * committer. Rows keep their positions and lose their contents, and snapshots are deleted. The file
+ * is then scrubbed of the former bytes. After a crash or an error, it resumes at the stored stage.
+ * Thread-safe.
  */
 final class Eraser implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
@@ -110,7 +111,7 @@ final class Eraser implements AutoCloseable {
         });
     long next = 1;
     while (true) {
-      // Read as anybody reads them now, that is without contents.
+      // Reads already hide the contents of an erased entity.
       List<StoredRow> rows = reader.rows(key, next, Long.MAX_VALUE, CHUNK);
       if (rows.isEmpty()) {
         break;

@@ -1,9 +1,9 @@
 package dev.converge.pekko.journal;
 
 /**
- * A write was refused because of a promise, or because another process has the database now: its
- * writer was stopped for too long, or does not write to this log any more. Nothing was stored; the
- * command can be run again.
+ * Thrown when a write is fenced: it is not later than the watermark, because its writer was paused
+ * for too long, or another process now owns the database. Nothing was stored, so the command can be
+ * run again.
  */
 public final class FencedException extends JournalException {
   private static final long serialVersionUID = 1L;

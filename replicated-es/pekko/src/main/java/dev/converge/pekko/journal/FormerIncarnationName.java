@@ -3,7 +3,7 @@ package dev.converge.pekko.journal;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** Recognition of the folders and schemas of former incarnations, by their number alone. */
+/** Recognizes the directories and schemas of former incarnations by their number. */
 public final class FormerIncarnationName {
   /** A number with at most as many digits as the largest incarnation. */
   private static final Pattern DIGITS = Pattern.compile("\\d{1,19}");

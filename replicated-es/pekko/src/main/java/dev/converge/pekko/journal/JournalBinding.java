@@ -8,8 +8,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * Brings an actor system's journal plugin, which Pekko creates from configuration, together with
- * the database that was opened before there was a system. Thread-safe.
+ * Connects an actor system's journal plugin, which Pekko creates from configuration, to the
+ * database that was opened before the system. Thread-safe.
  */
 public final class JournalBinding implements Extension {
   private static final Id ID = new Id();
@@ -32,10 +32,10 @@ public final class JournalBinding implements Extension {
   }
 
   /**
-   * Lets the system's journal write to {@code database}. What was asked of it before waits for
+   * Lets the system's journal write to {@code database}. Earlier calls to the journal wait for
    * this.
    *
-   * @throws IllegalStateException if it has another one
+   * @throws IllegalStateException if it is bound to another database
    */
   public void bind(JournalDatabase database) {
     if (!this.database.complete(database) && this.database.join() != database) {

@@ -89,7 +89,7 @@ public final class JournalConnections implements AutoCloseable {
       if (connections != null) {
         connections.release();
       }
-      String message = "cannot open " + what + ": " + Standby.said(e);
+      String message = "cannot open " + what + ": " + Standby.describe(e);
       throw e instanceof FencedException
           ? new FencedException(message)
           : new JournalException(message, e);
@@ -171,18 +171,18 @@ public final class JournalConnections implements AutoCloseable {
     return isClosed.get();
   }
 
-  /** A question to the database. */
+  /** A database query. */
   interface Query<T> {
-    T ask() throws SQLException;
+    T run() throws SQLException;
   }
 
   /**
-   * Asks, and turns what may go wrong into a {@link JournalException}. Once more if the connection
-   * may have been a dead one; not if the server gave none for so long.
+   * Runs a query, and converts its errors to a {@link JournalException}. Retries once if the
+   * connection may have been dead, but not after a timeout in obtaining one.
    */
   <T> T read(String what, Query<T> query) {
     try {
-      return query.ask();
+      return query.run();
     } catch (SQLException e) {
       if (needsRenewal(e)) {
         renew(pools.readers());
@@ -197,10 +197,10 @@ public final class JournalConnections implements AutoCloseable {
     }
   }
 
-  /** Asks once, for work that must not be repeated. */
+  /** Runs a query once, for work that must not be repeated. */
   static <T> T once(String what, Query<T> query) {
     try {
-      return query.ask();
+      return query.run();
     } catch (SQLException e) {
       throw failed(what, e);
     }

@@ -9,22 +9,22 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileScrubber;
-import dev.converge.pekko.journal.database.SpaceReturn;
+import dev.converge.pekko.journal.database.SpaceReclaimer;
 import dev.converge.pekko.journal.database.UpkeepThreads;
 import dev.converge.pekko.journal.database.WriteAccess;
-import dev.converge.pekko.journal.history.CheckpointRule;
 import dev.converge.pekko.journal.history.CompactionReport;
 import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.JournalArchive;
 import dev.converge.pekko.journal.history.LogTimes;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.SnapshotRule;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.history.TimeSpan;
 import dev.converge.pekko.journal.index.EntityIndex;
 import dev.converge.pekko.journal.index.ErasedEntities;
 import dev.converge.pekko.journal.index.RecentRuns;
 import dev.converge.pekko.journal.index.StoredKeyFilter;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Row;
@@ -57,13 +57,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's journal: the one entry to its reader, commit queue, checkpoints and upkeep. Its
- * threads, and its connections to a server, belong to a {@link JournalGroup}.
+ * A replica's journal: the single entry point to its reader, commit queue, snapshots and
+ * maintenance. Its threads, and its connections to a server, belong to a {@link JournalGroup}.
  *
- * <p>In a file commits are with the operating system before they return, so what was acknowledged
- * survives the death of the process. Events are forced to the disk only if {@link
- * DatabaseAddress#flushed} says so: else a power cut can take the last moments. Promises, records
- * and named values always are.
+ * <p>A commit to a file reaches the operating system before it returns, so acknowledged writes
+ * survive a crash of the process. Events are flushed to disk only if {@link
+ * DatabaseAddress#flushed} is set; otherwise a power loss can remove the last ones. Watermarks,
+ * membership records and named values are always flushed.
  *
  * <p>Thread-safe. Every method may block on the database.
  */
@@ -89,7 +89,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   private final Eraser eraser;
   private final RowRepair repair;
   private final Compactor compactor;
-  private final SpaceReturn space;
+  private final SpaceReclaimer space;
 
   private JournalDatabase(
       JournalGroup group,
@@ -129,18 +129,18 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     this.scrubber = new FileScrubber(writing, threads.scrubbing(ended));
     this.eraser = new Eraser(writing, reader, erased, scrubber, threads.erasing(ended));
     this.compactor = new Compactor(pool, writing, replicas, reader, snapshots, commits, index);
-    this.space = SpaceReturn.start(writing, threads.space(ended));
+    this.space = SpaceReclaimer.start(writing, threads.space(ended));
     this.keys = index.keys();
     keys.read(pool, threads.loading(ended));
   }
 
   /**
-   * Opens the SQLite database in {@code folder}, or creates it, of what an H2 database there has.
+   * Opens the SQLite database in {@code folder}, or creates it and migrates an H2 database there.
    *
    * @param name the replica's configured name
-   * @param newIncarnation called only for a database without an identity; must never give the same
-   *     number twice, and a later one should be larger
-   * @throws JournalException if the database cannot be opened, is of a newer version, or belongs to
+   * @param newIncarnation called only for a database without an identity; must never return the
+   *     same number twice, and later numbers should be larger
+   * @throws JournalException if the database cannot be opened, has a newer version, or belongs to
    *     another name
    */
   public static JournalDatabase open(Path folder, String name, LongSupplier newIncarnation) {
@@ -272,14 +272,14 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * {@inheritDoc} Raise the clock to {@code time} first, or own events will be refused.
+   * {@inheritDoc} Raise the clock to {@code time} first, or local events will be refused.
    *
-   * @return the promise given, a later one if that was given before
+   * @return the watermark in effect, which is later if a later one was stored before
    */
   @Override
   public CompletionStage<Promise> promise(HybridTimestamp time) {
     CompletableFuture<Promise> done = new CompletableFuture<>();
-    commits.submit(new Job.Promising(time, done));
+    commits.submit(new Job.RaiseWatermark(time, done));
     return done;
   }
 
@@ -361,7 +361,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   public List<LogRow> marks(long afterPosition, int maxRows) {
     return read(
         "the replica records",
-        () -> reader.entityRows(EntryForm.NO_ENTITY, afterPosition, maxRows));
+        () -> reader.entityRows(EntryColumns.NO_ENTITY, afterPosition, maxRows));
   }
 
   /** {@inheritDoc} Entity by entity. A damaged row ends it, and is to be repaired first. */
@@ -396,12 +396,12 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Stores a checkpoint of an entity. The newest two stay, those that the compaction of the journal
-   * rests on, and one for every two days between them.
+   * Stores a snapshot of an entity. The journal keeps the newest two, those that compaction depends
+   * on, and one for every two days between them.
    *
-   * @param position that of the last row that it covers, from 0: replay starts behind it
-   * @param bytes kept as they are
-   * @return fails with a {@link JournalException} if the database does not take it
+   * @param position that of the last row that it covers, from 0; replay starts after it
+   * @param bytes stored unchanged
+   * @return fails with a {@link JournalException} if the database rejects it
    */
   public CompletionStage<Void> saveCheckpoint(String persistenceId, long position, byte[] bytes) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -410,8 +410,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return done;
   }
 
-  /** Returns the checkpoints of an entity that can be read, newest first. */
-  public List<StoredCheckpoint> checkpoints(String persistenceId) {
+  /** Returns the snapshots of an entity that can be read, newest first. */
+  public List<StoredSnapshot> checkpoints(String persistenceId) {
     return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
         : read("the snapshots of " + persistenceId, () -> snapshots.checkpoints(persistenceId));
@@ -421,12 +421,12 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * Works like {@link #checkpoints}, and lists a damaged one without bytes: it may have been the
    * only copy of compacted events.
    */
-  public List<StoredCheckpoint> checkpointsWithDamaged(String persistenceId) {
+  public List<StoredSnapshot> checkpointsWithDamaged(String persistenceId) {
     return checkpointsWithDamaged(persistenceId, Integer.MAX_VALUE);
   }
 
-  /** Works like {@link #checkpointsWithDamaged(String)} for the newest checkpoints only. */
-  public List<StoredCheckpoint> checkpointsWithDamaged(String persistenceId, int limit) {
+  /** Works like {@link #checkpointsWithDamaged(String)} for the newest snapshots only. */
+  public List<StoredSnapshot> checkpointsWithDamaged(String persistenceId, int limit) {
     return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
         : read(
@@ -434,13 +434,13 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Replaces all checkpoints and history marks of an entity by at most one checkpoint, atomically.
+   * Replaces all snapshots and history marks of an entity by at most one snapshot, atomically.
    * Compaction waits meanwhile, so the rows that {@code replacement} relies on stay.
    *
    * @param replacement must cover every compacted event; if it throws, nothing is changed
    */
   public void replaceCheckpoints(
-      String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
+      String persistenceId, Supplier<Optional<StoredSnapshot>> replacement) {
     long now = wallMillis.getAsLong();
     compactor.replaceCheckpoints(
         persistenceId,
@@ -456,11 +456,11 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Stores a place in an entity's history, in place of one after as many events. They go when
-   * compaction takes what is behind them.
+   * Stores a history mark, replacing one with the same number of events. A mark is deleted when
+   * compaction removes rows after it.
    *
-   * @param content what a fold needs to begin there; kept as it is
-   * @return fails with a {@link JournalException} if the database does not take it
+   * @param content what a fold needs to start there; stored unchanged
+   * @return fails with a {@link JournalException} if the database rejects it
    */
   public CompletionStage<Void> saveMark(String persistenceId, HistoryMark mark, byte[] content) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -468,7 +468,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return done;
   }
 
-  /** Returns the places in an entity's history that are stored, from its beginning on. */
+  /** Returns the history marks of an entity, oldest first. */
   public List<HistoryMark> marks(String persistenceId) {
     return isErased(persistenceId)
         ? List.of()
@@ -491,12 +491,13 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Puts a good copy, as a peer sent it, in the place of a damaged row. It has to be what was
-   * written here: entity, origin, log number, dot, time and contents agree, by the content hash and
-   * by the checksum that was stored with the row.
+   * Replaces a damaged row with an intact copy from a peer. The copy must equal what was written
+   * here in entity, origin, LSN, dot, time and contents, which is verified by the content hash and
+   * the row's stored checksum.
    *
-   * @return false if the row here is not damaged
-   * @throws JournalException if the copy is damaged too, or is another; nothing is changed then
+   * @return false if the local row is not damaged
+   * @throws JournalException if the copy is also damaged, or is a different row; nothing is changed
+   *     then
    */
   public boolean repair(LogRow copy) {
     return JournalConnections.once(
@@ -504,24 +505,23 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Takes events out of the journal that {@code retention} lets go, of entities with a checkpoint
-   * that covers them and that a fold can start from. In transactions of at most 500 rows, which do
-   * not hold up writers. Takes long on a large journal: call it for some entities at a time.
+   * Removes the events that {@code retention} releases, from entities with a snapshot that covers
+   * them and that a fold can start from. Transactions have at most 500 rows, so they do not delay
+   * writers. This takes long on a large journal, so call it for a few entities at a time.
    *
-   * <p>Does nothing while a replica takes in what is stored here, and for five minutes after.
+   * <p>Does nothing while a joining replica copies this journal, and for five minutes afterwards.
    *
-   * <p>What {@link #log} says of an origin has holes afterwards, below {@link #firstFullLsn}. Other
-   * rows than events stay.
+   * <p>Afterwards, {@link #log} has holes below {@link #firstFullLsn}. Rows other than events stay.
    *
-   * @param archive where rows go first; null to drop them
-   * @param afterId the entities behind this one, by persistence id; empty to begin
+   * @param archive receives the rows before they are removed; null to drop them
+   * @param afterId the persistence id after which to continue; empty to begin
    * @param maxEntities at least 1
-   * @throws java.io.UncheckedIOException if the archive cannot be written; what was not archived
-   *     stays
+   * @throws java.io.UncheckedIOException if the archive cannot be written; rows that were not
+   *     archived stay
    */
   public CompactionReport compact(
       Retention retention,
-      CheckpointRule rule,
+      SnapshotRule rule,
       @Nullable JournalArchive archive,
       String afterId,
       int maxEntities) {
@@ -584,15 +584,15 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Returns the times of a log's events from one log number to another, by {@code (lsn - 1) /
-   * stretch}; nothing for a stretch without events. O(rows) of the database, without reading what
-   * they say.
+   * Returns the time spans of a log's events between two LSNs, keyed by {@code (lsn - 1) /
+   * stretch}. A range without events has no entry. O(rows) in the database, without reading
+   * payloads.
    */
   public SortedMap<Long, TimeSpan> spans(ReplicaId origin, long from, long to, int stretch) {
     return read("the timestamps of " + origin, () -> times.spans(origin, from, to, stretch));
   }
 
-  /** Counts a log's rows strictly between two log numbers. O(rows). */
+  /** Counts a log's rows strictly between two LSNs. O(rows). */
   public long count(ReplicaId origin, long after, long before) {
     return read("the rows of " + origin, () -> times.count(origin, after, before));
   }
@@ -606,20 +606,20 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Completes when this process will never write to the database again, with the reason: a {@link
-   * FencedException} if another process has opened it, or the error that the thread that writes has
-   * ended with, such as an {@link OutOfMemoryError}. The process, or what of it uses the database,
-   * is to end. On a thread of the journal: do not block.
+   * Completes when this process can never write to the database again, with the reason: a {@link
+   * FencedException} if another process has opened it, or the error that ended the commit thread,
+   * such as an {@link OutOfMemoryError}. The process, or the part that uses the database, must then
+   * stop. Completes on a journal thread, so do not block.
    */
   public CompletionStage<Throwable> ended() {
     return ended;
   }
 
   /**
-   * Completes when it shows that the database lacks commits that it had confirmed: its server has
-   * failed over to one that was behind, or an old copy was put in its place. Nothing but
-   * {@linkplain #putState named values} is written from then on, and {@link #held} is what is left.
-   * On a thread of the journal: do not block.
+   * Completes when the database is found to have lost acknowledged commits, after a failover to a
+   * lagging standby or its replacement by an old copy. From then on, only {@linkplain #putState
+   * named values} are written, and {@link #held} reports the remaining rows. Completes on a journal
+   * thread, so do not block.
    */
   public CompletionStage<Void> wentBack() {
     return commits.wentBack();
@@ -665,8 +665,8 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Returns the settings that put Pekko Persistence on this database: journal and snapshots of this
-   * package. The system is then to be {@linkplain JournalBinding#bind bound} to it.
+   * Returns the configuration that makes Pekko Persistence use this package's journal and snapshot
+   * plugins. The actor system must then be {@linkplain JournalBinding#bind bound} to this database.
    */
   public Config pluginConfig() {
     return ConfigFactory.parseMap(

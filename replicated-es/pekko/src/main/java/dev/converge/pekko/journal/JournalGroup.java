@@ -38,7 +38,7 @@ public final class JournalGroup implements AutoCloseable {
     this(layout, System::currentTimeMillis);
   }
 
-  /** Creates a group whose journals date their checkpoints by {@code wallMillis}. */
+  /** Creates a group whose journals date their snapshots by {@code wallMillis}. */
   public JournalGroup(PartitionLayout layout, LongSupplier wallMillis) {
     this(
         layout,
@@ -136,7 +136,7 @@ public final class JournalGroup implements AutoCloseable {
   public static JournalException cannotOpen(
       DatabaseAddress address, Exception cause, String remedy) {
     return new JournalException(
-        "cannot open the database at " + address + ": " + Standby.said(cause) + remedy, cause);
+        "cannot open the database at " + address + ": " + Standby.describe(cause) + remedy, cause);
   }
 
   private void requireOpen() {

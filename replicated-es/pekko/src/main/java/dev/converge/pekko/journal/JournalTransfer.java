@@ -28,7 +28,7 @@ final class JournalTransfer {
   /** The {@link System#nanoTime} of the last request for a page; 0 if there was none. */
   private volatile long exportedAt;
 
-  /** The position behind all that was imported so far. */
+  /** The position after all that was imported so far. */
   private final AtomicLong importedTo = new AtomicLong(1);
 
   JournalTransfer(

@@ -6,9 +6,9 @@ import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.row.DependencyCodec;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.write.LogHead;
@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads all that a journal has stored, page by page, for a replica that joins: entity by entity,
- * its oldest and its newest checkpoint and then its rows in their order. What is committed after
- * the first page is left out; the joiner gets that as any replica does.
+ * Exports a journal page by page for a joining replica: for each entity, its oldest and newest
+ * snapshot and then its rows in order. Rows committed after the first page are omitted; the joiner
+ * receives them through replication.
  *
- * <p>Keeps nothing between pages: the cursor has where it stands, and where the first page found
- * the end. Thread-safe; blocks on the database.
+ * <p>Keeps no state between pages: the cursor has the current position, and the end that the first
+ * page found. Thread-safe; blocks on the database.
  */
 final class LogExport {
   private static final int ROWS = 500;
@@ -43,10 +43,10 @@ final class LogExport {
   /**
    * The start of the next page.
    *
-   * @param end positions from here on are left out
-   * @param held what all pages together hold
-   * @param key the entity that comes next, or goes on
-   * @param position of its last row that was given; -1 if it has not begun
+   * @param end the first position that is omitted
+   * @param held the log positions that all pages together contain
+   * @param key the entity to begin or to resume
+   * @param position that of its last exported row; -1 if it has not begun
    */
   private record Cursor(long end, VersionVector held, String key, long position) {
     byte[] bytes() {
@@ -81,7 +81,7 @@ final class LogExport {
     boolean first = cursor.length == 0;
     Cursor at =
         first
-            ? new Cursor(head.nextPosition(), head.held(), EntryForm.NO_ENTITY, -1)
+            ? new Cursor(head.nextPosition(), head.held(), EntryColumns.NO_ENTITY, -1)
             : Cursor.of(cursor);
     if (first) {
       for (Map.Entry<ReplicaId, Long> log : reader.fullFrom().entrySet()) {
@@ -108,7 +108,7 @@ final class LogExport {
   private Cursor entities(ExportCodec page, Cursor start, List<String> keys, int maxBytes)
       throws SQLException {
     Map<String, List<StoredRow>> small = reader.rowsOfSmall(keys, start.end() - 1);
-    DependencyCodec afterForm = new DependencyCodec();
+    DependencyCodec dependencyCodec = new DependencyCodec();
     Cursor at = start;
     for (int i = 0; i < keys.size() && page.size() < maxBytes; i++) {
       String key = keys.get(i);
@@ -116,14 +116,14 @@ final class LogExport {
       at =
           rows == null
               ? entity(page, new Cursor(at.end(), at.held(), key, -1), maxBytes)
-              : new Cursor(at.end(), at.held(), key, add(page, rows, afterForm, maxBytes));
+              : new Cursor(at.end(), at.held(), key, add(page, rows, dependencyCodec, maxBytes));
     }
     return at;
   }
 
   /** Adds rows until the page is full; returns the position of the last one added, or 0. */
   private long add(
-      ExportCodec page, List<StoredRow> rows, DependencyCodec afterForm, int maxBytes) {
+      ExportCodec page, List<StoredRow> rows, DependencyCodec dependencyCodec, int maxBytes) {
     long last = 0;
     for (StoredRow row : rows) {
       last = row.position();
@@ -137,7 +137,7 @@ final class LogExport {
             origin,
             row.lsn(),
             row.time(),
-            afterForm.vector(row.after(), replicas::replicaOf),
+            dependencyCodec.vector(row.after(), replicas::replicaOf),
             row.payload());
       }
       if (page.size() >= maxBytes) {
@@ -153,24 +153,24 @@ final class LogExport {
     long last = start.position();
     if (last < 0) {
       last = 0;
-      for (StoredCheckpoint checkpoint : checkpoints(key, start.end())) {
+      for (StoredSnapshot checkpoint : checkpoints(key, start.end())) {
         page.checkpoint(key, checkpoint.position(), checkpoint.bytes());
       }
     }
-    DependencyCodec afterForm = new DependencyCodec();
+    DependencyCodec dependencyCodec = new DependencyCodec();
     while (page.size() < maxBytes) {
       List<StoredRow> rows = reader.rows(key, last + 1, start.end() - 1, ROWS);
       if (rows.isEmpty()) {
         break;
       }
-      last = add(page, rows, afterForm, maxBytes);
+      last = add(page, rows, dependencyCodec, maxBytes);
     }
     return new Cursor(start.end(), start.held(), key, last);
   }
 
   /** The oldest serves writes with an old context, and a restore to an earlier time. */
-  private List<StoredCheckpoint> checkpoints(String key, long end) throws SQLException {
-    List<StoredCheckpoint> all = new ArrayList<>(snapshots.checkpoints(key));
+  private List<StoredSnapshot> checkpoints(String key, long end) throws SQLException {
+    List<StoredSnapshot> all = new ArrayList<>(snapshots.checkpoints(key));
     all.removeIf(checkpoint -> checkpoint.position() >= end);
     if (all.isEmpty() || reader.isErased(key)) {
       return List.of();

@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A reader of a replica's database: an entity's rows by their positions, and an origin's rows by
- * their log numbers. Page by page, so that neither memory nor a transaction grows with the journal.
- * A damaged row ends a page, and is an error when it is the first.
+ * their LSNs. Page by page, so that neither memory nor a transaction grows with the journal. A
+ * damaged row ends a page, and is an error when it is the first.
  *
  * <p>Thread-safe; every method blocks on the database.
  */
@@ -304,11 +304,11 @@ final class LogReader {
 
   /** Returns the rows before the first damaged one; if that is the first of all, its error. */
   private List<LogRow> inLogs(List<StoredRow> rows) {
-    DependencyCodec afterForm = new DependencyCodec();
+    DependencyCodec dependencyCodec = new DependencyCodec();
     List<LogRow> good = new ArrayList<>(rows.size());
     for (StoredRow row : rows) {
       try {
-        good.add(row.toLogRow(afterForm, replicas));
+        good.add(row.toLogRow(dependencyCodec, replicas));
       } catch (DamagedRowException e) {
         if (good.isEmpty()) {
           throw e;

@@ -38,9 +38,9 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
 /**
- * The transactions that write to a replica's database. The row of {@code log_head} is locked first
- * in each of them: who comes second waits, and then sees what the first has done, and whether the
- * database has another owner by now. Isolation is READ COMMITTED.
+ * The transactions that write to a replica's database. Each first locks the row of {@code
+ * log_head}, so a second transaction waits, and then sees the changes of the first and whether the
+ * database has a new owner. Isolation is READ COMMITTED.
  *
  * <p>{@link #commit} runs a transaction for this journal alone. {@link SharedTransaction} runs the
  * same steps, {@link #plan} and {@link #committed}, for several.
@@ -94,7 +94,7 @@ final class LogTransaction {
   /** True if the database may already contain runs that are not known to be written. */
   private boolean writesAgain = true;
 
-  /** Rows that were committed without this object having known, and that nobody was told of yet. */
+  /** Rows from commits with an unknown outcome that listeners have not been notified of yet. */
   private final List<LogRow> missed = new ArrayList<>();
 
   /**
@@ -411,7 +411,7 @@ final class LogTransaction {
     doubtful = true;
   }
 
-  /** Takes the lock, so that it waits for a commit that the server is still about. */
+  /** Takes the lock, so that it waits for a commit that is still in flight on the server. */
   boolean isCommitted(SQLException why) {
     try (Connection connection = writing.source().getConnection()) {
       HeadRow row = lock(connection);
@@ -446,9 +446,9 @@ final class LogTransaction {
         written.add(row.listed());
       }
     }
-    List<LogRow> untold = List.copyOf(missed);
+    List<LogRow> unannounced = List.copyOf(missed);
     missed.clear();
-    return new Outcome(known, written, untold, plan.done(), plan.refused());
+    return new Outcome(known, written, unannounced, plan.done(), plan.refused());
   }
 
   /** Keeps what is known of rows up to date, after the commit. */
@@ -473,8 +473,8 @@ final class LogTransaction {
   }
 
   /**
-   * Returns whether the database lacked commits that it had confirmed. From then on nothing is
-   * written but named values: log numbers and positions would be given again.
+   * Returns whether the database has lost acknowledged commits. From then on, only named values are
+   * written, because LSNs and positions would be reused.
    */
   boolean hasGoneBack() {
     return wentBack;

@@ -15,21 +15,21 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal of a node, as the replication between nodes sees it: the logs of all replicas, each
- * in its order and without gaps, and small things that have to be as durable as they.
+ * A node's journal as replication sees it: the logs of all replicas, each in order and without
+ * gaps, and small named values that must be equally durable.
  *
- * <p>Thread-safe. What returns a stage does not block; what does not, may block on the database,
+ * <p>Thread-safe. Methods that return a stage do not block. The others may block on the database,
  * except {@link #self}, {@link #held} and {@link #promise()}. Failures are {@link
- * JournalException}s; nothing is stored then. Whatever is written is committed in the order of the
- * calls, also {@link #putState} and {@link #promise(HybridTimestamp)} after {@link #store}.
+ * JournalException}s, and nothing is stored then. Writes are committed in the order of the calls,
+ * including {@link #putState} and {@link #promise(HybridTimestamp)} after {@link #store}.
  */
 public interface ReplicaLog {
   /** Returns this replica's id. */
   ReplicaId self();
 
   /**
-   * Names the server that the database is at, and its timeline, if it is at one that says so. If it
-   * is another than before, commits may be missing that were confirmed. From memory.
+   * Returns the identity and timeline of the database server, if it reports them. If they have
+   * changed, acknowledged commits may be missing. From memory.
    */
   default @Nullable String timeline() {
     return null;
@@ -51,48 +51,48 @@ public interface ReplicaLog {
    */
   VersionVector held();
 
-  /** Returns the newest own promise, with the own LSN that it was given at. From memory. */
+  /** Returns the newest local watermark, with the local LSN at which it was stored. From memory. */
   Promise promise();
 
   /**
-   * Promises, durably, that no own row of {@code time} or before will be committed any more; after
-   * all writes that are queued now.
+   * Stores a watermark, after all queued writes: no local row with a time at or before {@code time}
+   * will be committed any more.
    */
   CompletionStage<Promise> promise(HybridTimestamp time);
 
   /**
-   * Stores rows of other replicas (or own ones that were lost here), all or none. They are to be
-   * contiguous: each the next of its log behind what is held and the rows before it, and what it
-   * comes {@code after} is held or before it. What is held already is skipped.
+   * Stores rows of other replicas, or lost local rows, atomically. Each row must be the next of its
+   * log, and its dependencies ({@code after}) must be stored or precede it in the list. Rows that
+   * are already stored are skipped.
    *
-   * @return completed after the commit, and after the listeners were told; fails with an {@link
+   * @return completed after the commit and the notification of listeners; fails with an {@link
    *     IllegalArgumentException} if a row does not fit
    */
   CompletionStage<Void> store(List<LogRow> rows);
 
   /**
-   * Writes own events of an entity, all or none.
+   * Writes local events of an entity, atomically.
    *
    * @param key the entity
    * @param events at least one
-   * @return completed after the commit, and after the listeners were told; fails with a {@link
-   *     FencedException} if an event is not later than what was promised, with an {@link
+   * @return completed after the commit and the notification of listeners; fails with a {@link
+   *     FencedException} if an event is not later than the watermark, and with an {@link
    *     ErasedException} if the entity is erased
    */
   CompletionStage<Void> write(String key, List<EventRecord> events);
 
   /**
-   * Writes one own row that is no event (a join record, a floor), made inside the transaction that
-   * holds the row of LSN and promise.
+   * Writes one local row that is not an event, such as a join record or a floor. The row is created
+   * inside the transaction that locks the LSN and the watermark.
    *
-   * @param make given the newest promise and what is held; its result's time has to be later than
-   *     the promise, which it sees to itself
+   * @param make receives the newest watermark and the stored log positions; it must give its result
+   *     a time later than the watermark
    */
   CompletionStage<LogRow> append(BiFunction<Promise, VersionVector, LogEntry> make);
 
   /**
-   * Returns a page of an origin's log: rows behind {@code after}, in order; at least one if there
-   * is one, then as many as the limits allow. Rows that were compacted away are left out.
+   * Returns a page of an origin's log: rows after {@code after}, in order; at least one if there is
+   * one, then as many as the limits allow. Rows that were compacted away are left out.
    */
   List<LogRow> log(ReplicaId origin, long after, int maxRows, long maxBytes);
 
@@ -100,7 +100,7 @@ public interface ReplicaLog {
   Optional<LogRow> row(ReplicaId origin, long lsn);
 
   /**
-   * Returns a page of an entity's rows in the order of their positions, behind {@code
+   * Returns a page of an entity's rows in the order of their positions, after {@code
    * afterPosition}. For repair, and for an entity that reads its tail again.
    */
   List<LogRow> entityRows(String key, long afterPosition, int maxRows);
@@ -111,8 +111,8 @@ public interface ReplicaLog {
   }
 
   /**
-   * Returns false only if no row and no checkpoint of an entity is stored; reading them then does
-   * not block. Answers from memory.
+   * Returns false only if no row and no snapshot of an entity is stored; reading them then does not
+   * block. Answers from memory.
    */
   default boolean mayHave(String key) {
     return true;
@@ -127,17 +127,17 @@ public interface ReplicaLog {
     return false;
   }
 
-  /** Returns the first record that an entity is erased; empty while none has come. From memory. */
+  /** Returns an entity's first erasure record; empty until one has arrived. From memory. */
   default Optional<EventRecord> erasure(String key) {
     return Optional.empty();
   }
 
-  /** Tells {@code listener} of all commits from now on. */
+  /** Notifies {@code listener} of all later commits. */
   void addRowListener(RowListener listener);
 
   /**
    * Returns the rows that are no events (join records, floors), of all origins, in the order of
-   * their positions, behind {@code afterPosition}. They are never compacted away.
+   * their positions, after {@code afterPosition}. They are never compacted away.
    */
   List<LogRow> marks(long afterPosition, int maxRows);
 
@@ -154,19 +154,19 @@ public interface ReplicaLog {
   record ExportPage(byte[] body, byte[] cursor, VersionVector held) {}
 
   /**
-   * Reads a page: first the newest checkpoint of each entity, then, in the order of their
-   * positions, the rows that are kept, up to what is there when the last page is read. From the
-   * first page until some minutes after the last that was asked for, nothing is compacted away.
+   * Reads a page: first the newest snapshot of each entity, then the retained rows in the order of
+   * their positions, up to those stored when the last page is read. Compaction pauses from the
+   * first page until some minutes after the last request.
    *
-   * @param cursor empty for the first page, then that of the page before
-   * @throws IllegalArgumentException if the cursor is none, or too old
+   * @param cursor empty for the first page, then that of the previous page
+   * @throws IllegalArgumentException if the cursor is invalid or has expired
    */
   ExportPage exportPage(byte[] cursor, int maxBytes);
 
-  /** Begins to take in what another replica exports; drops what an earlier attempt left. */
+  /** Begins to import another replica's export, and drops what an earlier attempt left. */
   CompletionStage<Void> importBegin();
 
-  /** Takes in a page; it is not part of what is {@link #held} yet. */
+  /** Imports a page. Its rows do not count as {@link #held} yet. */
   CompletionStage<Void> importPage(byte[] body);
 
   /**

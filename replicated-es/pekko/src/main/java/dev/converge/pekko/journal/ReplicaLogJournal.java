@@ -37,7 +37,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   private final Executor blocking;
 
   /** The last unfinished write of each persistence id. */
-  private final Map<String, CompletionStage<?>> underway = new ConcurrentHashMap<>();
+  private final Map<String, CompletionStage<?>> inFlight = new ConcurrentHashMap<>();
 
   /** A database call with a result. */
   private interface Query<T> {
@@ -63,8 +63,8 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
     List<CompletableFuture<Optional<Exception>>> outcomes = new ArrayList<>();
     for (AtomicWrite message : messages) {
       CompletionStage<Optional<Exception>> outcome = write(message);
-      underway.put(message.persistenceId(), outcome);
-      outcome.whenComplete((done, error) -> underway.remove(message.persistenceId(), outcome));
+      inFlight.put(message.persistenceId(), outcome);
+      outcome.whenComplete((done, error) -> inFlight.remove(message.persistenceId(), outcome));
       outcomes.add(outcome.toCompletableFuture());
     }
     return FutureConverters.asScala(
@@ -78,7 +78,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
       for (PersistentRepr part : CollectionConverters.asJava(message.payload())) {
         rows.add(codec.row(part));
       }
-    } catch (Exception e) { // Scala's code throws checked ones without a word
+    } catch (Exception e) { // Scala code throws checked exceptions without declaring them
       return CompletableFuture.completedFuture(Optional.of(e));
     }
     Write write = new Write(message.persistenceId(), rows, new CompletableFuture<>());
@@ -172,7 +172,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long from) {
     return query(
-        underway
+        inFlight
             .getOrDefault(persistenceId, database)
             .handle((done, error) -> database)
             .thenCompose(opened -> opened),
@@ -182,7 +182,7 @@ public final class ReplicaLogJournal extends AsyncWriteJournal {
                 opened.messages().highestSequence(persistenceId)));
   }
 
-  @SuppressWarnings("NullAway") // the one value that Void has
+  @SuppressWarnings("NullAway") // null is the only value of Void
   private Future<Void> run(Action action) {
     return query(
         database,

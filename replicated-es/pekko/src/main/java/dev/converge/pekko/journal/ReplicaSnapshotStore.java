@@ -1,6 +1,6 @@
 package dev.converge.pekko.journal;
 
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
 import java.sql.SQLException;
@@ -24,8 +24,8 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * Pekko's snapshot plugin over a {@link JournalDatabase}. An entity gets its newest readable {@link
- * StoredCheckpoint}; an ordinary actor its snapshot. Configured by {@link
- * JournalDatabase#pluginConfig}; Pekko's own test kit for snapshot stores passes.
+ * StoredSnapshot}, and an ordinary actor its deserialized snapshot. Configured by {@link
+ * JournalDatabase#pluginConfig}; it passes Pekko's test kit for snapshot stores.
  */
 public final class ReplicaSnapshotStore extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaSnapshotStore.class);
@@ -84,7 +84,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   private SelectedSnapshot selected(Snapshot snapshot) {
     Object state =
         snapshot.isCheckpoint()
-            ? new StoredCheckpoint(snapshot.payload(), snapshot.position())
+            ? new StoredSnapshot(snapshot.payload(), snapshot.position())
             : serialization
                 .deserialize(snapshot.payload(), snapshot.serializer(), snapshot.manifest())
                 .get();
@@ -109,7 +109,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   private Snapshot snapshot(SnapshotMetadata metadata, Object state) {
-    if (state instanceof StoredCheckpoint checkpoint) {
+    if (state instanceof StoredSnapshot checkpoint) {
       return Snapshot.checkpoint(
           metadata.persistenceId(),
           checkpoint.position(),
@@ -147,7 +147,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
         criteria.maxTimestamp());
   }
 
-  @SuppressWarnings("NullAway") // the one value that Void has
+  @SuppressWarnings("NullAway") // null is the only value of Void
   private Future<Void> delete(
       String persistenceId, long from, long to, long fromTime, long toTime) {
     return call(

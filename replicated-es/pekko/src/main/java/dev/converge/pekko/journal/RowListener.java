@@ -3,7 +3,7 @@ package dev.converge.pekko.journal;
 import dev.converge.pekko.wire.LogRow;
 import java.util.List;
 
-/** Learns what has been committed, own rows and others', in the order of the commits. */
+/** A listener for committed rows of all origins, in commit order. */
 public interface RowListener {
   /**
    * Receives rows that are now in the journal at their positions, and included in {@link

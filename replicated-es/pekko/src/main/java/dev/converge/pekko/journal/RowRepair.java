@@ -4,9 +4,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.row.DependencyCodec;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ReplicaTable;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds damaged rows, and puts good copies in their places. Thread-safe; blocks. */
+/** Finds damaged rows, and replaces them with intact copies. Thread-safe; blocks. */
 final class RowRepair {
   private final WriteAccess writing;
   private final ReplicaTable replicas;
@@ -89,14 +89,14 @@ final class RowRepair {
     if (damage(old) == null) {
       return false;
     }
-    EntryForm form = EntryForm.of(copy.entry());
-    if (!form.key().equals(old.key()) || form.kind().code() != old.kind()) {
+    EntryColumns columns = EntryColumns.of(copy.entry());
+    if (!columns.key().equals(old.key()) || columns.kind().code() != old.kind()) {
       throw refused(
           copy,
           "the local row belongs to '"
               + old.key()
               + "', but the copy belongs to '"
-              + form.key()
+              + columns.key()
               + "'");
     }
     EventRecord event = copy.entry() instanceof LogEntry.Event entry ? good(copy, entry) : null;
@@ -105,17 +105,16 @@ final class RowRepair {
     }
     byte[] after = new DependencyCodec().bytes(copy.after(), id -> number(copy, id));
     int check =
-        RowCheck.of(
+        RowChecksum.of(
             old.key(),
-            form.kind(),
+            columns.kind(),
             old.originNumber(),
             old.lsn(),
             old.time(),
             after,
-            form.payload());
-    // The old checksum is that of what was written. Where it is damaged itself, the old bytes
-    // speak.
-    // Of an erased one neither says anything any more: time and place do.
+            columns.payload());
+    // The stored checksum identifies the original row. If the checksum itself is damaged, compare
+    // the stored bytes. For an erased entity neither helps, so time and position decide.
     if ((old.check() == null || check != old.check()) && !isErased && !isSame(event, old)) {
       throw refused(copy, "the copy differs from the row that was written on this node");
     }
@@ -125,7 +124,7 @@ final class RowRepair {
                 connection,
                 "UPDATE \"event_log\" SET \"event_payload\" = ?, \"after\" = ?, \"crc\" = ?"
                     + " WHERE \"position\" = ?",
-                form.payload(),
+                columns.payload(),
                 after,
                 check,
                 old.position()));

@@ -8,7 +8,7 @@ import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.write.HeadRow;
 import dev.converge.pekko.journal.write.LogHead;
 import java.sql.Connection;
@@ -46,7 +46,7 @@ final class SharedStatements {
 
   private final SchemaTables tables;
   private final ReplicaTable replicas;
-  private final DependencyCodec afterForm = new DependencyCodec();
+  private final DependencyCodec dependencyCodec = new DependencyCodec();
 
   SharedStatements(SchemaTables tables, ReplicaTable replicas) {
     this.tables = tables;
@@ -143,10 +143,11 @@ final class SharedStatements {
       origins[i] = origin == null ? 0 : replicas.numberOf(origin);
       lsns[i] = row.lsn();
       times[i] = row.time().packed();
-      afters[i] = afterForm.bytes(row.after(), replicas::numberOf);
+      afters[i] = dependencyCodec.bytes(row.after(), replicas::numberOf);
       payloads[i] = row.payload();
       checks[i] =
-          RowCheck.of(keys[i], row.kind(), origins[i], lsns[i], times[i], afters[i], payloads[i]);
+          RowChecksum.of(
+              keys[i], row.kind(), origins[i], lsns[i], times[i], afters[i], payloads[i]);
     }
     return new Object[] {positions, keys, kinds, origins, lsns, times, afters, checks, payloads};
   }

@@ -5,8 +5,8 @@ import dev.converge.pekko.journal.database.WriteAccess;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.MarkSql;
 import dev.converge.pekko.journal.history.SnapshotSql;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import java.sql.Connection;
@@ -45,35 +45,35 @@ final class Snapshots {
     }
   }
 
-  /** Returns the positions of an entity's checkpoints, newest first. */
+  /** Returns the positions of an entity's snapshots, newest first. */
   List<Long> positions(String persistenceId) throws SQLException {
     try (Connection connection = source.getConnection()) {
       return SnapshotSql.checkpoints(connection, persistenceId);
     }
   }
 
-  /** Returns all readable checkpoints of an entity, newest first. */
-  List<StoredCheckpoint> checkpoints(String persistenceId) throws SQLException {
-    List<StoredCheckpoint> found = withDamaged(persistenceId, Integer.MAX_VALUE);
+  /** Returns all readable snapshots of an entity, newest first. */
+  List<StoredSnapshot> checkpoints(String persistenceId) throws SQLException {
+    List<StoredSnapshot> found = withDamaged(persistenceId, Integer.MAX_VALUE);
     found.removeIf(checkpoint -> checkpoint.bytes() == DAMAGED);
     return found;
   }
 
-  /** Returns the newest checkpoints of an entity, newest first; a damaged one has no bytes. */
-  List<StoredCheckpoint> withDamaged(String persistenceId, int limit) throws SQLException {
+  /** Returns the newest snapshots of an entity, newest first; a damaged one has no bytes. */
+  List<StoredSnapshot> withDamaged(String persistenceId, int limit) throws SQLException {
     try (Connection connection = source.getConnection()) {
-      List<StoredCheckpoint> found = new ArrayList<>();
+      List<StoredSnapshot> found = new ArrayList<>();
       List<Long> positions = SnapshotSql.checkpoints(connection, persistenceId);
       for (long position : positions.subList(0, Math.min(limit, positions.size()))) {
         try {
           Snapshot snapshot =
               newest(connection, persistenceId, position, position, Long.MIN_VALUE, Long.MAX_VALUE);
           if (snapshot != null) {
-            found.add(new StoredCheckpoint(snapshot.payload(), position));
+            found.add(new StoredSnapshot(snapshot.payload(), position));
           }
         } catch (DamagedRowException e) {
           LOG.warn("{}", e.getMessage());
-          found.add(new StoredCheckpoint(DAMAGED, position));
+          found.add(new StoredSnapshot(DAMAGED, position));
         }
       }
       return found;
@@ -94,7 +94,10 @@ final class Snapshots {
     }
   }
 
-  /** Deletes an actor's snapshots in a range. Checkpoints stay: the journal may rest on them. */
+  /**
+   * Deletes an ordinary actor's snapshots in a range. Those of entities stay, because compaction
+   * may depend on them.
+   */
   void deletePlain(String persistenceId, long from, long to, long fromTime, long toTime)
       throws SQLException {
     writing.transaction(
@@ -133,7 +136,7 @@ final class Snapshots {
         }
         byte[] payload = row.getBytes(5);
         int check = row.getInt(6);
-        if (!row.wasNull() && check != RowCheck.of(payload)) {
+        if (!row.wasNull() && check != RowChecksum.of(payload)) {
           throw new DamagedRowException(
               persistenceId,
               row.getLong(1),

@@ -4,9 +4,9 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.row.Columns;
 import dev.converge.pekko.journal.row.DependencyCodec;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ReplicaTable;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
@@ -53,7 +53,7 @@ record StoredRow(
    * @param serializer identifier of the serializer that wrote the payload
    * @param manifest that serializer's manifest
    * @param adapterManifest the event adapter's manifest; mostly empty
-   * @param writer Pekko's id of the writing actor's life
+   * @param writer Pekko's id of the writing actor instance
    * @param timestamp wall milliseconds
    */
   record Plain(
@@ -118,7 +118,7 @@ record StoredRow(
 
   private int checksum() {
     try {
-      return RowCheck.of(key, RowKind.of(kind), originNumber, lsn, time, after, payload);
+      return RowChecksum.of(key, RowKind.of(kind), originNumber, lsn, time, after, payload);
     } catch (IllegalArgumentException e) {
       throw damaged(String.valueOf(e.getMessage()), e);
     }
@@ -140,7 +140,7 @@ record StoredRow(
         return this;
       }
       byte[] bytes = EventRecordCodec.encode(after);
-      int now = RowCheck.of(key, RowKind.EVENT, originNumber, lsn, time, this.after, bytes);
+      int now = RowChecksum.of(key, RowKind.EVENT, originNumber, lsn, time, this.after, bytes);
       return with(bytes, now);
     } catch (DamagedRowException | WireException e) {
       return with(NOTHING, check == null ? 0 : check);
@@ -157,15 +157,15 @@ record StoredRow(
    *
    * @throws DamagedRowException if it is not what was written
    */
-  public LogRow toLogRow(DependencyCodec afterForm, ReplicaTable replicas) {
+  public LogRow toLogRow(DependencyCodec dependencyCodec, ReplicaTable replicas) {
     verify();
     if (origin == null) {
       throw damaged("it belongs to no known log", null);
     }
     try {
-      VersionVector vector = afterForm.vector(after, replicas::replicaOf);
+      VersionVector vector = dependencyCodec.vector(after, replicas::replicaOf);
       return new LogRow(
-          origin, lsn, vector, new EntryForm(key, RowKind.of(kind), payload).entry(), position);
+          origin, lsn, vector, new EntryColumns(key, RowKind.of(kind), payload).entry(), position);
     } catch (IllegalArgumentException e) {
       throw damaged(String.valueOf(e.getMessage()), e);
     }

@@ -4,7 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import dev.converge.pekko.journal.database.Backend;
 import dev.converge.pekko.journal.database.FileScrubber;
-import dev.converge.pekko.journal.database.SpaceReturn;
+import dev.converge.pekko.journal.database.SpaceReclaimer;
 import dev.converge.pekko.journal.database.Standby;
 import dev.converge.pekko.journal.database.Statements;
 import dev.converge.pekko.journal.database.UpkeepThreads;
@@ -48,7 +48,7 @@ public final class Tables implements AutoCloseable {
 
   private final WriteAccess writing;
   private final TablesOwner owner = new TablesOwner();
-  private final SpaceReturn space;
+  private final SpaceReclaimer space;
   private final FileScrubber scrubber;
 
   /** The body of a transaction. */
@@ -66,7 +66,7 @@ public final class Tables implements AutoCloseable {
     this.pool = pool;
     this.readers = pool;
     this.writing = writing;
-    this.space = SpaceReturn.start(writing, threads.space(new CompletableFuture<>()));
+    this.space = SpaceReclaimer.start(writing, threads.space(new CompletableFuture<>()));
     this.scrubber = new FileScrubber(writing, threads.scrubbing(new CompletableFuture<>()));
   }
 
@@ -155,7 +155,8 @@ public final class Tables implements AutoCloseable {
     } catch (SQLException e) {
       tables.space.close();
       pool.close();
-      throw new JournalException("cannot create tables in " + address + ": " + Standby.said(e), e);
+      throw new JournalException(
+          "cannot create tables in " + address + ": " + Standby.describe(e), e);
     }
   }
 

@@ -79,7 +79,7 @@ public final class TablesOwner {
     return last + 1;
   }
 
-  /** Looks whether all is as it was; errors as above. */
+  /** Checks the owner and the commit count without writing; fails like {@link #write}. */
   public void look(Connection connection) throws SQLException {
     look(connection, READ);
   }

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The messages of one persistent actor that are written together or not at all.
+ * The messages of one persistent actor that are written atomically.
  *
- * @param persistenceId whose they are
+ * @param persistenceId the actor's id
  * @param rows at least one, in ascending order of their sequence numbers
- * @param done completed with null after the commit; with a {@link FencedException} if an own event
- *     is not younger than the promise, with an {@link ErasedException} if the entity is erased;
- *     else with the database's error
+ * @param done completed with null after the commit. It fails with a {@link FencedException} if a
+ *     local event is not later than the watermark, with an {@link ErasedException} if the entity is
+ *     erased, and otherwise with the database's error
  */
 public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void> done)
     implements Job {
@@ -39,7 +39,7 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
   }
 
   @Override
-  @SuppressWarnings("NullAway") // the one value that Void has
+  @SuppressWarnings("NullAway") // null is the only value of Void
   public Runnable plan(Batch batch) {
     if (batch.isErased(persistenceId)) {
       throw new ErasedException(persistenceId);
@@ -49,10 +49,11 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
   }
 
   /**
-   * Appends the messages to the logs. Own events get their places; ordinary messages keep theirs.
+   * Appends the messages to the logs. Local events get their positions; ordinary messages keep
+   * theirs.
    *
-   * @throws FencedException if an event is not later than the promise
-   * @throws IllegalArgumentException if an event is another replica's
+   * @throws FencedException if an event is not later than the watermark
+   * @throws IllegalArgumentException if an event belongs to another replica
    */
   LogHead.Step appendTo(LogHead head) {
     long position = head.nextPosition();

@@ -9,7 +9,7 @@ import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.pekko.membership.codec.JoinCodec;
-import dev.converge.pekko.membership.codec.JoinCodec.Answer;
+import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.LogEntry;
@@ -26,12 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The side of a member when somebody joins: proposes it, writes the record, and gives what it has.
+ * A member's side of a join: proposes the joiner, writes its join record, and exports the journal
+ * to it.
  */
 final class Admissions {
   private static final Logger LOG = LoggerFactory.getLogger(Admissions.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Epochs epochs;
   private final Proposals proposals;
   private final LogSummary summary;
@@ -39,15 +40,17 @@ final class Admissions {
   private final Set<ReplicaId> writing = new HashSet<>();
 
   /**
-   * @param isAlive whether something was heard of that very incarnation lately
+   * Creates the handler of joins.
+   *
+   * @param isAlive whether exactly that incarnation was heard from recently
    */
   Admissions(
-      MembershipContext shell,
+      MembershipContext context,
       Epochs epochs,
       Proposals proposals,
       LogSummary summary,
       Predicate<ReplicaId> isAlive) {
-    this.shell = shell;
+    this.context = context;
     this.epochs = epochs;
     this.proposals = proposals;
     this.summary = summary;
@@ -55,13 +58,13 @@ final class Admissions {
   }
 
   /** Handles a request to join. */
-  Answer asked(ReplicaId joiner, List<EpochChange> former) {
+  Response asked(ReplicaId joiner, List<EpochChange> former) {
     if (!former.isEmpty()) {
       epochs.offer(new MembershipInput.Came(joiner, new MembershipMessage.Decided(former)));
     }
     Membership membership = epochs.membership();
     if (membership.retirementOf(joiner) != null) {
-      return new Answer.TooLate();
+      return new Response.TooLate();
     }
     if (!epochs.isMember()) {
       return waits("this node is not a member");
@@ -81,21 +84,21 @@ final class Admissions {
         "the join has been proposed" + (refusal.isEmpty() ? "" : "; last rejection: " + refusal));
   }
 
-  private Answer waits(String reason) {
-    return new Answer.Wait(reason, shell.log.held(), epochs.base());
+  private Response waits(String reason) {
+    return new Response.Wait(reason, context.log.held(), epochs.base());
   }
 
-  private Answer admitted(ReplicaId joiner) {
+  private Response admitted(ReplicaId joiner) {
     JoinRecord record = summary.recordOf(joiner);
     if (record != null) {
-      return shell.log.held().covers(record.holds())
-          ? new Answer.LetIn(record, MembershipCodec.durable(epochs.membership().durable()))
+      return context.log.held().covers(record.holds())
+          ? new Response.Admitted(record, MembershipCodec.durable(epochs.membership().durable()))
           : waits("this node has not yet received all data that the sponsor held");
     }
     ReplicaId sponsor = sponsorOf(joiner);
     EpochChange end = sponsor == null ? null : epochs.membership().retirementOf(sponsor);
-    if (sponsor != null && end != null && shell.log.held().get(sponsor) >= end.cutOff(sponsor)) {
-      return new Answer.TooLate();
+    if (sponsor != null && end != null && context.log.held().get(sponsor) >= end.cutOff(sponsor)) {
+      return new Response.TooLate();
     }
     return waits("the join record of " + sponsor + " has not arrived");
   }
@@ -115,7 +118,7 @@ final class Admissions {
     for (EpochChange change : epochs.membership().durable().changes()) {
       Admission admission = change.admission();
       if (admission != null
-          && admission.sponsor().equals(shell.self())
+          && admission.sponsor().equals(context.self())
           && summary.recordOf(admission.joiner()) == null
           && writing.add(admission.joiner())) {
         write(change, admission.joiner());
@@ -124,39 +127,39 @@ final class Admissions {
   }
 
   private void write(EpochChange change, ReplicaId joiner) {
-    shell.then(
-        shell.log.append(
+    context.then(
+        context.log.append(
             (promise, held) -> {
-              shell.clock.observe(promise.time());
+              context.clock.observe(promise.time());
               return new LogEntry.Join(
                   MembershipCodec.joinRecord(
-                      JoinRecord.write(change, promise, shell.clock.now(), held)));
+                      JoinRecord.write(change, promise, context.clock.now(), held)));
             }),
         row -> LOG.info("{} is joining; its join record is row {} of this log", joiner, row.lsn()),
         error -> {
           LOG.warn("cannot write the join record for {} yet: {}", joiner, error.toString());
-          shell.later(shell.settings.patience(), () -> writing.remove(joiner));
+          context.later(context.settings.patience(), () -> writing.remove(joiner));
         });
   }
 
-  /** Returns a page of all that is here, for a replica that was let in. */
-  CompletionStage<byte[]> export(ReplicaId joiner, byte[] question) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+  /** Returns a page of the journal for an admitted replica. */
+  CompletionStage<byte[]> export(ReplicaId joiner, byte[] request) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     if (!epochs.set().contains(joiner)) {
-      answer.completeExceptionally(new MembershipException(joiner + " is not a member"));
-      return answer;
+      response.completeExceptionally(new MembershipException(joiner + " is not a member"));
+      return response;
     }
-    byte[] cursor = JoinCodec.readCursor(question);
-    shell.blocking(
+    byte[] cursor = JoinCodec.readCursor(request);
+    context.blocking(
         () -> {
           try {
-            answer.complete(
-                JoinCodec.page(shell.log.exportPage(cursor, shell.settings.pageBytes())));
+            response.complete(
+                JoinCodec.page(context.log.exportPage(cursor, context.settings.pageBytes())));
           } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            response.completeExceptionally(e);
           }
         });
-    return answer;
+    return response;
   }
 
   /**
@@ -166,7 +169,7 @@ final class Admissions {
    */
   CompletionStage<VersionVector> brought(List<LogRow> rows) {
     List<LogRow> next = new ArrayList<>();
-    VersionVector held = shell.log.held();
+    VersionVector held = context.log.held();
     VersionVector base = epochs.base();
     for (LogRow row : rows) {
       if (row.lsn() == held.get(row.origin()) + 1
@@ -178,7 +181,7 @@ final class Admissions {
       }
     }
     return next.isEmpty()
-        ? CompletableFuture.completedFuture(shell.log.held())
-        : shell.log.store(next).thenApply(stored -> shell.log.held());
+        ? CompletableFuture.completedFuture(context.log.held())
+        : context.log.store(next).thenApply(stored -> context.log.held());
   }
 }

@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
 final class AutoRetirement {
   static final String TOPIC = "silent-members";
 
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(AutoRetirement.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Epochs epochs;
   private final Proposals proposals;
   private final Peers peers;
@@ -33,30 +33,30 @@ final class AutoRetirement {
   private long quietUntil;
 
   AutoRetirement(
-      MembershipContext shell,
+      MembershipContext context,
       Epochs epochs,
       Proposals proposals,
       Peers peers,
       BooleanSupplier isActive) {
-    this.shell = shell;
+    this.context = context;
     this.epochs = epochs;
     this.proposals = proposals;
     this.peers = peers;
     this.isActive = isActive;
-    this.watch = new SilenceWatch(shell.settings.retireAfter(), shell.settings.patience());
-    this.quietUntil = shell.nanos();
+    this.watch = new SilenceWatch(context.settings.retireAfter(), context.settings.patience());
+    this.quietUntil = context.nanos();
   }
 
   /** Returns the members that this node agrees to retire now. */
   Set<ReplicaId> overdue() {
-    if (shell.settings.retireAfter().isZero()) {
+    if (context.settings.retireAfter().isZero()) {
       return Set.of();
     }
     ReplicaSet set = epochs.set();
     Set<ReplicaId> alive = new TreeSet<>();
     Set<ReplicaId> silent = new TreeSet<>();
     for (ReplicaId voter : set.voters()) {
-      if (voter.equals(shell.self()) || peers.isAlive(voter)) {
+      if (voter.equals(context.self()) || peers.isAlive(voter)) {
         alive.add(voter);
       } else {
         silent.add(voter);
@@ -64,26 +64,26 @@ final class AutoRetirement {
     }
     // Time in a minority does not count, or the last node to reconnect after an outage would go.
     boolean mayJudge = isActive.getAsBoolean() && set.isMajority(alive);
-    return watch.observe(mayJudge ? silent : Set.of(), shell.nanos());
+    return watch.observe(mayJudge ? silent : Set.of(), context.nanos());
   }
 
   /** Observes the members and starts a retirement that is due; called periodically. */
   void tick() {
     Set<ReplicaId> silent = overdue();
-    if (silent.isEmpty() || isProposing || shell.nanos() - quietUntil < 0) {
+    if (silent.isEmpty() || isProposing || context.nanos() - quietUntil < 0) {
       return;
     }
     ReplicaSet set = epochs.set();
     TreeSet<ReplicaId> others = new TreeSet<>(set.voters());
     others.removeAll(silent);
-    if (!shell.self().equals(others.pollFirst())) {
+    if (!context.self().equals(others.pollFirst())) {
       return;
     }
-    quietUntil = shell.nanos() + shell.settings.retryInterval().toNanos() * 4;
+    quietUntil = context.nanos() + context.settings.retryInterval().toNanos() * 4;
     Set<ReplicaId> awaited = new TreeSet<>(others);
     for (ReplicaId other : others) {
-      shell.then(
-          shell.link.ask(other.name(), TOPIC, new byte[0], shell.settings.patience()),
+      context.then(
+          context.link.ask(other.name(), TOPIC, new byte[0], context.settings.patience()),
           response -> {
             if (agrees(response, silent) && awaited.remove(other) && awaited.isEmpty()) {
               propose(silent, set);
@@ -109,10 +109,10 @@ final class AutoRetirement {
     LOG.warn(
         "retiring {}: unreachable for {} s (converge.replicas.retire-after)",
         silent,
-        shell.settings.retireAfter().toSeconds());
+        context.settings.retireAfter().toSeconds());
     isProposing = true;
-    shell.then(
-        proposals.retire(silent, false, shell.settings.patience()),
+    context.then(
+        proposals.retire(silent, false, context.settings.patience()),
         next -> isProposing = false,
         error -> {
           isProposing = false;
@@ -121,10 +121,10 @@ final class AutoRetirement {
   }
 
   static byte[] encode(Set<ReplicaId> silent) {
-    return VersionedWriter.write(FORM, out -> out.replicas(silent));
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.replicas(silent));
   }
 
   static Set<ReplicaId> decode(byte[] bytes) {
-    return VersionedReader.read("silent members", FORM, bytes, VersionedReader::replicas);
+    return VersionedReader.read("silent members", FORMAT_VERSION, bytes, VersionedReader::replicas);
   }
 }

@@ -6,40 +6,40 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gets what the present epoch is based on and this node lacks. Nobody sends the logs of those who
- * have left by itself, and without them nothing is decided.
+ * Fetches the rows of the current epoch's base that this node lacks. Nobody pushes the logs of
+ * retired replicas, and no change can be decided without them.
  */
 final class BaseFetch {
   private static final long AGAIN_NANOS = 1_000_000_000L;
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Epochs epochs;
 
   /** The time of the last request to each peer. */
   private final Map<String, Long> asked = new HashMap<>();
 
-  BaseFetch(MembershipContext shell, Epochs epochs) {
-    this.shell = shell;
+  BaseFetch(MembershipContext context, Epochs epochs) {
+    this.context = context;
     this.epochs = epochs;
   }
 
-  /** Asks a peer that has {@code theirs}, if that helps, and not too often. */
+  /** Requests missing rows from a peer that has {@code theirs}, at a limited rate. */
   void fetch(ReplicaId from, VersionVector theirs) {
-    VersionVector mine = shell.log.held();
+    VersionVector mine = context.log.held();
     VersionVector base = epochs.base();
     if (mine.covers(base)) {
       return;
     }
     VersionVector wanted = VersionVector.empty();
     for (Map.Entry<ReplicaId, Long> e : base.meet(theirs).entries().entrySet()) {
-      if (e.getValue() > mine.get(e.getKey()) && !e.getKey().equals(shell.self())) {
+      if (e.getValue() > mine.get(e.getKey()) && !e.getKey().equals(context.self())) {
         wanted = wanted.with(e.getKey(), e.getValue());
       }
     }
     Long last = asked.get(from.name());
-    if (!wanted.isEmpty() && (last == null || shell.nanos() - last > AGAIN_NANOS)) {
-      asked.put(from.name(), shell.nanos());
-      shell.link.fetch(from.name(), wanted);
+    if (!wanted.isEmpty() && (last == null || context.nanos() - last > AGAIN_NANOS)) {
+      asked.put(from.name(), context.nanos());
+      context.link.fetch(from.name(), wanted);
     }
   }
 }

@@ -6,16 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether the machine was started anew since a process last ran on it. */
+/** The machine's boot id, which shows whether it has rebooted since a process last ran. */
 public final class BootId {
   private static final Path LINUX = Path.of("/proc/sys/kernel/random/boot_id");
 
   private BootId() {}
 
-  /**
-   * Returns the present boot's name, where the operating system gives it one (Linux does), else
-   * null.
-   */
+  /** Returns the current boot id; null if the operating system has none. Linux has one. */
   public static @Nullable String read() {
     try {
       String id = Files.readString(LINUX, StandardCharsets.US_ASCII).trim();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Incarnations are made with the databases, so who is in the first set is not known from the
  * configuration. One node, the <em>founder</em>, the smallest name in the configuration, makes the
  * set of the incarnations it has met, after each of them has <em>pledged</em> to follow no earlier
- * incarnation of the founder. All others adopt a set that they are told and that they are in. Why
+ * incarnation of the founder. All others adopt a set that they learn of and that contains them. Why
  * this is safe is in replicated-es/DESIGN.md, "The replica set".
  *
  * <table>
@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * @param self this replica
  * @param configured the names of all configured nodes, the own one among them
  * @param durable what has to survive a crash
- * @param peers who was met, by name
- * @param pledges who has pledged to this founder
+ * @param peers the peers that were met, by name
+ * @param pledges the replicas that have pledged to this founder
  */
 record Bootstrap(
     ReplicaId self,
@@ -63,17 +63,17 @@ record Bootstrap(
    */
   record Durable(@Nullable ReplicaId pledged, @Nullable ReplicaSet formed, boolean joining) {
     static final Durable NONE = new Durable(null, null, false);
-    private static final int FORM = 1;
+    private static final int FORMAT_VERSION = 1;
 
     byte[] encode() {
       return VersionedWriter.write(
-          FORM, out -> out.maybe(pledged, VersionedWriter::replica).flag(joining));
+          FORMAT_VERSION, out -> out.maybe(pledged, VersionedWriter::replica).flag(joining));
     }
 
     static Durable decode(byte[] bytes) {
       return VersionedReader.read(
           "the cluster formation state",
-          FORM,
+          FORMAT_VERSION,
           bytes,
           in -> new Durable(in.maybe(VersionedReader::replica), null, in.flag()));
     }
@@ -83,7 +83,7 @@ record Bootstrap(
     }
   }
 
-  /** The replica that answers to a configured name. */
+  /** The replica that was met under a configured name. */
   record Peer(ReplicaId id, NodeDescription greeting) {}
 
   /** An input to the state machine. */
@@ -91,11 +91,11 @@ record Bootstrap(
     /** The process starts. */
     record Started() implements Input {}
 
-    /** A peer said how it stands with it. */
+    /** A peer has described its membership state. */
     record Heard(ReplicaId peer, NodeDescription greeting) implements Input {}
 
     /** A founder asks for a pledge. */
-    record PledgeAsked(ReplicaId founder, NavigableSet<ReplicaId> members) implements Input {}
+    record PledgeRequested(ReplicaId founder, NavigableSet<ReplicaId> members) implements Input {}
 
     /** A peer has pledged. */
     record Pledged(ReplicaId peer, ReplicaId founder) implements Input {}
@@ -106,8 +106,8 @@ record Bootstrap(
 
   /** An effect for the shell to carry out. */
   sealed interface Effect {
-    /** Send it; it may be lost. */
-    record Say(String peer, Message message) implements Effect {}
+    /** A message to send; it may be lost. */
+    record Send(String peer, Message message) implements Effect {}
 
     /** The decision on the first set. */
     record Form(ReplicaSet first) implements Effect {}
@@ -142,8 +142,8 @@ record Bootstrap(
     if (input instanceof Input.Heard heard) {
       return heard(heard.peer(), heard.greeting());
     }
-    if (input instanceof Input.PledgeAsked asked) {
-      return pledgeAsked(asked.founder(), asked.members());
+    if (input instanceof Input.PledgeRequested asked) {
+      return pledgeRequested(asked.founder(), asked.members());
     }
     if (input instanceof Input.Pledged pledged) {
       return pledged(pledged.peer(), pledged.founder());
@@ -176,7 +176,7 @@ record Bootstrap(
       return new Step<>(
           now.with(new Durable(durable.pledged(), null, true)), List.of(new Effect.Join()));
     }
-    // SUBTLE: a founder that came back without its disk may be about to form another set.
+    // A founder that restarted without its disk may be about to form another set.
     return isOverruled(first.members().first()) ? stay(now) : now.form(first);
   }
 
@@ -187,13 +187,14 @@ record Bootstrap(
         && pledged.incarnation() > founder.incarnation();
   }
 
-  private Step<Bootstrap, Effect> pledgeAsked(ReplicaId founder, NavigableSet<ReplicaId> members) {
+  private Step<Bootstrap, Effect> pledgeRequested(
+      ReplicaId founder, NavigableSet<ReplicaId> members) {
     if (!founder.name().equals(founder()) || !members.contains(self) || isOverruled(founder)) {
       return stay(this);
     }
     return new Step<>(
         with(new Durable(founder, null, false)),
-        List.of(new Effect.Say(founder.name(), new Message.Pledge(founder))));
+        List.of(new Effect.Send(founder.name(), new Message.Pledge(founder))));
   }
 
   private Step<Bootstrap, Effect> pledged(ReplicaId peer, ReplicaId founder) {
@@ -222,7 +223,7 @@ record Bootstrap(
     List<Effect> asks = new ArrayList<>();
     for (ReplicaId member : members) {
       if (!member.equals(self) && !pledges.contains(member)) {
-        asks.add(new Effect.Say(member.name(), new Message.PledgeAsk(members)));
+        asks.add(new Effect.Send(member.name(), new Message.PledgeRequest(members)));
       }
     }
     return asks.isEmpty()

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that does not belong to a set of replicas yet: drives {@link Bootstrap}, and accepts
- * writes meanwhile, unless its database is empty and it may be that the others expect it.
+ * Drives {@link Bootstrap} on a node that is not in a replica set yet. The node accepts writes
+ * meanwhile, unless its database is empty and it may already have been a member.
  */
 final class BootstrapDriver {
   static final String STATE = "formation";
@@ -35,7 +35,7 @@ final class BootstrapDriver {
     void changed();
   }
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Peers peers;
   private final Listener listener;
   private final Deque<Bootstrap.Input> waiting = new ArrayDeque<>();
@@ -44,11 +44,11 @@ final class BootstrapDriver {
   private boolean graceIsOver;
 
   BootstrapDriver(
-      MembershipContext shell, Peers peers, Bootstrap.Durable stored, Listener listener) {
-    this.shell = shell;
+      MembershipContext context, Peers peers, Bootstrap.Durable stored, Listener listener) {
+    this.context = context;
     this.peers = peers;
     this.listener = listener;
-    this.bootstrap = Bootstrap.start(shell.self(), peers.configured(), stored);
+    this.bootstrap = Bootstrap.start(context.self(), peers.configured(), stored);
   }
 
   boolean isJoining() {
@@ -57,8 +57,8 @@ final class BootstrapDriver {
 
   void start() {
     take(new Bootstrap.Input.Started());
-    shell.later(
-        shell.settings.grace(),
+    context.later(
+        context.settings.grace(),
         () -> {
           graceIsOver = true;
           listener.changed();
@@ -73,7 +73,7 @@ final class BootstrapDriver {
   }
 
   private void next() {
-    while (!busy && !waiting.isEmpty() && !shell.isOver()) {
+    while (!busy && !waiting.isEmpty() && !context.isOver()) {
       busy = true;
       apply(waiting.remove());
     }
@@ -91,34 +91,36 @@ final class BootstrapDriver {
     Bootstrap.Durable after = step.state().durable();
     ReplicaSet first = after.formed();
     if (first != null && before.formed() == null) {
-      Membership.Durable set = Membership.first(shell.self(), first).durable();
-      shell.then(
-          shell.log.putState(Epochs.STATE, MembershipCodec.durable(set)),
+      Membership.Durable set = Membership.first(context.self(), first).durable();
+      context.then(
+          context.log.putState(Epochs.STATE, MembershipCodec.durable(set)),
           stored -> {
             bootstrap = step.state();
-            LOG.info("{} is a member of the initial replica set {}", shell.self(), first.members());
+            LOG.info(
+                "{} is a member of the initial replica set {}", context.self(), first.members());
             listener.formed(set);
           },
           this::failed);
     } else if (after.equals(before)) {
       carryOut(step);
     } else {
-      shell.then(shell.log.putState(STATE, after.encode()), stored -> carryOut(step), this::failed);
+      context.then(
+          context.log.putState(STATE, after.encode()), stored -> carryOut(step), this::failed);
     }
   }
 
   private void failed(Throwable error) {
     LOG.warn("cannot store the initial replica set; retrying: {}", error.toString());
-    shell.later(AFTER_ERROR, this::done);
+    context.later(AFTER_ERROR, this::done);
   }
 
   private void carryOut(Step<Bootstrap, Bootstrap.Effect> step) {
     bootstrap = step.state();
     for (Bootstrap.Effect effect : step.effects()) {
-      if (effect instanceof Bootstrap.Effect.Say say) {
-        peers.say(say.peer(), say.message());
+      if (effect instanceof Bootstrap.Effect.Send send) {
+        peers.send(send.peer(), send.message());
       } else if (effect instanceof Bootstrap.Effect.Join) {
-        LOG.info("other nodes have formed a replica set without {}; joining it", shell.self());
+        LOG.info("other nodes have formed a replica set without {}; joining it", context.self());
         listener.joins();
       }
     }
@@ -131,10 +133,10 @@ final class BootstrapDriver {
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
-    boolean isEmpty = shell.log.held().get(shell.self()) == 0;
+    boolean isEmpty = context.log.held().get(context.self()) == 0;
     return isEmpty && !graceIsOver && !bootstrap.isKnownToBeFirst()
         ? "the database is empty; waiting up to "
-            + shell.settings.grace().toMillis()
+            + context.settings.grace().toMillis()
             + " ms for peers to report whether this node was already a member"
         : null;
   }

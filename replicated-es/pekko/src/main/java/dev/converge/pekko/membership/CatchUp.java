@@ -9,42 +9,45 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
-/** Waits until this replica has all that other members had when they were asked. On the loop. */
+/**
+ * Waits until this replica has all rows that other members had at the time of the request. Runs on
+ * the loop.
+ */
 final class CatchUp {
   private static final Duration LOOK = Duration.ofMillis(20);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final CompletableFuture<Void> done;
   private final TreeSet<String> asked = new TreeSet<>();
   private VersionVector wanted = VersionVector.empty();
 
-  private CatchUp(MembershipContext shell, CompletableFuture<Void> done) {
-    this.shell = shell;
+  private CatchUp(MembershipContext context, CompletableFuture<Void> done) {
+    this.context = context;
     this.done = done;
   }
 
-  /** Asks those of a set that can be reached. */
+  /** Requests the log positions of the reachable members. */
   static void with(
-      ReplicaSet set, MembershipContext shell, Duration limit, CompletableFuture<Void> done) {
-    CatchUp waiting = new CatchUp(shell, done);
+      ReplicaSet set, MembershipContext context, Duration limit, CompletableFuture<Void> done) {
+    CatchUp waiting = new CatchUp(context, done);
     for (ReplicaId member : set.voters()) {
       String name = member.name();
-      if (!member.equals(shell.self()) && shell.link.isReachable(name)) {
+      if (!member.equals(context.self()) && context.link.isReachable(name)) {
         waiting.asked.add(name);
-        shell.then(
-            shell.link.ask(name, MajorityReads.TOPIC, new byte[0], limit),
-            bytes -> waiting.answered(name, bytes),
+        context.then(
+            context.link.ask(name, MajorityReads.TOPIC, new byte[0], limit),
+            bytes -> waiting.onResponse(name, bytes),
             error ->
                 waiting.fail(name + " did not report its log positions: " + error.getMessage()));
       }
     }
-    shell.later(
+    context.later(
         limit,
         () -> waiting.fail("catching up did not complete within " + limit.toSeconds() + " s"));
     waiting.look();
   }
 
-  private void answered(String name, byte[] bytes) {
+  private void onResponse(String name, byte[] bytes) {
     try {
       wanted = wanted.merge(MajorityReads.vectorOf(bytes));
       asked.remove(name);
@@ -57,12 +60,12 @@ final class CatchUp {
     done.completeExceptionally(new TimeoutException(why));
   }
 
-  @SuppressWarnings("NullAway") // the one value that Void has
+  @SuppressWarnings("NullAway") // null is the only value of Void
   private void look() {
-    if (asked.isEmpty() && shell.log.held().covers(wanted)) {
+    if (asked.isEmpty() && context.log.held().covers(wanted)) {
       done.complete(null);
     } else if (!done.isDone()) {
-      shell.later(LOOK, this::look);
+      context.later(LOOK, this::look);
     }
   }
 }

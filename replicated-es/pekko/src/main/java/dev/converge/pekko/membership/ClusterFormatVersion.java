@@ -11,24 +11,25 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The highest form that all members of a set of replicas read, which is the one to write. It rises
- * with the last member that is upgraded, and never goes back: what was written stays. Immutable.
+ * The highest format version that all members read, which is the one to write. It rises when the
+ * last member is upgraded, and never decreases, because written data stays. Immutable.
  *
- * @param number the level
- * @param said what replicas said that they write and read; of one name only the last
+ * @param number the cluster format version
+ * @param said the versions that replicas report writing and reading; only the last report for each
+ *     name
  */
 record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
-  /** The level before any peer was heard. */
+  /** The version before any peer was heard. */
   static final ClusterFormatVersion FIRST =
       new ClusterFormatVersion(Forms.FIRST.written(), Map.of());
 
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
 
   ClusterFormatVersion {
     said = Collections.unmodifiableMap(new TreeMap<>(said));
   }
 
-  /** Records the forms that a replica writes and reads. */
+  /** Records the format versions that a replica writes and reads. */
   ClusterFormatVersion heard(ReplicaId from, Forms forms) {
     if (forms.equals(said.get(from))) {
       return this;
@@ -40,10 +41,10 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
   }
 
   /**
-   * Returns the forms that this replica advertises. If the level is held back, it claims to read
-   * only the form already written here or elsewhere, so that the others wait too.
+   * Returns the format versions that this replica advertises. If the version is held back, it
+   * claims to read only the version already written here or elsewhere, so that the others wait too.
    *
-   * @param newest the highest form that it reads
+   * @param newest the highest version that it reads
    */
   Forms own(boolean isHeld, int newest) {
     int written = number;
@@ -54,11 +55,11 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
   }
 
   /**
-   * Returns the level that results for a set of members.
+   * Returns the cluster format version for a set of members.
    *
-   * @param members of which this replica is one; nobody if no set is formed
-   * @param own what this replica says
-   * @return with what members said of later forms than the first, and nothing else
+   * @param members the members, including this replica; empty if no set is formed
+   * @param own the versions that this replica advertises
+   * @return a value that keeps only the members' reports of versions later than the first
    */
   ClusterFormatVersion among(Collection<ReplicaId> members, ReplicaId self, Forms own) {
     if (!members.contains(self)) {
@@ -74,7 +75,7 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
           theirs.put(member, forms);
         }
         readByAll = Math.min(readByAll, forms.read());
-        // Whoever writes a form has heard that all read it.
+        // A replica writes a version only after it has learned that all members read it.
         written = Math.max(written, Math.min(forms.written(), own.read()));
       }
     }
@@ -83,7 +84,7 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
 
   byte[] encode() {
     return VersionedWriter.write(
-        FORM,
+        FORMAT_VERSION,
         out ->
             out.number(number)
                 .list(
@@ -97,12 +98,12 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
   /**
    * Reads what {@link #encode} wrote.
    *
-   * @throws WireException if this version does not read what is written by now
+   * @throws WireException if this release does not read the version that the cluster writes
    */
   static ClusterFormatVersion decode(byte[] bytes) {
     return VersionedReader.read(
         "the format version of the replica set",
-        FORM,
+        FORMAT_VERSION,
         bytes,
         in -> {
           int number = Math.toIntExact(in.number());

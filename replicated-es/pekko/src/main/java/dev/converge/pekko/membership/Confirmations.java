@@ -32,16 +32,16 @@ final class Confirmations {
 
   private record Wait(int replicas, VersionVector rows, long until, CompletableFuture<Void> done) {}
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Known known;
   private final Map<ReplicaId, VersionVector> held = new HashMap<>();
   private final List<Wait> waits = new ArrayList<>();
   private boolean sweeping;
 
-  Confirmations(MembershipContext shell, Known known) {
-    this.shell = shell;
+  Confirmations(MembershipContext context, Known known) {
+    this.context = context;
     this.known = known;
-    shell.atEnd(
+    context.atEnd(
         () -> waits.forEach(wait -> wait.done().completeExceptionally(MembershipContext.over())));
   }
 
@@ -69,13 +69,13 @@ final class Confirmations {
               "the number of replicas must not be negative, but was " + replicas));
       return done;
     }
-    shell.runOrFail(
+    context.runOrFail(
         done,
         () -> {
-          Wait wait = new Wait(replicas, rows, shell.nanos() + limit.toNanos(), done);
+          Wait wait = new Wait(replicas, rows, context.nanos() + limit.toNanos(), done);
           if (!settles(wait)) {
             waits.add(wait);
-            shell.link.hurry();
+            context.link.hurry();
             sweep();
           }
         });
@@ -100,12 +100,12 @@ final class Confirmations {
 
   private int count(VersionVector rows, int enough) {
     Predicate<@Nullable VersionVector> has = vector -> vector != null && vector.covers(rows);
-    int count = has.test(shell.log.held()) ? 1 : 0;
+    int count = has.test(context.log.held()) ? 1 : 0;
     for (Map.Entry<ReplicaId, VersionVector> e : held.entrySet()) {
       if (count >= enough) {
         break;
       }
-      if (!e.getKey().equals(shell.self())
+      if (!e.getKey().equals(context.self())
           && known.isMember(e.getKey())
           && has.test(e.getValue())) {
         count++;
@@ -117,7 +117,7 @@ final class Confirmations {
   private void sweep() {
     if (!sweeping && !waits.isEmpty()) {
       sweeping = true;
-      shell.later(
+      context.later(
           SWEEP,
           () -> {
             sweeping = false;
@@ -130,7 +130,7 @@ final class Confirmations {
   private void giveUp() {
     for (Iterator<Wait> all = waits.iterator(); all.hasNext(); ) {
       Wait wait = all.next();
-      if (shell.nanos() - wait.until() >= 0) {
+      if (context.nanos() - wait.until() >= 0) {
         all.remove();
         wait.done()
             .completeExceptionally(

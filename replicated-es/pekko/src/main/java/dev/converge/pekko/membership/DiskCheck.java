@@ -16,17 +16,17 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskCheck {
   static final String STATE = "boot";
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
 
-  /** Begins the names of timelines; those of boots do not begin with it. */
+  /** The prefix of timelines, which distinguishes them from boot ids. */
   private static final String SERVER = "server ";
 
   /** The result of the check. */
   enum Finding {
-    /** All is there. */
+    /** No commit is missing. */
     SURE,
-    /** Rows may be missing; votes and promises were flushed, and are there. */
+    /** Rows may be missing; votes and watermarks were flushed, and are there. */
     UNSURE,
     /** Anything may be missing. */
     OLDER
@@ -34,21 +34,21 @@ final class DiskCheck {
 
   private record Last(@Nullable String id, boolean clean) {}
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private @Nullable String stored;
   private boolean isSure;
 
-  DiskCheck(MembershipContext shell) {
-    this.shell = shell;
+  DiskCheck(MembershipContext context) {
+    this.context = context;
   }
 
   /** Runs the check at start-up; may block. */
   Finding check() {
-    Last last = shell.log.state(STATE).map(DiskCheck::decode).orElse(new Last(null, true));
+    Last last = context.log.state(STATE).map(DiskCheck::decode).orElse(new Last(null, true));
     Finding finding = find(last);
     if (finding == Finding.SURE) {
       writes();
-    } // else a process after this one has to ask as well, if this one does not come to an end
+    } // otherwise the next process must also ask the peers, if this one does not finish the check
     return finding;
   }
 
@@ -61,12 +61,12 @@ final class DiskCheck {
     if (before.startsWith(SERVER)) {
       return Finding.OLDER;
     }
-    return now.startsWith(SERVER) || shell.settings.flushed() ? Finding.SURE : Finding.UNSURE;
+    return now.startsWith(SERVER) || context.settings.flushed() ? Finding.SURE : Finding.UNSURE;
   }
 
   private @Nullable String now() {
-    String timeline = shell.log.timeline();
-    return timeline == null ? shell.settings.bootId() : SERVER + timeline;
+    String timeline = context.log.timeline();
+    return timeline == null ? context.settings.bootId() : SERVER + timeline;
   }
 
   /** Records that the database is complete and writing has begun. Cheap if already recorded. */
@@ -75,8 +75,8 @@ final class DiskCheck {
     String now = now();
     if (now != null && !now.equals(stored)) {
       stored = now;
-      shell.then(
-          shell.log.putState(STATE, encode(now, false)),
+      context.then(
+          context.log.putState(STATE, encode(now, false)),
           done -> {},
           error -> {
             stored = null;
@@ -87,13 +87,13 @@ final class DiskCheck {
 
   /** Records that the database lost commits, so that the next start detects it on any server. */
   CompletionStage<Void> wentBack() {
-    return shell.log.putState(STATE, encode(SERVER, false));
+    return context.log.putState(STATE, encode(SERVER, false));
   }
 
   /** Records a clean shutdown. */
   CompletionStage<Void> closing() {
     return isSure
-        ? shell.log.putState(STATE, encode(now(), true))
+        ? context.log.putState(STATE, encode(now(), true))
         : CompletableFuture.completedFuture(null);
   }
 
@@ -112,13 +112,16 @@ final class DiskCheck {
   }
 
   private static byte[] encode(@Nullable String id, boolean clean) {
-    return VersionedWriter.write(FORM, out -> out.text(id).flag(clean));
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.text(id).flag(clean));
   }
 
   private static Last decode(byte[] bytes) {
     try {
       return VersionedReader.read(
-          "the last boot record", FORM, bytes, in -> new Last(in.textOrNull(), in.flag()));
+          "the last boot record",
+          FORMAT_VERSION,
+          bytes,
+          in -> new Last(in.textOrNull(), in.flag()));
     } catch (WireException e) {
       LOG.warn("{}; assuming that the disk lost no commits", e.getMessage());
       return new Last(null, true);

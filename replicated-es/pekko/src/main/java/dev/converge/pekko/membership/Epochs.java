@@ -24,11 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives {@link Membership}: one input at a time, each stored before its effects are carried out.
+ * Drives {@link Membership} one input at a time, and stores each new state before its effects are
+ * carried out.
  *
- * <p>A log is closed in three steps: nothing of it is handed to the journal any more; what was
- * handed over is committed (a write goes behind it and comes back); then the machine says what is
- * held. So what it says is all that will ever be held.
+ * <p>A log is fenced in three steps: no more of its rows are submitted to the journal; the
+ * submitted rows are committed, which a write queued after them confirms; then the state machine
+ * reports the stored positions. The report therefore covers all that this node will ever store of
+ * that log.
  */
 final class Epochs {
   static final String STATE = "membership";
@@ -56,7 +58,7 @@ final class Epochs {
     boolean takesPart();
   }
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Listener listener;
   private final Deque<MembershipInput> waiting = new ArrayDeque<>();
   private Membership membership;
@@ -68,8 +70,8 @@ final class Epochs {
   private boolean retired;
 
   /** Starts from the stored state. */
-  Epochs(MembershipContext shell, Membership.Durable stored, Listener listener) {
-    this.shell = shell;
+  Epochs(MembershipContext context, Membership.Durable stored, Listener listener) {
+    this.context = context;
     this.listener = listener;
     this.membership =
         Membership.of(
@@ -77,7 +79,7 @@ final class Epochs {
                 stored.self(),
                 stored.first(),
                 stored.changes(),
-                shell.log.held(),
+                context.log.held(),
                 stored.promised(),
                 stored.vote(),
                 stored.fenced()));
@@ -92,7 +94,7 @@ final class Epochs {
   }
 
   boolean isMember() {
-    return set().contains(shell.self());
+    return set().contains(context.self());
   }
 
   /** Returns whether all inputs have taken effect. */
@@ -109,7 +111,7 @@ final class Epochs {
   }
 
   private void next() {
-    while (!busy && !retired && !waiting.isEmpty() && !shell.isOver()) {
+    while (!busy && !retired && !waiting.isEmpty() && !context.isOver()) {
       busy = true;
       take(waiting.remove());
     }
@@ -122,7 +124,7 @@ final class Epochs {
   }
 
   private void take(MembershipInput input) {
-    if (asksForPart(input) && !listener.takesPart() && !proposesSuccessor(input)) {
+    if (requiresParticipation(input) && !listener.takesPart() && !proposesSuccessor(input)) {
       done();
       return;
     }
@@ -133,13 +135,13 @@ final class Epochs {
       return;
     }
     closing.addAll(more);
-    shell.then(
-        shell.log.putState(STATE, MembershipCodec.durable(membership.durable())),
+    context.then(
+        context.log.putState(STATE, MembershipCodec.durable(membership.durable())),
         stored -> apply(input),
         this::failed);
   }
 
-  private static boolean asksForPart(MembershipInput input) {
+  private static boolean requiresParticipation(MembershipInput input) {
     return input instanceof MembershipInput.Propose
         || (input instanceof MembershipInput.Came came
             && (came.message() instanceof MembershipMessage.Prepare
@@ -156,7 +158,7 @@ final class Epochs {
     }
     Admission admission = propose.change().admission();
     return admission != null
-        && admission.joiner().name().equals(shell.self().name())
+        && admission.joiner().name().equals(context.self().name())
         && propose.change().retired().isEmpty();
   }
 
@@ -174,8 +176,8 @@ final class Epochs {
     Membership before = membership;
     Step<Membership, MembershipEffect> step;
     try {
-      // What it says it holds has to contain all that was confirmed to anybody.
-      Membership current = before.step(new MembershipInput.Stored(shell.log.held())).state();
+      // The reported positions must include all that was confirmed to any peer.
+      Membership current = before.step(new MembershipInput.Stored(context.log.held())).state();
       step = current.step(input);
     } catch (IllegalArgumentException e) {
       LOG.error("the replica set cannot process {}: {}", input, e.getMessage());
@@ -185,8 +187,8 @@ final class Epochs {
     if (isStored(before.durable(), step.state().durable())) {
       carryOut(step);
     } else {
-      shell.then(
-          shell.log.putState(STATE, MembershipCodec.durable(step.state().durable())),
+      context.then(
+          context.log.putState(STATE, MembershipCodec.durable(step.state().durable())),
           stored -> carryOut(step),
           this::failed);
     }
@@ -202,28 +204,28 @@ final class Epochs {
 
   private void failed(Throwable error) {
     LOG.warn("cannot store the replica set; retrying: {}", error.toString());
-    // Whoever waits for an answer asks again.
-    shell.later(AFTER_ERROR, this::done);
+    // A peer that waits for a response repeats its request.
+    context.later(AFTER_ERROR, this::done);
   }
 
   private void carryOut(Step<Membership, MembershipEffect> step) {
     membership = step.state();
     for (MembershipEffect effect : step.effects()) {
-      // What it still has to say, a replica says before it goes.
+      // Send first, because a later effect may end this incarnation.
       if (effect instanceof MembershipEffect.Send send) {
-        say(send.to(), send.message());
+        send(send.to(), send.message());
       }
     }
     for (MembershipEffect effect : step.effects()) {
-      if (!shell.isOver()) {
+      if (!context.isOver()) {
         carryOut(effect);
       }
     }
     done();
   }
 
-  void say(ReplicaId to, MembershipMessage message) {
-    shell.link.send(to.name(), Message.encode(new Message.EpochMessage(to, message)));
+  void send(ReplicaId to, MembershipMessage message) {
+    context.link.send(to.name(), Message.encode(new Message.EpochMessage(to, message)));
   }
 
   private void carryOut(MembershipEffect effect) {
@@ -253,7 +255,7 @@ final class Epochs {
     if (there >= 0 && there < here) {
       offer(new MembershipInput.Came(from, new MembershipMessage.InEpoch(there)));
     } else if (there > here) {
-      say(from, new MembershipMessage.InEpoch(here));
+      send(from, new MembershipMessage.InEpoch(here));
     }
   }
 

@@ -9,22 +9,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finality on demand. Replicas promise only after an event, so the final time of an idle cluster
- * does not advance. A caller that waits for a time asks all members for a promise instead. All
- * callers share one round per second.
+ * Finality on demand. Replicas publish a watermark only after an event, so the final time of an
+ * idle cluster does not advance. A caller that waits for a time requests a watermark from all
+ * members instead. All callers share one round per second.
  */
 final class FinalityRequests {
   static final String TOPIC = "promise";
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Supplier<@Nullable Member> member;
   private boolean isPaused;
   private boolean isWanted;
 
-  FinalityRequests(MembershipContext shell, Supplier<@Nullable Member> member) {
-    this.shell = shell;
+  FinalityRequests(MembershipContext context, Supplier<@Nullable Member> member) {
+    this.context = context;
     this.member = member;
   }
 
@@ -35,17 +35,18 @@ final class FinalityRequests {
     if (isPaused || self == null) {
       return;
     }
-    HybridTimestamp now = shell.clock.now();
-    self.promiseWanted(now);
-    byte[] request = VersionedWriter.write(FORM, out -> out.time(now));
+    HybridTimestamp now = context.clock.now();
+    self.watermarkWanted(now);
+    byte[] request = VersionedWriter.write(FORMAT_VERSION, out -> out.time(now));
     for (ReplicaId other : self.set().voters()) {
-      if (!other.equals(shell.self())) {
-        // The promise arrives over the link. If the peer is away or too old, callers ask again.
-        shell.link.ask(other.name(), TOPIC, request, ROUND);
+      if (!other.equals(context.self())) {
+        // The watermark arrives over the link. If the peer is unreachable or too old, callers
+        // retry.
+        context.link.ask(other.name(), TOPIC, request, ROUND);
       }
     }
     isPaused = true;
-    shell.later(ROUND, this::resume);
+    context.later(ROUND, this::resume);
   }
 
   private void resume() {
@@ -57,6 +58,7 @@ final class FinalityRequests {
 
   /** Returns the time that a peer's request asks for. */
   static HybridTimestamp decode(byte[] request) {
-    return VersionedReader.read("a watermark request", FORM, request, VersionedReader::time);
+    return VersionedReader.read(
+        "a watermark request", FORMAT_VERSION, request, VersionedReader::time);
   }
 }

@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises this replica's floor to what every replica has held for the whole offline horizon.
+ * Raises this replica's floor to what every replica has stored for the whole offline horizon.
  *
- * <p>A floor binds the events behind it in the own log, also those that were minted before and
- * commit after it. So it is told to the entities first, at a time t; then t is promised, which
- * fences whatever was minted before; then it is written.
+ * <p>A floor binds all later events in the local log, including those that were created before it
+ * and commit after it. So the entities are notified first, at a time t. Then the watermark is
+ * raised to t, which fences every event created earlier. Only then is the floor written.
  */
 final class Floors {
   private static final Logger LOG = LoggerFactory.getLogger(Floors.class);
@@ -27,7 +27,7 @@ final class Floors {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final LogSummary summary;
   private final StableHistory history;
   private VersionVector announced;
@@ -37,16 +37,16 @@ final class Floors {
   private boolean hasInherited;
 
   /** Blocks shortly on the database. */
-  Floors(MembershipContext shell, LogSummary summary) {
-    this.shell = shell;
+  Floors(MembershipContext context, LogSummary summary) {
+    this.context = context;
     this.summary = summary;
-    this.announced = summary.floors().getOrDefault(shell.self(), VersionVector.empty());
-    this.own = summary.floorOf(shell.self());
+    this.announced = summary.floors().getOrDefault(context.self(), VersionVector.empty());
+    this.own = summary.floorOf(context.self());
     // Events from before this start need a floor too, even if no new one is ever written.
-    this.events = shell.log.held();
-    this.history = new StableHistory(shell.settings.floorLag());
+    this.events = context.log.held();
+    this.history = new StableHistory(context.settings.floorLag());
     try {
-      shell.log.state(STATE).ifPresent(history::load);
+      context.log.state(STATE).ifPresent(history::load);
     } catch (WireException e) {
       LOG.warn("compaction pauses for one offline horizon: {}", e.getMessage());
     }
@@ -62,7 +62,7 @@ final class Floors {
     events = events.with(origin, lsn);
   }
 
-  private boolean isNews(VersionVector next) {
+  private boolean isNew(VersionVector next) {
     for (Map.Entry<ReplicaId, Long> event : events.entries().entrySet()) {
       long before = announced.get(event.getKey());
       if (event.getValue() > before && next.get(event.getKey()) > before) {
@@ -75,16 +75,16 @@ final class Floors {
   /** Advances the floor; call it once per interval while writes are accepted. */
   void tick(VersionVector stable) {
     // Samples are dated by the hybrid clock, which a system clock that is set back cannot lower.
-    if (history.add(shell.clock.now().millis(), stable)) {
+    if (history.add(context.clock.now().millis(), stable)) {
       store();
     }
-    if (!hasInherited && !history.isComplete(shell.clock.wallMillis().getAsLong())) {
+    if (!hasInherited && !history.isComplete(context.clock.wallMillis().getAsLong())) {
       inherit();
     }
     VersionVector next =
-        own.merge(summary.floorOf(shell.self()))
-            .merge(history.beyondHorizon(shell.clock.wallMillis().getAsLong()));
-    if (!busy && isNews(next)) {
+        own.merge(summary.floorOf(context.self()))
+            .merge(history.beyondHorizon(context.clock.wallMillis().getAsLong()));
+    if (!busy && isNew(next)) {
       own = next;
       announce(next);
     }
@@ -100,9 +100,9 @@ final class Floors {
    * cluster whose nodes are replaced more often than the horizon.
    */
   private void inherit() {
-    for (String peer : shell.link.peers()) {
-      shell.then(
-          shell.link.ask(peer, STATE, new byte[0], TIMEOUT),
+    for (String peer : context.link.peers()) {
+      context.then(
+          context.link.ask(peer, STATE, new byte[0], TIMEOUT),
           bytes -> {
             try {
               history.load(bytes);
@@ -117,8 +117,8 @@ final class Floors {
   }
 
   private void store() {
-    shell.then(
-        shell.log.putState(STATE, history.encode()),
+    context.then(
+        context.log.putState(STATE, history.encode()),
         stored -> {},
         error ->
             LOG.debug("cannot store the stable history; retrying with the next sample", error));
@@ -126,12 +126,12 @@ final class Floors {
 
   private void announce(VersionVector next) {
     busy = true;
-    HybridTimestamp told = shell.clock.now();
-    shell.then(
-        shell
+    HybridTimestamp told = context.clock.now();
+    context.then(
+        context
             .log
             .promise(told)
-            .thenCompose(promise -> shell.log.append((newest, held) -> new LogEntry.Floor(next))),
+            .thenCompose(promise -> context.log.append((newest, held) -> new LogEntry.Floor(next))),
         row -> {
           announced = next;
           busy = false;

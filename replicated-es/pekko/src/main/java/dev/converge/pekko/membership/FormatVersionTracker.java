@@ -11,47 +11,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link ClusterFormatVersion} of an incarnation, and stores it before anybody writes by
- * it. To be used on the loop, but for {@link #own} and {@link #isRising}.
+ * Tracks the {@link ClusterFormatVersion} of an incarnation, and stores it before anything is
+ * written in it. Use it on the loop, except for {@link #own} and {@link #isRising}.
  */
 final class FormatVersionTracker {
   static final String STATE = "level";
   private static final Logger LOG = LoggerFactory.getLogger(FormatVersionTracker.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
 
-  /** The level with all reports heard, including those of non-members. */
+  /** The version with all received reports, including those of non-members. */
   private ClusterFormatVersion known = ClusterFormatVersion.FIRST;
 
   private ClusterFormatVersion stored = ClusterFormatVersion.FIRST;
   private boolean stores;
   private volatile Forms own = Forms.FIRST;
 
-  /** The level that the members allowed at the last look. */
+  /** The version that the members allowed at the last check. */
   private volatile int allowed;
 
-  FormatVersionTracker(MembershipContext shell) {
-    this.shell = shell;
+  FormatVersionTracker(MembershipContext context) {
+    this.context = context;
   }
 
   /** Reads what is stored; may block. */
   void load() {
     stored =
-        shell.log.state(STATE).map(ClusterFormatVersion::decode).orElse(ClusterFormatVersion.FIRST);
+        context
+            .log
+            .state(STATE)
+            .map(ClusterFormatVersion::decode)
+            .orElse(ClusterFormatVersion.FIRST);
     take(stored);
   }
 
   private void take(ClusterFormatVersion next) {
     known = next;
-    own = next.own(shell.settings.holdsLevel(), Forms.NEWEST);
+    own = next.own(context.settings.holdsLevel(), Forms.NEWEST);
   }
 
-  /** Returns the forms that this replica writes and reads. Thread-safe. */
+  /** Returns the format versions that this replica writes and reads. Thread-safe. */
   Forms own() {
     return own;
   }
 
-  /** Records the forms that a replica writes and reads. */
+  /** Records the format versions that a replica writes and reads. */
   void heard(ReplicaId from, Forms forms) {
     ClusterFormatVersion next = known.heard(from, forms);
     if (!next.equals(known)) {
@@ -59,28 +63,28 @@ final class FormatVersionTracker {
     }
   }
 
-  /** Notes which level these members allow, before the next tick raises it. */
+  /** Records which version these members allow, before the next tick raises it. */
   void look(Collection<ReplicaId> members) {
     if (own.written() < own.read()) {
-      allowed = known.among(members, shell.self(), own).number();
+      allowed = known.among(members, context.self(), own).number();
     }
   }
 
-  /** Returns whether a higher level is allowed and not yet stored. Thread-safe. */
+  /** Returns whether a higher version is allowed and not yet stored. Thread-safe. */
   boolean isRising() {
     return allowed > own.written();
   }
 
-  /** Recomputes the level for the members and stores any change; called periodically. */
+  /** Recomputes the version for the members and stores any change; called periodically. */
   void tick(Collection<ReplicaId> members) {
-    ClusterFormatVersion next = known.among(members, shell.self(), own);
+    ClusterFormatVersion next = known.among(members, context.self(), own);
     allowed = next.number();
     if (stores || next.equals(stored)) {
       return;
     }
     stores = true;
-    shell.then(
-        shell.log.putState(STATE, next.encode()),
+    context.then(
+        context.log.putState(STATE, next.encode()),
         done -> {
           stores = false;
           stored = next;
@@ -89,7 +93,7 @@ final class FormatVersionTracker {
                 "all replicas support format version {}, which {} writes from now on;"
                     + " nodes of older releases are rejected",
                 next.number(),
-                shell.self());
+                context.self());
             take(new ClusterFormatVersion(next.number(), known.said()));
           }
         },
@@ -125,7 +129,7 @@ final class FormatVersionTracker {
     for (ReplicaId member : members) {
       read.put(member, known.said().getOrDefault(member, Forms.FIRST).read());
     }
-    read.put(shell.self(), Forms.NEWEST);
+    read.put(context.self(), Forms.NEWEST);
     return new ReplicasStatus.Forms(own.written(), own.read() < Forms.NEWEST, read);
   }
 }

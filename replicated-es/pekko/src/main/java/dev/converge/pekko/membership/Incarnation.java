@@ -5,7 +5,7 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
 import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
@@ -27,28 +27,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incarnation's way: unformed or joining, then a member, then over. What comes over the link
- * goes through {@link LinkAdapter}. Called on the loop, but for {@link #start} and what is said to
- * be thread-safe.
+ * The lifecycle of one incarnation: unformed or joining, then a member, then ended. Calls from the
+ * peer link arrive through {@link LinkAdapter}. Called on the loop, except for {@link #start} and
+ * the methods marked as thread-safe.
  */
 final class Incarnation {
-  /** Joins and floors, in the journal. */
+  /** The name of the stored summary of joins and floors. */
   static final String MARKS = "marks";
 
   private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
 
   /**
-   * Others may have their databases at the same server: then they lack the same, and must not say
-   * that they hold it.
+   * Other nodes may have their databases on the same server. They have then lost the same commits,
+   * and must notice before they report their positions.
    */
   private static final Duration UNTIL_OTHERS_NOTICE = Duration.ofSeconds(8);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final List<ReplicaLog> attics;
   private final Peers peers;
   private final Confirmations confirmations;
   private final DiskCheck disk;
-  private final FormatVersionTracker level;
+  private final FormatVersionTracker formatVersion;
   private final List<Runnable> frontierListeners = new CopyOnWriteArrayList<>();
   private LogSummary summary = new LogSummary();
   private @Nullable BootstrapDriver unformed;
@@ -57,23 +57,23 @@ final class Incarnation {
   private volatile Frontier frontier = Frontier.NONE;
   private volatile @Nullable Membership membership;
   private volatile @Nullable String refusal = "this node is starting";
-  private volatile ReplicaLife.Phase phase = ReplicaLife.Phase.JOINING;
+  private volatile ReplicaLifecycle.Phase phase = ReplicaLifecycle.Phase.JOINING;
   private final CompletableFuture<Boolean> succeeded = new CompletableFuture<>();
   private Succession.@Nullable Choice choice;
   private boolean over;
 
-  Incarnation(MembershipContext shell, List<ReplicaLog> attics) {
-    this.shell = shell;
+  Incarnation(MembershipContext context, List<ReplicaLog> attics) {
+    this.context = context;
     this.attics = List.copyOf(attics);
-    this.peers = new Peers(shell, this::state, this::first);
-    this.confirmations = new Confirmations(shell, new KnownSet());
-    this.disk = new DiskCheck(shell);
-    this.level = new FormatVersionTracker(shell);
+    this.peers = new Peers(context, this::state, this::first);
+    this.confirmations = new Confirmations(context, new KnownSet());
+    this.disk = new DiskCheck(context);
+    this.formatVersion = new FormatVersionTracker(context);
   }
 
   /** Reads what is stored, and begins; blocks on the database. */
   void start() {
-    ReplicaLog log = shell.log;
+    ReplicaLog log = context.log;
     Optional<byte[]> end = log.state(LostEventRecovery.OVER);
     Optional<Membership.Durable> stored = log.state(Epochs.STATE).map(MembershipCodec::durable);
     Bootstrap.Durable bootstrap =
@@ -95,15 +95,15 @@ final class Incarnation {
     summary = log.state(MARKS).map(LogSummary::decode).orElseGet(LogSummary::new);
     summary.load(log);
     peers.load();
-    level.load();
+    formatVersion.load();
     DiskCheck.Finding found = disk.check();
     choice = Succession.Choice.in(log).orElse(null);
     boolean isDue = choice != null && choice.isDue();
     if (found != DiskCheck.Finding.UNSURE && choice == null) {
       succeeded.complete(false);
     }
-    new RequestHandlers(shell, peers, () -> member).register();
-    shell.run(
+    new RequestHandlers(context, peers, () -> member).register();
+    context.run(
         () -> {
           peers.start();
           if (end.isPresent() || isDue) {
@@ -115,7 +115,7 @@ final class Incarnation {
           } else {
             form(bootstrap, former);
           }
-          shell.later(shell.settings.retryInterval(), this::tick);
+          context.later(context.settings.retryInterval(), this::tick);
         });
   }
 
@@ -127,22 +127,22 @@ final class Incarnation {
     if (member != null) {
       member.tick();
     }
-    if (refusal == null || !shell.maySucceed) {
+    if (refusal == null || !context.maySucceed) {
       staysUnlessSucceeded();
     }
-    level.tick(members());
-    if (shell.random.nextInt(4) == 0) {
+    formatVersion.tick(members());
+    if (context.random.nextInt(4) == 0) {
       peers.greet(false);
     }
-    shell.aligned(shell.settings.retryInterval(), this::tick);
+    context.aligned(context.settings.retryInterval(), this::tick);
   }
 
-  // From one phase to the next
+  // Phase transitions
 
   private void form(Bootstrap.Durable stored, List<EpochChange> former) {
     BootstrapDriver open =
         new BootstrapDriver(
-            shell,
+            context,
             peers,
             stored,
             new BootstrapDriver.Listener() {
@@ -169,16 +169,17 @@ final class Incarnation {
   }
 
   /**
-   * Joins a set that others have formed. A replica joins without a log of its own: if it has
-   * written, also in a process before, what is here is carried over by another one.
+   * Joins a set that others have formed. A replica joins with an empty local log. If it has
+   * written, even in an earlier process run, a new incarnation recovers those writes.
    */
   private void join(List<EpochChange> former) {
     refusal = "this replica is joining an existing replica set";
-    shell.then(
-        // Behind what was handed to the journal before.
-        shell.log.putState(BootstrapDriver.STATE, new Bootstrap.Durable(null, null, true).encode()),
+    context.then(
+        // Commits after the writes that were already submitted.
+        context.log.putState(
+            BootstrapDriver.STATE, new Bootstrap.Durable(null, null, true).encode()),
         stored -> {
-          if (shell.log.held().get(shell.self()) > 0) {
+          if (context.log.held().get(context.self()) > 0) {
             over(0);
           } else {
             beginToJoin(former);
@@ -186,23 +187,24 @@ final class Incarnation {
         },
         error -> {
           LOG.warn("cannot store that this replica is joining: {}", error.toString());
-          shell.later(Duration.ofMillis(500), () -> join(former));
+          context.later(Duration.ofMillis(500), () -> join(former));
         });
   }
 
   private void beginToJoin(List<EpochChange> former) {
     Joining fresh =
         new Joining(
-            shell,
+            context,
             attics,
             former,
             peers::addresses,
             new Joining.Listener() {
               @Override
-              public void joined(JoinRecord record, Membership.Durable durable, LogSummary news) {
+              public void joined(
+                  JoinRecord record, Membership.Durable durable, LogSummary imported) {
                 joining = null;
-                summary = news;
-                shell.host.imported();
+                summary = imported;
+                context.host.imported();
                 begin(durable, DiskCheck.Finding.SURE, record);
               }
 
@@ -217,8 +219,8 @@ final class Incarnation {
   }
 
   private void formed(Membership.Durable durable, DiskCheck.Finding found) {
-    JoinRecord record = summary.recordOf(shell.self());
-    boolean isNew = record != null && shell.log.promise().time().compareTo(record.time()) < 0;
+    JoinRecord record = summary.recordOf(context.self());
+    boolean isNew = record != null && context.log.promise().time().compareTo(record.time()) < 0;
     begin(durable, found, isNew ? record : null);
   }
 
@@ -226,14 +228,14 @@ final class Incarnation {
       Membership.Durable durable, DiskCheck.Finding found, @Nullable JoinRecord record) {
     Member now =
         new Member(
-            shell,
+            context,
             peers,
             durable,
             summary,
             found,
             record,
             choice == null ? null : choice.successor(),
-            () -> level.own().written(),
+            () -> formatVersion.own().written(),
             attics,
             new Member.Listener() {
               @Override
@@ -267,15 +269,15 @@ final class Incarnation {
    */
   void over(long after) {
     end(MembershipContext.over().getMessage());
-    shell.then(
-        shell.log.putState(LostEventRecovery.OVER, LostEventRecovery.over(after)),
+    context.then(
+        context.log.putState(LostEventRecovery.OVER, LostEventRecovery.over(after)),
         stored -> comeBack(),
         error -> {
           LOG.warn(
               "cannot store the end of incarnation {}; retrying: {}",
-              shell.self(),
+              context.self(),
               error.toString());
-          shell.later(Duration.ofMillis(500), () -> over(after));
+          context.later(Duration.ofMillis(500), () -> over(after));
         });
   }
 
@@ -284,18 +286,18 @@ final class Incarnation {
     end(
         "this node is restarting as a new incarnation because a member is"
             + " unreachable after a crash");
-    shell.then(
-        shell.log.putState(Succession.STATE, new Succession.Choice(successor, true).encode()),
+    context.then(
+        context.log.putState(Succession.STATE, new Succession.Choice(successor, true).encode()),
         stored -> {
           succeeded.complete(true);
           comeBack();
         },
-        error -> shell.later(Duration.ofMillis(500), () -> handOver(successor)));
+        error -> context.later(Duration.ofMillis(500), () -> handOver(successor)));
   }
 
   private void end(@Nullable String why) {
     over = true;
-    phase = ReplicaLife.Phase.OVER;
+    phase = ReplicaLifecycle.Phase.OVER;
     refusal = why;
   }
 
@@ -311,23 +313,23 @@ final class Incarnation {
     if (member != null) {
       member.stop();
     }
-    shell.then(
+    context.then(
         disk.wentBack(),
-        stored -> shell.later(UNTIL_OTHERS_NOTICE, this::comeBack),
+        stored -> context.later(UNTIL_OTHERS_NOTICE, this::comeBack),
         error -> {
           over = false;
-          shell.later(Duration.ofMillis(500), this::wentBack);
+          context.later(Duration.ofMillis(500), this::wentBack);
         });
   }
 
   private void comeBack() {
     end(MembershipContext.over().getMessage());
     succeeded.complete(false);
-    shell.end();
-    shell.host.comeBack();
+    context.end();
+    context.host.comeBack();
   }
 
-  /** Lets others see how it stands. */
+  /** Publishes the current state to other threads. */
   void publish() {
     Member now = member;
     if (over) {
@@ -356,8 +358,8 @@ final class Incarnation {
               : joining != null ? "this replica is joining: " + joining.status() : refusal;
       return;
     }
-    level.look(members());
-    phase = now.lifetime().phase();
+    formatVersion.look(members());
+    phase = now.lifecycle().phase();
     refusal = now.refusesWrites();
     membership = now.membership();
     Frontier next = now.frontier();
@@ -382,18 +384,18 @@ final class Incarnation {
     return member == null ? new TreeSet<>() : member.first();
   }
 
-  // What has come over the link
+  // Input from the peer link
 
-  void heard(ReplicaId replica, NodeDescription said) {
-    peers.heard(replica, said);
+  void heard(ReplicaId replica, NodeDescription received) {
+    peers.heard(replica, received);
     if (unformed != null) {
-      unformed.heard(replica, said);
+      unformed.heard(replica, received);
     }
   }
 
   /** Handles committed rows; before this replica is a member, only marks matter. */
   void stored(List<LogRow> rows) {
-    if (member != null && !shell.isOver()) {
+    if (member != null && !context.isOver()) {
       member.stored(rows);
     } else {
       rows.forEach(row -> summary.take(row));
@@ -401,7 +403,7 @@ final class Incarnation {
     confirmations.settle();
   }
 
-  // What is known; thread-safe
+  // Thread-safe queries
 
   Frontier frontier() {
     return frontier;
@@ -415,7 +417,7 @@ final class Incarnation {
     return refusal;
   }
 
-  ReplicaLife.Phase phase() {
+  ReplicaLifecycle.Phase phase() {
     return phase;
   }
 
@@ -479,11 +481,11 @@ final class Incarnation {
 
   /** Returns the progress of an upgrade, for operators. */
   ReplicasStatus.Forms forms() {
-    return level.status(members());
+    return formatVersion.status(members());
   }
 
   FormatVersionTracker level() {
-    return level;
+    return formatVersion;
   }
 
   DiskCheck disk() {
@@ -499,7 +501,7 @@ final class Incarnation {
     if (joining != null) {
       notes.add("joining: " + joining.status());
     }
-    notes.addAll(level.notes());
+    notes.addAll(formatVersion.notes());
     return notes;
   }
 

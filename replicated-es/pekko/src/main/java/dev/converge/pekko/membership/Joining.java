@@ -9,7 +9,7 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.ReplicaLog.ExportPage;
 import dev.converge.pekko.membership.codec.JoinCodec;
-import dev.converge.pekko.membership.codec.JoinCodec.Answer;
+import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.frontier.LogSummary;
 import dev.converge.pekko.wire.LogRow;
@@ -40,7 +40,7 @@ final class Joining {
     void tooLate();
   }
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Listener listener;
   private final List<ReplicaLog> attics;
   private final Supplier<Map<String, String>> addresses;
@@ -50,12 +50,12 @@ final class Joining {
   private String status = "no peer has been contacted yet";
 
   Joining(
-      MembershipContext shell,
+      MembershipContext context,
       List<ReplicaLog> attics,
       List<EpochChange> former,
       Supplier<Map<String, String>> addresses,
       Listener listener) {
-    this.shell = shell;
+    this.context = context;
     this.attics = attics;
     this.former = former;
     this.addresses = addresses;
@@ -73,13 +73,13 @@ final class Joining {
 
   private void again() {
     importing = false;
-    shell.laterAbout(shell.settings.retryInterval().multipliedBy(2), this::ask);
+    context.laterAbout(context.settings.retryInterval().multipliedBy(2), this::ask);
   }
 
   private void ask() {
     List<String> reachable = new ArrayList<>();
-    for (String peer : shell.link.peers()) {
-      if (shell.link.isReachable(peer)) {
+    for (String peer : context.link.peers()) {
+      if (context.link.isReachable(peer)) {
         reachable.add(peer);
       }
     }
@@ -89,22 +89,22 @@ final class Joining {
       return;
     }
     String peer = reachable.get(Math.floorMod(turn++, reachable.size()));
-    byte[] question = new JoinCodec.Ask(former, addresses.get()).encode();
-    shell.then(
-        shell.link.ask(peer, JoinCodec.JOIN, question, LIMIT),
-        answer -> answered(peer, answer),
+    byte[] request = new JoinCodec.Request(former, addresses.get()).encode();
+    context.then(
+        context.link.ask(peer, JoinCodec.JOIN, request, LIMIT),
+        response -> onResponse(peer, response),
         error -> {
           status = peer + " did not respond: " + error.getMessage();
           again();
         });
   }
 
-  private void answered(String peer, byte[] bytes) {
+  private void onResponse(String peer, byte[] bytes) {
     try {
-      Answer answer = Answer.decode(bytes);
-      if (answer instanceof Answer.LetIn letIn) {
-        letIn(peer, letIn);
-      } else if (answer instanceof Answer.Wait wait) {
+      Response response = Response.decode(bytes);
+      if (response instanceof Response.Admitted admitted) {
+        admitted(peer, admitted);
+      } else if (response instanceof Response.Wait wait) {
         status = peer + " reports: " + wait.reason();
         bring(peer, wait);
         again();
@@ -121,11 +121,11 @@ final class Joining {
    * Sends rows that only a former incarnation has, which the members may need before they can admit
    * this one.
    */
-  private void bring(String peer, Answer.Wait wait) {
+  private void bring(String peer, Response.Wait wait) {
     if (attics.isEmpty() || wait.held().covers(wait.base())) {
       return;
     }
-    shell.blocking(
+    context.blocking(
         () -> {
           List<LogRow> rows = new ArrayList<>();
           for (ReplicaLog attic : attics) {
@@ -134,15 +134,16 @@ final class Joining {
                     (origin, lsn) -> {
                       long from = wait.held().get(origin);
                       if (lsn > from && attic.held().get(origin) > from) {
-                        rows.addAll(attic.log(origin, from, MAX_ROWS, shell.settings.pageBytes()));
+                        rows.addAll(
+                            attic.log(origin, from, MAX_ROWS, context.settings.pageBytes()));
                       }
                     });
           }
           if (!rows.isEmpty()) {
-            shell.run(
+            context.run(
                 () ->
-                    shell.then(
-                        shell.link.ask(peer, JoinCodec.FORMER, JoinCodec.rows(rows), LIMIT),
+                    context.then(
+                        context.link.ask(peer, JoinCodec.FORMER, JoinCodec.rows(rows), LIMIT),
                         taken -> LOG.info("{} accepted the rows of a former incarnation", peer),
                         error ->
                             LOG.info(
@@ -153,17 +154,17 @@ final class Joining {
         });
   }
 
-  private void letIn(String peer, Answer.LetIn letIn) {
-    JoinRecord record = letIn.record();
-    if (!record.joiner().equals(shell.self()) || importing) {
+  private void admitted(String peer, Response.Admitted admitted) {
+    JoinRecord record = admitted.record();
+    if (!record.joiner().equals(context.self()) || importing) {
       again();
       return;
     }
     importing = true;
-    Membership.Durable sponsor = MembershipCodec.durable(letIn.membership());
-    LOG.info("{} was admitted by {} and is copying its data", shell.self(), peer);
-    shell.then(
-        shell.log.importBegin(),
+    Membership.Durable sponsor = MembershipCodec.durable(admitted.membership());
+    LOG.info("{} was admitted by {} and is copying its data", context.self(), peer);
+    context.then(
+        context.log.importBegin(),
         begun -> nextPage(new Import(peer, record, sponsor), new byte[0]),
         this::failed);
   }
@@ -171,20 +172,19 @@ final class Joining {
   private record Import(String peer, JoinRecord record, Membership.Durable sponsor) {}
 
   private void failed(Throwable error) {
-    if (shell.log.held().get(shell.self()) > 0) {
-      // A command that was in progress when writes were stopped: another incarnation brings it
-      // along.
+    if (context.log.held().get(context.self()) > 0) {
+      // A command committed after writes were stopped; the next incarnation recovers it.
       listener.tooLate();
       return;
     }
     status = "copying a member's data failed and will be restarted: " + error.getMessage();
-    LOG.warn("{}: {}", shell.self(), status);
+    LOG.warn("{}: {}", context.self(), status);
     again();
   }
 
   private void nextPage(Import from, byte[] cursor) {
-    shell.then(
-        shell.link.ask(from.peer(), JoinCodec.EXPORT, JoinCodec.cursor(cursor), LIMIT),
+    context.then(
+        context.link.ask(from.peer(), JoinCodec.EXPORT, JoinCodec.cursor(cursor), LIMIT),
         bytes -> {
           try {
             take(from, JoinCodec.readPage(bytes));
@@ -197,8 +197,8 @@ final class Joining {
 
   private void take(Import from, ExportPage page) {
     status = "copying the data of " + from.peer();
-    shell.then(
-        shell.log.importPage(page.body()),
+    context.then(
+        context.log.importPage(page.body()),
         taken -> {
           if (page.cursor().length > 0) {
             nextPage(from, page.cursor());
@@ -210,9 +210,9 @@ final class Joining {
   }
 
   private void end(Import from, VersionVector held) {
-    ReplicaId self = shell.self();
+    ReplicaId self = context.self();
     if (held.get(self) > 0) {
-      // It was in before, and has written; the database has gone back to before that.
+      // This incarnation has joined and written before, and the database has lost those commits.
       listener.tooLate();
       return;
     }
@@ -224,31 +224,32 @@ final class Joining {
     Membership.Durable membership =
         Membership.joining(self, Membership.of(from.sponsor()), held).durable();
     Map<String, byte[]> states = Map.of(Epochs.STATE, MembershipCodec.durable(membership));
-    shell.clock.observe(from.record().time());
-    shell.then(
-        // First the promise: a command that was in progress comes before it, or not at all.
-        shell
+    context.clock.observe(from.record().time());
+    context.then(
+        // The watermark comes first, so that a command in flight commits before it or not at all.
+        context
             .log
             .promise(from.record().time())
-            .thenCompose(promise -> shell.log.importEnd(held, states)),
+            .thenCompose(promise -> context.log.importEnd(held, states)),
         ended -> joined(from.record(), membership),
         this::failed);
   }
 
   private void joined(JoinRecord record, Membership.Durable membership) {
-    shell.blocking(
+    context.blocking(
         () -> {
           LogSummary summary = new LogSummary();
           try {
-            summary.load(shell.log);
+            summary.load(context.log);
           } catch (JournalException | WireException e) {
             LOG.warn("cannot read the copied data yet: {}", e.toString());
-            shell.run(
+            context.run(
                 () ->
-                    shell.later(shell.settings.retryInterval(), () -> joined(record, membership)));
+                    context.later(
+                        context.settings.retryInterval(), () -> joined(record, membership)));
             return;
           }
-          shell.run(() -> listener.joined(record, membership, summary));
+          context.run(() -> listener.joined(record, membership, summary));
         });
   }
 }

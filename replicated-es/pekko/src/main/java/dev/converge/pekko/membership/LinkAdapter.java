@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * An adapter that routes the link's calls to whichever part of the incarnation currently exists.
  * Runs on the loop.
  */
-record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements MembershipSide {
+record LinkAdapter(MembershipContext context, Incarnation incarnation) implements MembershipSide {
   private static final Logger LOG = LoggerFactory.getLogger(LinkAdapter.class);
 
   @Override
@@ -36,7 +36,7 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
   @Override
   public void waits(LogRow row) {
     Member member = incarnation.member();
-    if (member != null && !shell.isOver()) {
+    if (member != null && !context.isOver()) {
       member.waits(row);
     }
   }
@@ -68,15 +68,15 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
       long ownLsn,
       long sameUpTo,
       byte[] greeting) {
-    NodeDescription said = Peers.decode(peer, greeting);
-    if (said == null || shell.isOver()) {
+    NodeDescription received = Peers.decode(peer, greeting);
+    if (received == null || context.isOver()) {
       return;
     }
-    incarnation.heard(replica, said);
+    incarnation.heard(replica, received);
     incarnation.confirmations().met(replica, held);
     Member member = incarnation.member();
     if (member != null) {
-      member.met(replica, epoch, held, promises, ownLsn, sameUpTo, said);
+      member.met(replica, epoch, held, promises, ownLsn, sameUpTo, received);
     }
   }
 
@@ -99,7 +99,7 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
   public void told(
       ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> promises) {
     Member member = incarnation.member();
-    if (!shell.isOver() && member != null && incarnation.peers().isOfSameSet(from)) {
+    if (!context.isOver() && member != null && incarnation.peers().isOfSameSet(from)) {
       incarnation.confirmations().told(from, held);
       member.told(from, epoch, held, promises);
     }
@@ -107,7 +107,7 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
 
   @Override
   public void came(String peer, ReplicaId from, byte[] message) {
-    if (shell.isOver()) {
+    if (context.isOver()) {
       return;
     }
     try {
@@ -117,22 +117,22 @@ record LinkAdapter(MembershipContext shell, Incarnation incarnation) implements 
     }
   }
 
-  private void came(String peer, ReplicaId from, Message said) {
+  private void came(String peer, ReplicaId from, Message received) {
     Peers peers = incarnation.peers();
     BootstrapDriver unformed = incarnation.unformed();
     Member member = incarnation.member();
-    if (said instanceof Message.Hello hello) {
+    if (received instanceof Message.Hello hello) {
       incarnation.heard(from, hello.greeting());
       if (hello.asks()) {
-        peers.say(peer, new Message.Hello(peers.greeting(), false));
+        peers.send(peer, new Message.Hello(peers.greeting(), false));
       }
-    } else if (said instanceof Message.PledgeAsk ask && unformed != null) {
-      unformed.take(new Bootstrap.Input.PledgeAsked(from, ask.members()));
-    } else if (said instanceof Message.Pledge pledge && unformed != null) {
+    } else if (received instanceof Message.PledgeRequest ask && unformed != null) {
+      unformed.take(new Bootstrap.Input.PledgeRequested(from, ask.members()));
+    } else if (received instanceof Message.Pledge pledge && unformed != null) {
       unformed.take(new Bootstrap.Input.Pledged(from, pledge.founder()));
-    } else if (said instanceof Message.EpochMessage change
+    } else if (received instanceof Message.EpochMessage change
         && member != null
-        && change.to().equals(shell.self())) {
+        && change.to().equals(context.self())) {
       member.came(from, change.message());
     }
   }

@@ -3,8 +3,8 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.membership.CarryOver;
 import dev.converge.engine.membership.EpochChange;
+import dev.converge.engine.membership.EventRecoveryPlan;
 import dev.converge.engine.membership.Membership;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings back, one after the other, what former incarnations of this replica had acknowledged and
- * no member has. After a crash half way it starts again: what is back already is found by its name.
+ * Recovers, one at a time, the writes that former incarnations of this replica acknowledged and no
+ * member has. After a crash it starts again; request ids deduplicate the events already recovered.
  */
 final class LostEventRecovery {
   /**
@@ -36,37 +36,38 @@ final class LostEventRecovery {
    */
   static final String OVER = "over";
 
-  /** The former incarnation's rows behind the cut-off that the set of replicas knows. */
+  /** Selects the former incarnation's rows after the cut-off of its retirement. */
   static final long AS_RETIRED = -1;
 
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final int PAGE = 200;
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(LostEventRecovery.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Supplier<Membership> membership;
   private final Deque<ReplicaLog> attics;
   private final List<ReplicaId> brought = new ArrayList<>();
-  private final Map<String, CarryOver> plans = new HashMap<>();
+  private final Map<String, EventRecoveryPlan> plans = new HashMap<>();
   private boolean begun;
 
   LostEventRecovery(
-      MembershipContext shell, List<ReplicaLog> attics, Supplier<Membership> membership) {
-    this.shell = shell;
+      MembershipContext context, List<ReplicaLog> attics, Supplier<Membership> membership) {
+    this.context = context;
     this.attics = new ArrayDeque<>(attics);
     this.membership = membership;
   }
 
   static byte[] over(long after) {
-    return VersionedWriter.write(FORM, out -> out.number(after));
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.number(after));
   }
 
   static long readOver(byte[] bytes) {
-    return VersionedReader.read("the end of an incarnation", FORM, bytes, VersionedReader::number);
+    return VersionedReader.read(
+        "the end of an incarnation", FORMAT_VERSION, bytes, VersionedReader::number);
   }
 
-  /** Writes are accepted: begins, if there is anything to bring back. */
+  /** Begins the recovery, if there is anything to recover. Call it once writes are accepted. */
   void start() {
     if (!begun) {
       begun = true;
@@ -84,14 +85,14 @@ final class LostEventRecovery {
       return;
     }
     Membership set = membership.get();
-    shell.blocking(
+    context.blocking(
         () -> {
           try {
-            boolean carried = shell.log.state(doneState(attic)).isPresent();
+            boolean carried = context.log.state(doneState(attic)).isPresent();
             long after = carried ? attic.held().get(attic.self()) : after(attic, set);
-            shell.run(() -> page(attic, after));
+            context.run(() -> page(attic, after));
           } catch (JournalException | WireException e) {
-            shell.run(() -> again(e, this::nextAttic));
+            context.run(() -> again(e, this::nextAttic));
           }
         });
   }
@@ -109,15 +110,15 @@ final class LostEventRecovery {
   private void again(Throwable error, Runnable task) {
     LOG.warn(
         "cannot recover the acknowledged writes of a former incarnation yet: {}", error.toString());
-    shell.later(AFTER_ERROR, task);
+    context.later(AFTER_ERROR, task);
   }
 
   private void page(ReplicaLog attic, long after) {
-    shell.blocking(
+    context.blocking(
         () -> {
           try {
-            List<LogRow> rows = attic.log(attic.self(), after, PAGE, shell.settings.pageBytes());
-            shell.run(
+            List<LogRow> rows = attic.log(attic.self(), after, PAGE, context.settings.pageBytes());
+            context.run(
                 () -> {
                   if (rows.isEmpty()) {
                     carried(attic);
@@ -126,7 +127,7 @@ final class LostEventRecovery {
                   }
                 });
           } catch (JournalException | WireException e) {
-            shell.run(() -> again(e, () -> page(attic, after)));
+            context.run(() -> again(e, () -> page(attic, after)));
           }
         });
   }
@@ -136,43 +137,43 @@ final class LostEventRecovery {
     if (row == null) {
       page(attic, after);
     } else if (row.entry() instanceof LogEntry.Event event) {
-      Runnable goOn = () -> next(attic, row.lsn(), rows);
+      Runnable next = () -> next(attic, row.lsn(), rows);
       try {
-        bring(event.key(), event.record(), goOn);
+        bring(event.key(), event.record(), next);
       } catch (WireException e) {
         LOG.error("row {} of {} is damaged and cannot be recovered", row.lsn(), attic.self(), e);
-        goOn.run();
+        next.run();
       }
     } else {
       next(attic, row.lsn(), rows);
     }
   }
 
-  private void bring(String key, EventRecord record, Runnable goOn) {
-    CarryOver plan = plans.get(key);
+  private void bring(String key, EventRecord record, Runnable next) {
+    EventRecoveryPlan plan = plans.get(key);
     if (plan == null) {
-      shell.then(
-          shell.host.dots(key),
+      context.then(
+          context.host.dots(key),
           dots -> {
-            plans.put(key, new CarryOver(dots));
-            bring(key, record, goOn);
+            plans.put(key, new EventRecoveryPlan(dots));
+            bring(key, record, next);
           },
-          error -> again(error, () -> bring(key, record, goOn)));
+          error -> again(error, () -> bring(key, record, next)));
       return;
     }
     ReplicatedEvent<byte[]> old = record.event(record.payload());
-    shell.then(
-        shell.host.bring(key, record, CarryOver.originOf(old), plan.contextOf(old)),
+    context.then(
+        context.host.bring(key, record, EventRecoveryPlan.originOf(old), plan.contextOf(old)),
         dot -> {
           plan.cameBack(old, dot);
-          goOn.run();
+          next.run();
         },
-        error -> again(error, () -> bring(key, record, goOn)));
+        error -> again(error, () -> bring(key, record, next)));
   }
 
   private void carried(ReplicaLog attic) {
-    shell.then(
-        shell.log.putState(doneState(attic), new byte[] {1}),
+    context.then(
+        context.log.putState(doneState(attic), new byte[] {1}),
         stored -> {
           LOG.info("all writes that only {} had acknowledged are recovered", attic.self());
           attics.remove();
@@ -193,7 +194,7 @@ final class LostEventRecovery {
           EpochChange end = membership.get().retirementOf(former);
           boolean isDone = end == null || everybodyHas.covers(end.base());
           if (isDone) {
-            shell.host.atticDone(former);
+            context.host.atticDone(former);
           }
           return isDone;
         });

@@ -16,24 +16,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the members what they hold. Who asks while a round is in progress shares the next one, so
- * many readers cost as much as one.
+ * Requests the log positions of a majority of the members. Callers that arrive during a round share
+ * the next one, so many readers cost as much as one.
  */
 final class MajorityReads {
   static final String TOPIC = "held";
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Supplier<@Nullable ReplicaSet> set;
   private List<CompletableFuture<VersionVector>> next = new ArrayList<>();
   private List<CompletableFuture<VersionVector>> current = List.of();
   private boolean asking;
 
-  MajorityReads(MembershipContext shell, Supplier<@Nullable ReplicaSet> set) {
-    this.shell = shell;
+  MajorityReads(MembershipContext context, Supplier<@Nullable ReplicaSet> set) {
+    this.context = context;
     this.set = set;
-    shell.atEnd(
+    context.atEnd(
         () -> {
           next.addAll(current);
           next.forEach(reader -> reader.completeExceptionally(MembershipContext.over()));
@@ -42,19 +42,19 @@ final class MajorityReads {
 
   /** See {@link dev.converge.pekko.replication.ReplicaState#majorityHolds}; on any thread. */
   CompletionStage<VersionVector> read(Duration limit) {
-    CompletableFuture<VersionVector> answer = new CompletableFuture<>();
-    shell.runOrFail(
-        answer,
+    CompletableFuture<VersionVector> response = new CompletableFuture<>();
+    context.runOrFail(
+        response,
         () -> {
-          next.add(answer);
-          shell.later(
+          next.add(response);
+          context.later(
               limit,
               () ->
-                  answer.completeExceptionally(
+                  response.completeExceptionally(
                       new TimeoutException("a majority did not respond in time")));
           ask();
         });
-    return answer;
+    return response;
   }
 
   private void ask() {
@@ -71,32 +71,32 @@ final class MajorityReads {
     Round round = new Round(members, next);
     current = next;
     next = new ArrayList<>();
-    round.answered(shell.self(), shell.log.held());
+    round.onResponse(context.self(), context.log.held());
     for (ReplicaId member : members.voters()) {
-      if (!member.equals(shell.self())) {
-        shell.then(
-            shell.link.ask(member.name(), TOPIC, new byte[0], ROUND),
-            bytes -> round.answered(bytes, member),
+      if (!member.equals(context.self())) {
+        context.then(
+            context.link.ask(member.name(), TOPIC, new byte[0], ROUND),
+            bytes -> round.onResponse(bytes, member),
             error -> {});
       }
     }
-    shell.later(ROUND, round::end);
+    context.later(ROUND, round::end);
   }
 
   private void again() {
-    shell.later(
-        shell.settings.retryInterval(),
+    context.later(
+        context.settings.retryInterval(),
         () -> {
           asking = false;
           ask();
         });
   }
 
-  /** One question to all, and what came back. */
+  /** One request to all members, and its responses. */
   private final class Round {
     private final ReplicaSet members;
     private final List<CompletableFuture<VersionVector>> readers;
-    private final TreeSet<ReplicaId> answers = new TreeSet<>();
+    private final TreeSet<ReplicaId> responses = new TreeSet<>();
     private VersionVector joined = VersionVector.empty();
     private boolean ended;
 
@@ -105,18 +105,18 @@ final class MajorityReads {
       this.readers = readers;
     }
 
-    void answered(byte[] bytes, ReplicaId member) {
+    void onResponse(byte[] bytes, ReplicaId member) {
       Held held = decode(bytes);
       // Another incarnation has not confirmed what the member had.
       if (held.replica().equals(member)) {
-        answered(member, held.vector());
+        onResponse(member, held.vector());
       }
     }
 
-    void answered(ReplicaId member, VersionVector held) {
-      answers.add(member);
+    void onResponse(ReplicaId member, VersionVector held) {
+      responses.add(member);
       joined = joined.merge(held);
-      if (!ended && members.isMajority(answers)) {
+      if (!ended && members.isMajority(responses)) {
         ended = true;
         readers.forEach(reader -> reader.complete(joined));
         asking = false;
@@ -137,9 +137,9 @@ final class MajorityReads {
 
   private record Held(ReplicaId replica, VersionVector vector) {}
 
-  /** Encodes this replica's answer. */
+  /** Encodes this replica's response. */
   static byte[] encode(ReplicaId self, VersionVector held) {
-    return VersionedWriter.write(FORM, out -> out.replica(self).vector(held));
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.replica(self).vector(held));
   }
 
   /** Returns the replica that answered, and therefore takes part in decisions. */
@@ -147,13 +147,16 @@ final class MajorityReads {
     return decode(bytes).replica();
   }
 
-  /** Returns the positions in an answer: {origin → LSN}. */
+  /** Returns the positions in a response: {origin → LSN}. */
   static VersionVector vectorOf(byte[] bytes) {
     return decode(bytes).vector();
   }
 
   private static Held decode(byte[] bytes) {
     return VersionedReader.read(
-        "the log positions of a replica", FORM, bytes, in -> new Held(in.replica(), in.vector()));
+        "the log positions of a replica",
+        FORMAT_VERSION,
+        bytes,
+        in -> new Held(in.replica(), in.vector()));
   }
 }

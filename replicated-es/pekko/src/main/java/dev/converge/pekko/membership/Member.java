@@ -7,11 +7,11 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.engine.membership.Change;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.JoinRecord;
-import dev.converge.engine.membership.LifeInput;
+import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Membership;
 import dev.converge.engine.membership.MembershipInput;
 import dev.converge.engine.membership.MembershipMessage;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.NodeDescription;
@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replica that belongs to a set: holds the parts together that drive the engine's machines. */
-final class Member implements Epochs.Listener, Lifetime.Listener {
+/** A member of a replica set. It connects the components that drive the engine's state machines. */
+final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
   /** A listener for changes that concern other components. */
@@ -51,21 +51,21 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     void handOver(ReplicaId successor);
   }
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Peers peers;
   private final Listener listener;
   private final MembershipRecords markRows;
   private final Epochs epochs;
-  private final Lifetime lifetime;
+  private final LifecycleDriver lifecycle;
   private final Frontiers frontiers;
   private final Proposals proposals;
   private final AutoRetirement autoRetirement;
-  private final Admissions door;
+  private final Admissions admissions;
   private final Succession succession;
-  private final WatermarkPublisher promises;
+  private final WatermarkPublisher watermarks;
   private final Floors floors;
-  private final LostEventRecovery carryBack;
-  private final RelayedWatermarks vouched = new RelayedWatermarks();
+  private final LostEventRecovery recovery;
+  private final RelayedWatermarks relayed = new RelayedWatermarks();
   private final BaseFetch base;
   private final List<String> notes = new ArrayList<>();
   private final @Nullable JoinRecord joins;
@@ -86,74 +86,79 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   private final @Nullable OldCopy oldCopy;
 
   /**
-   * @param disk what is known of the database
-   * @param joins the record of this replica, if it begins with it
-   * @param successor the one that an earlier process has chosen
-   * @param level the present {@link ClusterFormatVersion}
+   * Creates a member from its stored state.
+   *
+   * @param disk the result of the check for lost commits
+   * @param joins this replica's join record, if it starts from one
+   * @param successor the successor that an earlier process has chosen
+   * @param formatVersion the current {@link ClusterFormatVersion}
    */
   Member(
-      MembershipContext shell,
+      MembershipContext context,
       Peers peers,
       Membership.Durable stored,
       LogSummary summary,
       DiskCheck.Finding disk,
       @Nullable JoinRecord joins,
       @Nullable ReplicaId successor,
-      IntSupplier level,
+      IntSupplier formatVersion,
       List<ReplicaLog> attics,
       Listener listener) {
-    this.shell = shell;
+    this.context = context;
     this.peers = peers;
     this.listener = listener;
     this.joins = joins;
     this.isUnsure = disk == DiskCheck.Finding.UNSURE;
     this.oldCopy =
         disk == DiskCheck.Finding.OLDER
-            ? new OldCopy(shell, this::stays, () -> over(LostEventRecovery.AS_RETIRED))
+            ? new OldCopy(context, this::stays, () -> over(LostEventRecovery.AS_RETIRED))
             : null;
-    this.epochs = new Epochs(shell, stored, this);
-    this.applied = shell.log.held();
-    this.promised = shell.log.promise();
+    this.epochs = new Epochs(context, stored, this);
+    this.applied = context.log.held();
+    this.promised = context.log.promise();
     this.frontiers = new Frontiers(epochs.membership(), summary, applied, promised);
     TreeSet<ReplicaId> others = new TreeSet<>(epochs.set().members());
-    others.removeIf(member -> member.name().equals(shell.self().name()));
-    this.lifetime =
-        new Lifetime(
-            shell,
+    others.removeIf(member -> member.name().equals(context.self().name()));
+    this.lifecycle =
+        new LifecycleDriver(
+            context,
             joins != null
-                ? ReplicaLife.Disk.EMPTY
-                : disk == DiskCheck.Finding.SURE ? ReplicaLife.Disk.SURE : ReplicaLife.Disk.UNSURE,
+                ? ReplicaLifecycle.Disk.EMPTY
+                : disk == DiskCheck.Finding.SURE
+                    ? ReplicaLifecycle.Disk.SURE
+                    : ReplicaLifecycle.Disk.UNSURE,
             others,
             epochs.membership().fenced(),
             this);
     this.proposals =
         new Proposals(
-            shell,
+            context,
             epochs,
             replica -> summary.recordOf(replica) != null || stored.first().contains(replica),
             peers::isAlive);
-    this.autoRetirement = new AutoRetirement(shell, epochs, proposals, peers, () -> accepts);
-    this.succession = new Succession(shell, epochs, summary, peers::isAlive, level, successor);
-    this.door = new Admissions(shell, epochs, proposals, summary, peers::isAlive);
-    this.promises = new WatermarkPublisher(shell, this::promised);
-    this.floors = new Floors(shell, summary);
-    this.carryBack = new LostEventRecovery(shell, attics, epochs::membership);
-    this.base = new BaseFetch(shell, epochs);
-    this.markRows = new MembershipRecords(shell, summary, epochs, frontiers);
+    this.autoRetirement = new AutoRetirement(context, epochs, proposals, peers, () -> accepts);
+    this.succession =
+        new Succession(context, epochs, summary, peers::isAlive, formatVersion, successor);
+    this.admissions = new Admissions(context, epochs, proposals, summary, peers::isAlive);
+    this.watermarks = new WatermarkPublisher(context, this::promised);
+    this.floors = new Floors(context, summary);
+    this.recovery = new LostEventRecovery(context, attics, epochs::membership);
+    this.base = new BaseFetch(context, epochs);
+    this.markRows = new MembershipRecords(context, summary, epochs, frontiers);
   }
 
   void start() {
-    EpochChange end = epochs.membership().retirementOf(shell.self());
+    EpochChange end = epochs.membership().retirementOf(context.self());
     if (end != null) {
-      lifetime.take(new LifeInput.Retired(end.cutOff(shell.self())));
+      lifecycle.take(new LifecycleInput.Retired(end.cutOff(context.self())));
       return;
     }
-    lifetime.start();
+    lifecycle.start();
     if (joins != null) {
-      lifetime.take(new LifeInput.Joined(joins));
+      lifecycle.take(new LifecycleInput.Joined(joins));
     }
-    // What the journal has may be later than the newest promise: one promise settles that.
-    promises.stored(shell.clock.now());
+    // The journal may have events later than the newest watermark; one new watermark covers them.
+    watermarks.stored(context.clock.now());
     epochs.offer(new MembershipInput.Restarted());
     peers.greet(true);
     listener.changed();
@@ -166,7 +171,7 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     }
     if (accepts) {
       proposals.tick();
-      door.sponsor();
+      admissions.sponsor();
     }
     autoRetirement.tick();
     ageIfDue();
@@ -175,12 +180,12 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       LOG.warn(
           "{} may lack data held by {}, whose database is lost; continuing as a new"
               + " incarnation",
-          shell.self(),
-          lifetime.awaited());
+          context.self(),
+          lifecycle.awaited());
       over(LostEventRecovery.AS_RETIRED);
       return;
     }
-    carryBack.settle(frontiers.now().stable());
+    recovery.settle(frontiers.now().stable());
   }
 
   /** Advances the {@link Succession}; returns whether it has ended this incarnation. */
@@ -191,10 +196,11 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       listener.handOver(successor);
     } else if (succession.isOldCopy()) {
       LOG.warn(
-          "{} was continued on another database; this database is an outdated copy", shell.self());
+          "{} was continued on another database; this database is an outdated copy",
+          context.self());
       over(LostEventRecovery.AS_RETIRED);
     } else {
-      if (!isUnsure || !shell.maySucceed) {
+      if (!isUnsure || !context.maySucceed) {
         succession.withdraw();
       }
       if (isUnsure) {
@@ -211,25 +217,25 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
 
   /** Advances what depends on the age of events, once per interval of the node's clock. */
   private void ageIfDue() {
-    long now = shell.clock.wallMillis().getAsLong();
-    if (accepts && Math.abs(now - agedMillis) >= shell.settings.floorInterval().toMillis()) {
+    long now = context.clock.wallMillis().getAsLong();
+    if (accepts && Math.abs(now - agedMillis) >= context.settings.floorInterval().toMillis()) {
       agedMillis = now;
       floors.tick(frontiers.now().stable());
-      frontiers.tick(shell.clock.now(), applied);
+      frontiers.tick(context.clock.now(), applied);
     }
   }
 
   /**
-   * Returns whether this replica waits for somebody who can never answer, while the others can
-   * decide without it. Without that, two failures at once (this disk may lack its end, that one is
-   * lost) would wait for each other.
+   * Returns whether this replica waits for a member that can never respond, while the others can
+   * decide without it. Otherwise two simultaneous failures (lost commits here, a lost disk there)
+   * would wait for each other.
    */
   private boolean isStuck() {
-    if (isUnsure && shell.maySucceed && succession.isSupported()) {
+    if (isUnsure && context.maySucceed && succession.isSupported()) {
       // A successor keeps this replica's vote. Several that gave up theirs could end the majority.
       return false;
     }
-    TreeSet<ReplicaId> gone = new TreeSet<>(lifetime.awaited());
+    TreeSet<ReplicaId> gone = new TreeSet<>(lifecycle.awaited());
     gone.removeIf(
         replica -> {
           Bootstrap.Peer now = peers.met(replica.name());
@@ -240,17 +246,17 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
         });
     TreeSet<ReplicaId> stay = new TreeSet<>(epochs.set().members());
     stay.removeAll(gone);
-    stay.remove(shell.self());
+    stay.remove(context.self());
     return !over && !gone.isEmpty() && epochs.membership().quorum().isAmong(stay);
   }
 
-  // What the machines say
+  // Effects of the state machines
 
   @Override
   public void fenced(Collection<ReplicaId> replicas) {
     LOG.info("fenced the logs of {}: their retirement has been proposed", replicas);
     frontiers.fence(replicas);
-    shell.link.changed();
+    context.link.changed();
   }
 
   @Override
@@ -258,16 +264,16 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     LOG.info("epoch {} begins with members {}", set.epoch(), set.members());
     frontiers.began(set, change, applied);
     proposals.began();
-    lifetime.gone(change);
-    lifetime.shareAnswers(set);
-    shell.link.changed();
+    lifecycle.gone(change);
+    lifecycle.shareResponses(set);
+    context.link.changed();
     settle();
     listener.changed();
   }
 
   @Override
   public void sponsors(EpochChange change) {
-    door.sponsor();
+    admissions.sponsor();
   }
 
   @Override
@@ -275,9 +281,9 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     LOG.warn(
         "{} was retired: the rows of its own log after {} will be recovered under"
             + " a new incarnation",
-        shell.self(),
+        context.self(),
         cutOff);
-    lifetime.take(new LifeInput.Retired(cutOff));
+    lifecycle.take(new LifecycleInput.Retired(cutOff));
   }
 
   @Override
@@ -312,18 +318,18 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
 
   @Override
   public boolean takesPart() {
-    return lifetime.isActive() && !over;
+    return lifecycle.isActive() && !over;
   }
 
   @Override
   public void acceptsWrites(boolean yes) {
     accepts = yes;
-    promises.setActive(yes);
+    watermarks.setActive(yes);
     if (yes) {
       isUnsure = false;
       succession.cancel();
-      carryBack.start();
-      door.sponsor();
+      recovery.start();
+      admissions.sponsor();
     }
     listener.changed();
   }
@@ -334,14 +340,14 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     listener.over(after);
   }
 
-  /** Accepts nothing more, and has no say any more. */
+  /** Stops accepting writes and taking part in decisions. */
   void stop() {
     over = true;
     accepts = false;
-    promises.setActive(false);
+    watermarks.setActive(false);
   }
 
-  // What is stored, and what others say
+  // Committed rows and messages from peers
 
   void stored(List<LogRow> rows) {
     // Before these rows count: after a pause, what was stable until then is dated at once.
@@ -359,33 +365,33 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
       }
     }
     frontiers.received(applied);
-    vouched.stored(applied);
+    relayed.stored(applied);
     if (newest.compareTo(latest) > 0) {
       latest = newest;
-      shell.clock.observe(newest);
-      promises.stored(newest);
+      context.clock.observe(newest);
+      watermarks.stored(newest);
     }
-    lifetime.stored();
+    lifecycle.stored();
     settle();
     if (marked) {
       markRows.store();
-      shell.link.changed();
+      context.link.changed();
     }
   }
 
-  /** Schedules a promise of this time, also where the local clock is behind it. */
-  void promiseWanted(HybridTimestamp time) {
-    shell.clock.observe(time);
-    promises.wanted(time);
+  /** Schedules a watermark of this time, also where the local clock is behind it. */
+  void watermarkWanted(HybridTimestamp time) {
+    context.clock.observe(time);
+    watermarks.wanted(time);
   }
 
-  /** Takes up the newest local promise, whatever it was made for. */
+  /** Takes up the newest local watermark, whatever it was made for. */
   private void promised() {
-    Promise newest = shell.log.promise();
+    Promise newest = context.log.promise();
     if (newest.time().compareTo(promised.time()) > 0) {
       promised = newest;
-      frontiers.promised(shell.self(), newest);
-      shell.link.changed();
+      frontiers.promised(context.self(), newest);
+      context.link.changed();
       listener.settle();
     }
   }
@@ -404,16 +410,16 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     if (isOther || over) {
       return;
     }
-    LifeInput.PeerHas has =
-        new LifeInput.PeerHas(
+    LifecycleInput.PeerHas has =
+        new LifecycleInput.PeerHas(
             replica,
             ownLsn,
             sameUpTo,
             held,
-            promised.getOrDefault(shell.self(), new Promise(0, HybridTimestamp.ZERO)));
-    if (oldCopy == null || lifetime.isActive()) {
-      lifetime.take(has);
-      lifetime.shareAnswers(epochs.set());
+            promised.getOrDefault(context.self(), new Promise(0, HybridTimestamp.ZERO)));
+    if (oldCopy == null || lifecycle.isActive()) {
+      lifecycle.take(has);
+      lifecycle.shareResponses(epochs.set());
     } else {
       oldCopy.take(has, epochs.set(), epochs.membership().quorum());
     }
@@ -431,8 +437,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     frontiers.confirmed(from, epoch, held);
     promised.forEach(
         (replica, promise) -> {
-          if (!replica.equals(shell.self())) {
-            vouched.heard(replica, promise, applied);
+          if (!replica.equals(context.self())) {
+            relayed.heard(replica, promise, applied);
             frontiers.promised(replica, promise);
           }
         });
@@ -452,18 +458,18 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     listener.settle();
   }
 
-  // What others ask
+  // Queries
 
   boolean mayStore(ReplicaId origin, long lsn) {
-    return origin.equals(shell.self())
-        ? lifetime.mayStoreOwn(lsn)
+    return origin.equals(context.self())
+        ? lifecycle.mayStoreOwn(lsn)
         : !over && frontiers.isKnown(origin) && epochs.mayStore(origin, lsn);
   }
 
   void waits(LogRow row) {
-    if (lifetime.phase() == ReplicaLife.Phase.FETCHING) {
-      // Not from within what the link does with the rows that have come.
-      shell.run(() -> lifetime.waits(row));
+    if (lifecycle.phase() == ReplicaLifecycle.Phase.FETCHING) {
+      // Deferred, because the link is still processing the received rows.
+      context.run(() -> lifecycle.waits(row));
     }
   }
 
@@ -472,8 +478,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
   }
 
   Map<ReplicaId, Promise> promises() {
-    Map<ReplicaId, Promise> all = new TreeMap<>(vouched.promises());
-    all.put(shell.self(), shell.log.promise());
+    Map<ReplicaId, Promise> all = new TreeMap<>(relayed.promises());
+    all.put(context.self(), context.log.promise());
     return all;
   }
 
@@ -514,8 +520,8 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     return epochs;
   }
 
-  Admissions door() {
-    return door;
+  Admissions admissions() {
+    return admissions;
   }
 
   Proposals proposals() {
@@ -526,21 +532,21 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
     return autoRetirement;
   }
 
-  private void stays(LifeInput input) {
-    lifetime.take(input);
-    lifetime.shareAnswers(epochs.set());
+  private void stays(LifecycleInput input) {
+    lifecycle.take(input);
+    lifecycle.shareResponses(epochs.set());
   }
 
-  Lifetime lifetime() {
-    return lifetime;
+  LifecycleDriver lifecycle() {
+    return lifecycle;
   }
 
   Frontiers frontiers() {
     return frontiers;
   }
 
-  Map<ReplicaId, Promise> newestPromises() {
-    return vouched.newest();
+  Map<ReplicaId, Promise> newestWatermarks() {
+    return relayed.newest();
   }
 
   List<String> notes() {
@@ -549,12 +555,12 @@ final class Member implements Epochs.Listener, Lifetime.Listener {
 
   /** Returns the reason why writes are refused; null if they are accepted. */
   @Nullable String refusesWrites() {
-    String waits = lifetime.waitsFor();
-    if (isUnsure && !lifetime.awaited().isEmpty() && !succession.isSupported()) {
+    String waits = lifecycle.waitsFor();
+    if (isUnsure && !lifecycle.awaited().isEmpty() && !succession.isSupported()) {
       waits +=
           "; it cannot continue without them until all members are upgraded and"
               + " write format version 2";
-      List<String> older = Succession.olderMembers(shell, epochs.set());
+      List<String> older = Succession.olderMembers(context, epochs.set());
       waits += older.isEmpty() ? "" : "; release 2 or older runs on " + String.join(", ", older);
     }
     return accepts ? null : waits.isEmpty() ? "this replica is starting" : waits;

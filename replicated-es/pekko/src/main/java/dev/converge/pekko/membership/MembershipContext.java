@@ -74,7 +74,7 @@ final class MembershipContext {
     endings.clear();
   }
 
-  /** Has something done when all is over. */
+  /** Registers an action that runs when the context ends. */
   void atEnd(Runnable ending) {
     endings.add(ending);
   }
@@ -87,11 +87,11 @@ final class MembershipContext {
     loop.execute(unlessOver(task));
   }
 
-  /** Works like {@link #run}, but fails {@code answer} if the context has ended. */
+  /** Works like {@link #run}, but fails {@code response} if the context has ended. */
   @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-  void runOrFail(CompletableFuture<?> answer, Runnable task) {
-    requests.add(answer);
-    answer.whenComplete((value, error) -> requests.remove(answer));
+  void runOrFail(CompletableFuture<?> response, Runnable task) {
+    requests.add(response);
+    response.whenComplete((value, error) -> requests.remove(response));
     if (isLoopClosed) {
       failRequests();
       return;
@@ -99,7 +99,7 @@ final class MembershipContext {
     loop.execute(
         () -> {
           if (ended) {
-            answer.completeExceptionally(over());
+            response.completeExceptionally(over());
           } else {
             task.run();
           }
@@ -109,8 +109,8 @@ final class MembershipContext {
   /** Fails the pending and all later requests, which a closed loop would never answer. */
   void failRequests() {
     isLoopClosed = true;
-    for (CompletableFuture<?> answer : requests) {
-      answer.completeExceptionally(
+    for (CompletableFuture<?> response : requests) {
+      response.completeExceptionally(
           new MembershipException(
               "replica " + self() + " has stopped; retry, or use another node"));
     }
@@ -145,7 +145,7 @@ final class MembershipContext {
     };
   }
 
-  /** Goes on, on the loop, when a stage has ended. */
+  /** Continues on the loop when a stage completes. */
   <T> void then(CompletionStage<T> stage, Consumer<? super T> done, Consumer<Throwable> failed) {
     stage.whenComplete(
         (value, error) ->

@@ -1,6 +1,9 @@
 package dev.converge.pekko.membership;
 
-/** A change of the set of replicas is not possible; the message says why, and what to do. */
+/**
+ * Thrown when a change of the replica set is not possible. The message gives the cause and the
+ * remedy.
+ */
 public final class MembershipException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
 final class MembershipRecords {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipRecords.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final LogSummary summary;
   private final Epochs epochs;
   private final Frontiers frontiers;
 
   MembershipRecords(
-      MembershipContext shell, LogSummary summary, Epochs epochs, Frontiers frontiers) {
-    this.shell = shell;
+      MembershipContext context, LogSummary summary, Epochs epochs, Frontiers frontiers) {
+    this.context = context;
     this.summary = summary;
     this.epochs = epochs;
     this.frontiers = frontiers;
@@ -49,7 +49,7 @@ final class MembershipRecords {
     try {
       JoinRecord join = summary.take(row);
       if (join != null) {
-        shell.clock.observe(join.time());
+        context.clock.observe(join.time());
         epochs.offer(
             new MembershipInput.Came(
                 row.origin(), new MembershipMessage.Decided(List.of(join.change()))));
@@ -62,10 +62,10 @@ final class MembershipRecords {
     }
   }
 
-  /** Keeps what was taken. */
+  /** Stores the summary of the handled rows. */
   void store() {
-    shell.then(
-        shell.log.putState(Incarnation.MARKS, summary.encode()),
+    context.then(
+        context.log.putState(Incarnation.MARKS, summary.encode()),
         stored -> {},
         error ->
             LOG.debug(

@@ -1,7 +1,7 @@
 package dev.converge.pekko.membership;
 
 import dev.converge.crdt.clock.ReplicaId;
-import dev.converge.engine.membership.LifeInput;
+import dev.converge.engine.membership.LifecycleInput;
 import dev.converge.engine.membership.Quorum;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.wire.WireException;
@@ -14,39 +14,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handling of a replica whose database may be an older copy of what it was, as after a failover
- * of its server to a standby that was behind. If a peer has more of its log than it has itself,
- * then commits are lost, its votes perhaps among them, and numbers that clients have seen. So it
- * goes on as a new incarnation, if the others can decide that without it. If they cannot (of two
- * replicas, or where more databases went back at once), it gets back what they have, and stays.
+ * Handles a database that may be an outdated copy, as after a failover to a lagging standby. If a
+ * peer has more of this replica's log than the replica itself, commits were lost, possibly
+ * including votes and sequence numbers that clients have seen. The replica then continues as a new
+ * incarnation, if the others can decide that without it. If they cannot (with two replicas, or when
+ * several databases lost commits together), it fetches their rows and keeps its incarnation.
  */
 final class OldCopy {
-  /** Long enough to meet those that are there. */
+  /** Long enough for a handshake with the reachable peers. */
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(OldCopy.class);
 
-  private final MembershipContext shell;
-  private final Consumer<LifeInput> stays;
+  private final MembershipContext context;
+  private final Consumer<LifecycleInput> stays;
   private final Runnable over;
-  private final List<LifeInput> waiting = new ArrayList<>();
+  private final List<LifecycleInput> waiting = new ArrayList<>();
   private final TreeSet<ReplicaId> active = new TreeSet<>();
   private boolean asks;
   private boolean isDecided;
 
   /**
-   * @param stays takes what peers have, if this incarnation goes on
-   * @param over ends it
+   * Creates the handler.
+   *
+   * @param stays receives the peers' reports if this incarnation continues
+   * @param over ends this incarnation
    */
-  OldCopy(MembershipContext shell, Consumer<LifeInput> stays, Runnable over) {
-    this.shell = shell;
+  OldCopy(MembershipContext context, Consumer<LifecycleInput> stays, Runnable over) {
+    this.context = context;
     this.stays = stays;
     this.over = over;
   }
 
   /** Handles a peer's report of its positions. */
-  void take(LifeInput.PeerHas has, ReplicaSet set, Quorum quorum) {
-    boolean isOlder = has.lsn() > shell.log.held().get(shell.self());
+  void take(LifecycleInput.PeerHas has, ReplicaSet set, Quorum quorum) {
+    boolean isOlder = has.lsn() > context.log.held().get(context.self());
     if (isDecided || (!asks && !isOlder)) {
       stays.accept(has);
       return;
@@ -58,10 +60,10 @@ final class OldCopy {
           "{} has {} rows of {}, but the local database has {}: it is an outdated copy",
           has.peer(),
           has.lsn(),
-          shell.self(),
-          shell.log.held().get(shell.self()));
+          context.self(),
+          context.log.held().get(context.self()));
       ask(set, quorum);
-      shell.later(LIMIT, this::stay);
+      context.later(LIMIT, this::stay);
     }
   }
 
@@ -70,17 +72,17 @@ final class OldCopy {
       return;
     }
     for (ReplicaId member : set.voters()) {
-      if (!member.equals(shell.self()) && !active.contains(member)) {
-        shell.then(
-            shell.link.ask(member.name(), MajorityReads.TOPIC, new byte[0], LIMIT),
-            bytes -> answered(bytes, quorum),
-            error -> {}); // it is not there, or not sure of its own database
+      if (!member.equals(context.self()) && !active.contains(member)) {
+        context.then(
+            context.link.ask(member.name(), MajorityReads.TOPIC, new byte[0], LIMIT),
+            bytes -> onResponse(bytes, quorum),
+            error -> {}); // it is unreachable, or unsure of its own database
       }
     }
-    shell.later(shell.settings.retryInterval(), () -> ask(set, quorum));
+    context.later(context.settings.retryInterval(), () -> ask(set, quorum));
   }
 
-  private void answered(byte[] bytes, Quorum quorum) {
+  private void onResponse(byte[] bytes, Quorum quorum) {
     try {
       active.add(MajorityReads.replicaOf(bytes));
     } catch (WireException e) {

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 /** The peers that this node has met, with their status and addresses. */
 final class Peers {
   private static final String STATE = "addresses";
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final TreeSet<String> configured;
   private final Supplier<NodeDescription.State> state;
   private final Supplier<TreeSet<ReplicaId>> first;
@@ -28,18 +28,20 @@ final class Peers {
   private final Map<String, String> addresses = new TreeMap<>();
 
   /**
-   * @param state how it stands with this node
+   * Creates an empty list of peers.
+   *
+   * @param state this node's membership state
    * @param first the members of epoch 0, if there are any
    */
   Peers(
-      MembershipContext shell,
+      MembershipContext context,
       Supplier<NodeDescription.State> state,
       Supplier<TreeSet<ReplicaId>> first) {
-    this.shell = shell;
+    this.context = context;
     this.state = state;
     this.first = first;
-    this.configured = new TreeSet<>(shell.link.peers());
-    configured.add(shell.self().name());
+    this.configured = new TreeSet<>(context.link.peers());
+    configured.add(context.self().name());
   }
 
   TreeSet<String> configured() {
@@ -48,27 +50,27 @@ final class Peers {
 
   /** Reads what was learned before; may block. */
   void load() {
-    String own = shell.settings.address();
+    String own = context.settings.address();
     if (own != null) {
-      addresses.put(shell.self().name(), own);
+      addresses.put(context.self().name(), own);
     }
-    shell
+    context
         .log
         .state(STATE)
         .ifPresent(
             bytes ->
-                VersionedReader.read("addresses", FORM, bytes, NodeDescription::addresses)
+                VersionedReader.read("addresses", FORMAT_VERSION, bytes, NodeDescription::addresses)
                     .forEach(addresses::putIfAbsent));
   }
 
-  /** Connects to those who were learned of before. */
+  /** Connects to the peers whose addresses were stored. */
   void start() {
     addresses.forEach(this::connect);
   }
 
   private void connect(String name, String address) {
     if (!configured.contains(name)) {
-      shell.link.addPeer(name, address);
+      context.link.addPeer(name, address);
     }
   }
 
@@ -80,7 +82,7 @@ final class Peers {
     return new NodeDescription(state.get(), first.get(), configured, addresses);
   }
 
-  /** Records a peer's greeting. */
+  /** Records a peer's description. */
   void heard(ReplicaId peer, NodeDescription greeting) {
     met.put(peer.name(), new Bootstrap.Peer(peer, greeting));
     learn(peer.name(), greeting.addresses());
@@ -91,12 +93,12 @@ final class Peers {
     boolean changed = false;
     for (Map.Entry<String, String> e : more.entrySet()) {
       String name = e.getKey();
-      boolean isNews =
-          !name.equals(shell.self().name())
+      boolean isNew =
+          !name.equals(context.self().name())
               && (name.equals(from)
                   ? !e.getValue().equals(addresses.get(name))
                   : !addresses.containsKey(name));
-      if (isNews) {
+      if (isNew) {
         addresses.put(name, e.getValue());
         connect(name, e.getValue());
         changed = true;
@@ -108,22 +110,22 @@ final class Peers {
     }
   }
 
-  /** Says no more to a node that is gone for good. */
+  /** Disconnects from a permanently removed node. */
   void forget(String name) {
     if (addresses.remove(name) != null) {
       store();
     }
     met.remove(name);
-    shell.link.removePeer(name);
+    context.link.removePeer(name);
   }
 
   private void store() {
     byte[] bytes =
         VersionedWriter.write(
-            FORM,
+            FORMAT_VERSION,
             out -> out.list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue())));
-    shell.then(
-        shell.log.putState(STATE, bytes),
+    context.then(
+        context.log.putState(STATE, bytes),
         stored -> {},
         error ->
             LOG.warn(
@@ -131,12 +133,12 @@ final class Peers {
                 error.toString()));
   }
 
-  /** Returns the replica that last answered to a name, with its greeting. */
+  /** Returns the replica that last answered to a name, with its description. */
   Bootstrap.@Nullable Peer met(String name) {
     return met.get(name);
   }
 
-  /** Returns whether this exact incarnation belongs to the same set of replicas as this one. */
+  /** Returns whether this exact incarnation belongs to the same replica set as this one. */
   boolean isOfSameSet(ReplicaId peer) {
     Bootstrap.Peer known = met.get(peer.name());
     return known != null
@@ -147,27 +149,27 @@ final class Peers {
 
   /** Returns whether this exact incarnation lives. */
   boolean isAlive(ReplicaId replica) {
-    return shell.link.isReachable(replica.name())
-        && shell.link.replicaOf(replica.name()).filter(replica::equals).isPresent();
+    return context.link.isReachable(replica.name())
+        && context.link.replicaOf(replica.name()).filter(replica::equals).isPresent();
   }
 
-  /** Tells the peers how it stands with this node. */
+  /** Sends this node's membership state to the peers. */
   void greet(boolean all) {
-    for (String peer : shell.link.peers()) {
-      if (shell.link.isReachable(peer)) {
-        boolean isSame = shell.link.replicaOf(peer).filter(this::isOfSameSet).isPresent();
+    for (String peer : context.link.peers()) {
+      if (context.link.isReachable(peer)) {
+        boolean isSame = context.link.replicaOf(peer).filter(this::isOfSameSet).isPresent();
         if (all || !isSame) {
-          say(peer, new Message.Hello(greeting(), !isSame));
+          send(peer, new Message.Hello(greeting(), !isSame));
         }
       }
     }
   }
 
-  void say(String peer, Message message) {
-    shell.link.send(peer, Message.encode(message));
+  void send(String peer, Message message) {
+    context.link.send(peer, Message.encode(message));
   }
 
-  /** Decodes a greeting; logs a warning and returns null if it is unreadable. */
+  /** Decodes a node description; logs a warning and returns null if it is unreadable. */
   static @Nullable NodeDescription decode(String peer, byte[] greeting) {
     try {
       return NodeDescription.decode(greeting);

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Proposals {
   /** A pending request. */
-  private final class Wish {
+  private final class Request {
     private final Set<ReplicaId> retired;
     private final @Nullable ReplicaId joiner;
     private final boolean force;
     private final @Nullable CompletableFuture<ReplicaSet> done;
     private long until;
 
-    Wish(
+    Request(
         Set<ReplicaId> retired,
         @Nullable ReplicaId joiner,
         boolean force,
@@ -42,7 +42,7 @@ final class Proposals {
       this.joiner = joiner;
       this.force = force;
       this.done = done;
-      this.until = shell.nanos() + limit.toNanos();
+      this.until = context.nanos() + limit.toNanos();
     }
 
     boolean isFulfilled() {
@@ -61,16 +61,16 @@ final class Proposals {
         leave.addAll(epochs.set().superseded());
       }
       leave.addAll(stranded(leave));
-      Admission admission = joiner == null ? null : new Admission(joiner, shell.self());
+      Admission admission = joiner == null ? null : new Admission(joiner, context.self());
       return new Change(admission, leave, force);
     }
   }
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Epochs epochs;
   private final Predicate<ReplicaId> hasRecord;
   private final Predicate<ReplicaId> isAlive;
-  private final List<Wish> wishes = new ArrayList<>();
+  private final List<Request> requests = new ArrayList<>();
   private long quietUntil;
   private long proposedAt;
   private long lingersSince;
@@ -82,21 +82,21 @@ final class Proposals {
    * @param isAlive whether that very incarnation is reachable
    */
   Proposals(
-      MembershipContext shell,
+      MembershipContext context,
       Epochs epochs,
       Predicate<ReplicaId> hasRecord,
       Predicate<ReplicaId> isAlive) {
     this.isAlive = isAlive;
-    this.shell = shell;
+    this.context = context;
     this.epochs = epochs;
     this.hasRecord = hasRecord;
-    this.quietUntil = shell.nanos();
-    shell.atEnd(
+    this.quietUntil = context.nanos();
+    context.atEnd(
         () ->
-            wishes.forEach(
-                wish -> {
-                  if (wish.done != null) {
-                    wish.done.completeExceptionally(MembershipContext.over());
+            requests.forEach(
+                request -> {
+                  if (request.done != null) {
+                    request.done.completeExceptionally(MembershipContext.over());
                   }
                 }));
   }
@@ -104,33 +104,33 @@ final class Proposals {
   /** Requests the retirement of replicas for an operator or for {@link AutoRetirement}. */
   CompletionStage<ReplicaSet> retire(Set<ReplicaId> replicas, boolean force, Duration limit) {
     CompletableFuture<ReplicaSet> done = new CompletableFuture<>();
-    wishes.add(0, new Wish(replicas, null, force, done, limit));
+    requests.add(0, new Request(replicas, null, force, done, limit));
     tick();
     return done;
   }
 
   /** Registers or renews a new incarnation's join request, which it repeats periodically. */
   void join(ReplicaId joiner) {
-    Duration limit = shell.settings.patience().multipliedBy(2);
-    for (Wish wish : wishes) {
-      if (joiner.equals(wish.joiner)) {
-        wish.until = shell.nanos() + limit.toNanos();
+    Duration limit = context.settings.patience().multipliedBy(2);
+    for (Request request : requests) {
+      if (joiner.equals(request.joiner)) {
+        request.until = context.nanos() + limit.toNanos();
         return;
       }
     }
-    wishes.add(new Wish(Set.of(), joiner, false, null, limit));
+    requests.add(new Request(Set.of(), joiner, false, null, limit));
     tick();
   }
 
   /**
-   * Returns the members whose databases are gone, as new incarnations of them ask to be let in. All
-   * leave with the first change: none of them will ever answer.
+   * Returns the members whose databases are lost, as shown by join requests from their new
+   * incarnations. The first change retires all of them, because none will ever respond.
    */
   private Set<ReplicaId> replaced() {
     Set<ReplicaId> replaced = new TreeSet<>();
-    for (Wish wish : wishes) {
+    for (Request request : requests) {
       for (ReplicaId member : epochs.set().members()) {
-        if (wish.joiner != null && member.name().equals(wish.joiner.name())) {
+        if (request.joiner != null && member.name().equals(request.joiner.name())) {
           replaced.add(member);
         }
       }
@@ -158,38 +158,38 @@ final class Proposals {
 
   /** Backs off for another proposer, since two that keep overtaking each other decide nothing. */
   void makeRoom() {
-    long step = shell.settings.retryInterval().toNanos() * 4;
-    quietUntil = shell.nanos() + step + (long) (shell.random.nextDouble() * step);
+    long step = context.settings.retryInterval().toNanos() * 4;
+    quietUntil = context.nanos() + step + (long) (context.random.nextDouble() * step);
   }
 
   /** Completes the requests that a new epoch fulfils. */
   void began() {
     lingers = false;
-    for (Wish wish : List.copyOf(wishes)) {
-      if (wish.isFulfilled()) {
-        wishes.remove(wish);
-        if (wish.done != null) {
-          wish.done.complete(epochs.set());
+    for (Request request : List.copyOf(requests)) {
+      if (request.isFulfilled()) {
+        requests.remove(request);
+        if (request.done != null) {
+          request.done.complete(epochs.set());
         }
       }
     }
   }
 
   void refused(Change change, String reason) {
-    if (!wishes.isEmpty() && sameWish(wishes.get(0), change)) {
-      Wish wish = wishes.remove(0);
+    if (!requests.isEmpty() && isSameRequest(requests.get(0), change)) {
+      Request request = requests.remove(0);
       lastRefusal = reason;
-      if (wish.done != null) {
-        wish.done.completeExceptionally(new MembershipException(reason));
+      if (request.done != null) {
+        request.done.completeExceptionally(new MembershipException(reason));
       }
     }
   }
 
-  private static boolean sameWish(Wish wish, Change change) {
+  private static boolean isSameRequest(Request request, Change change) {
     Admission admission = change.admission();
     return admission == null
-        ? wish.joiner == null && change.retired().containsAll(wish.retired)
-        : admission.joiner().equals(wish.joiner);
+        ? request.joiner == null && change.retired().containsAll(request.retired)
+        : admission.joiner().equals(request.joiner);
   }
 
   void gaveUp() {
@@ -199,20 +199,20 @@ final class Proposals {
   /** Expires requests and advances proposals; called periodically. */
   void tick() {
     expire();
-    long now = shell.nanos();
+    long now = context.nanos();
     boolean coordinating = epochs.membership().isCoordinating();
-    if (coordinating && now - proposedAt < shell.settings.patience().toNanos()) {
+    if (coordinating && now - proposedAt < context.settings.patience().toNanos()) {
       epochs.offer(new MembershipInput.Retry());
       return;
     }
     if (now - quietUntil < 0 || !epochs.isMember()) {
       return;
     }
-    if (!wishes.isEmpty()) {
+    if (!requests.isEmpty()) {
       if (coordinating) {
-        wishes.add(wishes.remove(0));
+        requests.add(requests.remove(0));
       }
-      propose(wishes.get(0).change());
+      propose(requests.get(0).change());
     } else if (mayRetirePredecessor()) {
       propose(Change.retire(epochs.set().superseded()));
     } else if (lingers(coordinating)) {
@@ -223,7 +223,7 @@ final class Proposals {
   /** Returns whether this replica is a successor, and all voters can say where the old log ends. */
   private boolean mayRetirePredecessor() {
     ReplicaSet set = epochs.set();
-    ReplicaId self = shell.self();
+    ReplicaId self = context.self();
     return set.isVoter(self)
         && set.superseded().stream().anyMatch(member -> member.name().equals(self.name()))
         && set.voters().stream().allMatch(voter -> voter.equals(self) || isAlive.test(voter))
@@ -231,10 +231,10 @@ final class Proposals {
   }
 
   private void propose(Change change) {
-    proposedAt = shell.nanos();
+    proposedAt = context.nanos();
     lingers = false;
-    // If it is dropped on the way, it is made again after this.
-    quietUntil = proposedAt + shell.settings.retryInterval().toNanos() * 2;
+    // If the proposal is dropped, it is repeated after this delay.
+    quietUntil = proposedAt + context.settings.retryInterval().toNanos() * 2;
     epochs.offer(new MembershipInput.Propose(change));
   }
 
@@ -247,18 +247,18 @@ final class Proposals {
     }
     if (!lingers) {
       lingers = true;
-      double wait = 1 + shell.random.nextDouble();
-      lingersSince = shell.nanos() + (long) (wait * shell.settings.patience().toNanos());
+      double wait = 1 + context.random.nextDouble();
+      lingersSince = context.nanos() + (long) (wait * context.settings.patience().toNanos());
     }
-    return shell.nanos() - lingersSince > 0;
+    return context.nanos() - lingersSince > 0;
   }
 
   private void expire() {
-    for (Wish wish : List.copyOf(wishes)) {
-      if (shell.nanos() - wish.until > 0) {
-        wishes.remove(wish);
-        if (wish.done != null) {
-          wish.done.completeExceptionally(
+    for (Request request : List.copyOf(requests)) {
+      if (context.nanos() - request.until > 0) {
+        requests.remove(request);
+        if (request.done != null) {
+          request.done.completeExceptionally(
               new TimeoutException(
                   "the change was not decided in time; all remaining members must respond,"
                       + " so also retire those that are unreachable. The change may still take"
@@ -271,8 +271,8 @@ final class Proposals {
   /** Describes the pending requests. */
   List<String> open() {
     List<String> open = new ArrayList<>();
-    for (Wish wish : wishes) {
-      Change change = wish.change();
+    for (Request request : requests) {
+      Change change = request.change();
       Admission admission = change.admission();
       open.add(
           (admission == null ? "retire " : "admit " + admission.joiner() + " in place of ")

@@ -3,7 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.Membership;
-import dev.converge.engine.membership.ReplicaLife;
+import dev.converge.engine.membership.ReplicaLifecycle;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.MembershipCodec;
@@ -29,29 +29,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The set of replicas, as one node has part in it: who counts, what is final, whether this node may
- * write; and the ways in and out. One for each incarnation of the node's database.
+ * One node's part in the replica set: who is a member, what is final, whether this node may write,
+ * and how replicas join and retire. Each incarnation of the node's database has one instance.
  *
- * <p>Thread-safe, but for {@link #side}, which is called on the loop. Nothing blocks but {@link
- * #start}. Stages complete on the loop.
+ * <p>Thread-safe, except for {@link #side}, which is called on the loop. Only {@link #start}
+ * blocks. Stages complete on the loop.
  */
 public final class Replicas implements ReplicaState {
   private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Incarnation incarnation;
   private final MajorityReads reads;
   private final FinalityRequests finality;
   private volatile @Nullable String suspension;
 
   /**
-   * Creates a node's part in its set of replicas; {@link #start} begins.
+   * Creates a node's part in its replica set; {@link #start} begins it.
    *
-   * @param loop runs all of it
-   * @param blocking for what blocks on the database, a few tasks at a time
+   * @param loop runs all membership logic
+   * @param blocking runs database calls, a few at a time
    * @param attics the databases of former incarnations that {@link ReplicasHost#atticDone} was not
-   *     called for, the oldest first, open for reading
-   * @param random for waits with chance in them
+   *     called for, oldest first and open for reading
+   * @param random the source of jitter
    */
   public Replicas(
       Scheduler loop,
@@ -63,37 +63,37 @@ public final class Replicas implements ReplicaState {
       List<ReplicaLog> attics,
       ReplicasSettings settings,
       Random random) {
-    this.shell = new MembershipContext(loop, blocking, log, link, clock, host, settings, random);
-    this.incarnation = new Incarnation(shell, attics);
-    this.reads = new MajorityReads(shell, incarnation::set);
-    this.finality = new FinalityRequests(shell, incarnation::member);
+    this.context = new MembershipContext(loop, blocking, log, link, clock, host, settings, random);
+    this.incarnation = new Incarnation(context, attics);
+    this.reads = new MajorityReads(context, incarnation::set);
+    this.finality = new FinalityRequests(context, incarnation::member);
   }
 
   /**
-   * Reads what is stored, and begins. Once, before anything else, with the link there and no
-   * command accepted yet.
+   * Loads the stored state and starts. Call it once, before any other method, when the link exists
+   * and no command is accepted yet.
    *
    * @throws dev.converge.pekko.journal.JournalException if the database cannot be read
-   * @throws WireException if what it has is damaged, or of a newer version
+   * @throws WireException if the stored state is damaged or has a newer format version
    */
   public void start() {
     incarnation.start();
   }
 
-  /** Ends, after all that writes has ended. The next start knows that the disk has all. */
+  /** Records a clean shutdown and stops. Call it after all writers have stopped. */
   public CompletionStage<Void> close() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    shell.runOrFail(
+    context.runOrFail(
         closed,
         () ->
-            shell.then(
+            context.then(
                 incarnation.disk().closing(),
                 stored -> {
-                  shell.end();
+                  context.end();
                   closed.complete(null);
                 },
                 error -> {
-                  shell.end();
+                  context.end();
                   closed.completeExceptionally(error);
                 }));
     return closed.exceptionally(
@@ -105,15 +105,15 @@ public final class Replicas implements ReplicaState {
 
   /** Fails the pending and all later requests. Call it once the loop runs no more tasks. */
   public void failRequests() {
-    shell.failRequests();
+    context.failRequests();
   }
 
   /** Returns the interface to pass to the peer link. */
   public MembershipSide side() {
-    return new LinkAdapter(shell, incarnation);
+    return new LinkAdapter(context, incarnation);
   }
 
-  // What the node's entities ask
+  // Queries from the node's entities
 
   @Override
   public Frontier frontier() {
@@ -142,7 +142,7 @@ public final class Replicas implements ReplicaState {
   }
 
   /** Returns the phase of this incarnation; {@code JOINING} as long as it belongs to no set. */
-  public ReplicaLife.Phase phase() {
+  public ReplicaLifecycle.Phase phase() {
     return incarnation.phase();
   }
 
@@ -162,7 +162,7 @@ public final class Replicas implements ReplicaState {
    * is none.
    */
   public void keepIncarnation() {
-    shell.maySucceed = false;
+    context.maySucceed = false;
   }
 
   /**
@@ -170,7 +170,7 @@ public final class Replicas implements ReplicaState {
    * know neither successors nor takeovers of rights. Fails if the peer gives no clear response.
    */
   public CompletionStage<Boolean> isOlderRelease(String peer, Duration limit) {
-    return shell
+    return context
         .link
         .ask(peer, Succession.TOPIC, new byte[0], limit)
         .thenApply(held -> false)
@@ -183,13 +183,13 @@ public final class Replicas implements ReplicaState {
 
   /** Sets the nodes that were last seen running {@linkplain #isOlderRelease an older release}. */
   public void setOlderNodes(Set<String> names) {
-    shell.olderNodes = Set.copyOf(names);
+    context.olderNodes = Set.copyOf(names);
   }
 
   /** Returns the sorted names of the members among the {@linkplain #setOlderNodes older nodes}. */
   public List<String> olderMembers() {
     ReplicaSet set = set();
-    return set == null ? List.of() : Succession.olderMembers(shell, set);
+    return set == null ? List.of() : Succession.olderMembers(context, set);
   }
 
   @Override
@@ -237,7 +237,7 @@ public final class Replicas implements ReplicaState {
     if (now.finalityLagMillis() < 1_000) {
       return List.of();
     }
-    // Without a majority this node's own promise does not count, but the cause is elsewhere.
+    // Without a majority this node's own watermark does not count, but the cause is elsewhere.
     List<ReplicaId> down =
         now.members().stream()
             .filter(member -> !member.reachable())
@@ -271,20 +271,20 @@ public final class Replicas implements ReplicaState {
    * may be lost, so repeat it while you wait; members are asked at most once a second.
    */
   public void requestFinality() {
-    shell.run(finality::request);
+    context.run(finality::request);
   }
 
-  // What operators ask
+  // Operator requests
 
   /**
-   * Completes when this node has all rows that the members had at this call which it can reach.
+   * Completes when this node has all rows that the reachable members had at the time of the call.
    *
-   * @return fails with a {@link MembershipException} if it belongs to no set yet, with a {@link
-   *     java.util.concurrent.TimeoutException} after {@code limit}
+   * @return fails with a {@link MembershipException} if this node is not in a replica set yet, and
+   *     with a {@link java.util.concurrent.TimeoutException} after {@code limit}
    */
   public CompletionStage<Void> catchUp(Duration limit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    shell.runOrFail(
+    context.runOrFail(
         done,
         () -> {
           ReplicaSet set = incarnation.set();
@@ -292,35 +292,35 @@ public final class Replicas implements ReplicaState {
             done.completeExceptionally(
                 new MembershipException("this node does not belong to a replica set yet"));
           } else {
-            CatchUp.with(set, shell, limit, done);
+            CatchUp.with(set, context, limit, done);
           }
         });
     return done;
   }
 
   /**
-   * Has replicas leave the set for good: the others decide it, and wait no more for them. Name all
-   * that cannot be reached: all who stay have to answer. One that lives nevertheless comes back by
-   * itself, as a new incarnation, with what it alone had acknowledged; stop a node first that is
-   * not to come back.
+   * Retires replicas permanently, so that the others no longer wait for them. Name every
+   * unreachable member, because all remaining members must respond. A retired replica that is still
+   * running rejoins as a new incarnation, with the writes that only it had acknowledged; stop a
+   * node first if it must not return.
    *
-   * @param replicas configured names, or whole replica ids
-   * @param force decide also without a majority. <strong>Unsafe</strong> if one of those who leave
-   *     lives, and decides something else meanwhile
-   * @return the set without them; fails with a {@link MembershipException} if it is not possible,
-   *     with a {@link java.util.concurrent.TimeoutException} if it was not decided within {@code
-   *     limit}; it may be decided later all the same
+   * @param replicas configured names or complete replica ids
+   * @param force whether to decide without a majority. <strong>Unsafe</strong> if a retired replica
+   *     is running and decides another change meanwhile
+   * @return the set without them; fails with a {@link MembershipException} if the change is not
+   *     possible, and with a {@link java.util.concurrent.TimeoutException} if it was not decided
+   *     within {@code limit}, although it may still be decided later
    */
   public CompletionStage<ReplicaSet> retire(
       Collection<String> replicas, boolean force, Duration limit) {
-    CompletableFuture<ReplicaSet> answer = new CompletableFuture<>();
+    CompletableFuture<ReplicaSet> response = new CompletableFuture<>();
     List<String> names = List.copyOf(replicas);
-    shell.runOrFail(
-        answer,
+    context.runOrFail(
+        response,
         () -> {
           Member now = incarnation.member();
-          if (now == null || !now.lifetime().isActive()) {
-            answer.completeExceptionally(
+          if (now == null || !now.lifecycle().isActive()) {
+            response.completeExceptionally(
                 new MembershipException(
                     "this node cannot change the replica set now: "
                         + (now == null ? "it is not a member yet" : now.refusesWrites())
@@ -329,57 +329,57 @@ public final class Replicas implements ReplicaState {
           }
           try {
             now.proposals()
-                .retire(new TreeSet<>(Operators.resolve(names, now.set())), force, limit)
+                .retire(new TreeSet<>(OperatorView.resolve(names, now.set())), force, limit)
                 .whenComplete(
                     (next, error) -> {
                       if (error == null) {
-                        answer.complete(next);
+                        response.complete(next);
                       } else {
-                        answer.completeExceptionally(error);
+                        response.completeExceptionally(error);
                       }
                     });
           } catch (MembershipException e) {
-            answer.completeExceptionally(e);
+            response.completeExceptionally(e);
           }
         });
-    return answer;
+    return response;
   }
 
   /**
-   * Has this node's database taken for an old backup: nothing more is accepted on it, and the node
-   * goes on with a new incarnation, into which what only this database has is carried over.
+   * Treats this node's database as an old backup: it accepts no more writes, and the node continues
+   * as a new incarnation, which recovers the writes that only this database has.
    *
    * @return completed before {@link ReplicasHost#comeBack} is called; fails with a {@link
-   *     MembershipException} if the set of replicas has no other member
+   *     MembershipException} if the replica set has no other member
    */
   public CompletionStage<Void> restored() {
-    CompletableFuture<Void> answer = new CompletableFuture<>();
-    shell.runOrFail(
-        answer,
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    context.runOrFail(
+        response,
         () -> {
           ReplicaSet set = incarnation.set();
           if (set != null && set.members().size() == 1) {
-            answer.completeExceptionally(alone(shell.self()));
+            response.completeExceptionally(alone(context.self()));
             return;
           }
           incarnation.over(LostEventRecovery.AS_RETIRED);
-          answer.complete(null);
+          response.complete(null);
         });
-    return answer;
+    return response;
   }
 
   /**
    * Handles a database that has lost confirmed commits. Nothing more is accepted, and {@link
-   * ReplicasHost#comeBack} is called; the next start gets back what the others have, or goes on as
-   * a new incarnation.
+   * ReplicasHost#comeBack} is called; the next start gets back what the others have, or continues
+   * as a new incarnation.
    */
   public void wentBack() {
-    shell.run(incarnation::wentBack);
+    context.run(incarnation::wentBack);
   }
 
   /**
-   * Returns whether the incarnation that this database belongs to is over: it is to be moved to the
-   * attic, and an empty one put in its place. Blocks on the database.
+   * Returns whether this database's incarnation has ended, so that the database must be moved to
+   * the attic and replaced by an empty one. Blocks on the database.
    */
   public static boolean isOver(ReplicaLog log) {
     return log.state(LostEventRecovery.OVER).isPresent();
@@ -404,8 +404,8 @@ public final class Replicas implements ReplicaState {
   /**
    * Marks the database of a stopped node as restored from an older copy, for its next start.
    *
-   * @throws MembershipException if the set of replicas has no other member, so that there is nobody
-   *     to be behind
+   * @throws MembershipException if the replica set has no other member, so that there is nobody to
+   *     be behind
    */
   public static CompletionStage<Void> markRestored(ReplicaLog log) {
     log.state(Epochs.STATE)
@@ -421,13 +421,13 @@ public final class Replicas implements ReplicaState {
   }
 
   /**
-   * Makes a node known that no configuration names, so that it can join; the other nodes learn of
-   * it from this one.
+   * Adds a node that no configuration names, so that it can join. The other nodes learn its address
+   * from this one.
    *
    * @param address {@code host:port}
    */
   public void introduce(String name, String address) {
-    shell.run(() -> incarnation.peers().learn(name, Map.of(name, address)));
+    context.run(() -> incarnation.peers().learn(name, Map.of(name, address)));
   }
 
   private static MembershipException alone(ReplicaId self) {
@@ -437,20 +437,20 @@ public final class Replicas implements ReplicaState {
             + " with the data of the backup");
   }
 
-  /** Says no more to a node that is gone for good, and that is in no configuration any more. */
+  /** Disconnects from a permanently removed node that no configuration names any more. */
   public void forget(String name) {
-    shell.run(() -> incarnation.peers().forget(name));
+    context.run(() -> incarnation.peers().forget(name));
   }
 
   /** Returns the current status of the set. */
   public CompletionStage<ReplicasStatus> status() {
-    CompletableFuture<ReplicasStatus> answer = new CompletableFuture<>();
-    shell.runOrFail(
-        answer,
+    CompletableFuture<ReplicasStatus> response = new CompletableFuture<>();
+    context.runOrFail(
+        response,
         () -> {
           incarnation.publish();
-          answer.complete(
-              new Operators(shell, incarnation.peers(), incarnation.confirmations())
+          response.complete(
+              new OperatorView(context, incarnation.peers(), incarnation.confirmations())
                   .status(
                       incarnation.member(),
                       incarnation.state(),
@@ -458,6 +458,6 @@ public final class Replicas implements ReplicaState {
                       incarnation.notes(),
                       incarnation.forms()));
         });
-    return answer;
+    return response;
   }
 }

@@ -36,11 +36,11 @@ public interface ReplicasHost {
   CompletionStage<VersionVector> dots(String key);
 
   /**
-   * Writes an event of a former incarnation as an own one, unless one with that origin id is there.
-   * Its payload and schema version are those of {@code former}; its time is new.
+   * Writes an event of a former incarnation as a local event, unless one with that origin id
+   * exists. It has the payload and schema version of {@code former}, and a new time.
    *
    * @param seen the context to give it
-   * @return the dot that it has now; fails if it could not be stored, and is tried again then
+   * @return its new dot; fails if it could not be stored, and is then retried
    */
   CompletionStage<Dot> bring(String key, EventRecord former, OriginId origin, CausalContext seen);
 }

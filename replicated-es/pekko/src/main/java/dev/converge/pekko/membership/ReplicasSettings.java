@@ -4,24 +4,23 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's membership settings. Immutable; make one from {@link #DEFAULT}.
+ * A node's membership settings. Immutable; derive them from {@link #DEFAULT}.
  *
- * @param grace how long an empty database asks its peers whether it is expected, before it accepts
- *     writes on its own
- * @param promiseInterval how long after something that is not final is stored the next promise is
- *     made
- * @param retryInterval how often what was not answered is asked again
- * @param patience how long an own proposal may take before it makes room for others
- * @param floorInterval how often a floor is announced, if anything changed
+ * @param grace how long a node with an empty database waits for its peers to say whether it was a
+ *     member, before it accepts writes
+ * @param promiseInterval the delay between storing an event that is not final and the next
+ *     watermark
+ * @param retryInterval the interval at which requests without a response are repeated
+ * @param patience the timeout after which a local proposal yields to others
+ * @param floorInterval the interval at which a changed floor is announced
  * @param floorLag the offline horizon: how long an event that every replica has stays above the
  *     floor
- * @param pageBytes how much of a snapshot is sent at once to a replica that joins
- * @param bootId names the machine's present boot, see {@link BootId}; null if it is not known
- * @param flushed whether what was acknowledged survives a loss of power
- * @param address where others find this node ({@code host:port}); null if they are configured with
- *     it
- * @param holdsLevel whether all replicas go on writing in the form that they write, though all may
- *     read a newer one: as long as one of them holds, each can go back to the version before
+ * @param pageBytes the page size of the state transfer to a joining replica
+ * @param bootId the machine's {@link BootId}; null if it is not known
+ * @param flushed whether acknowledged writes survive a power loss
+ * @param address the {@code host:port} announced to peers; null if they are configured with it
+ * @param holdsLevel whether to hold back the cluster format version although all replicas read a
+ *     newer one. While one replica does so, each can roll back to the previous release
  * @param retireAfter the silence after which a majority retires a member; zero for never
  */
 public record ReplicasSettings(
@@ -150,7 +149,7 @@ public record ReplicasSettings(
         silence);
   }
 
-  /** Returns a copy with another interval between promises. */
+  /** Returns a copy with another interval between watermarks. */
   public ReplicasSettings promisingEvery(Duration interval) {
     return with(interval, bootId, flushed, address, holdsLevel);
   }
@@ -170,7 +169,7 @@ public record ReplicasSettings(
     return with(promiseInterval, bootId, flushed, hostAndPort, holdsLevel);
   }
 
-  /** Returns a copy that does or does not hold back newer forms. */
+  /** Returns a copy that does or does not hold back newer format versions. */
   public ReplicasSettings holdingLevel(boolean holds) {
     return with(promiseInterval, bootId, flushed, address, holds);
   }

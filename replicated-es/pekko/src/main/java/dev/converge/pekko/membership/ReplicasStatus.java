@@ -7,22 +7,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the replica set's status, as one node sees it.
+ * The status of the replica set, as one node sees it.
  *
  * @param self this replica
  * @param epoch -1 while no set is formed
- * @param phase what this replica does: {@code unformed}, {@code joining}, {@code checking}, {@code
- *     fetching}, {@code active}, {@code over}
+ * @param phase this replica's phase: {@code unformed}, {@code joining}, {@code checking}, {@code
+ *     fetching}, {@code active} or {@code over}
  * @param refusesWrites why commands are refused; null if they are accepted
- * @param members who counts, sorted by id; empty while no set is formed
+ * @param members the members, sorted by id; empty while no set is formed
  * @param finalTime events at or before it are final
- * @param finalityLagMillis how far the oldest thing that is not final lies back, at most; 0 if all
- *     that is stored here is final
- * @param heldBackBy whose promise, or log, finality waits for
- * @param fenced whose logs are closed, as somebody wants to retire them
- * @param open what is wanted of the set, and not decided yet
- * @param notes what people should know: what a formation or a join waits for, a refusal, two sets
- * @param forms how far an upgrade of the members is
+ * @param finalityLagMillis an upper bound on the age of the oldest event that is not final; 0 if
+ *     all stored events are final
+ * @param heldBackBy the replicas whose watermark or log finality waits for
+ * @param fenced the replicas whose logs are fenced because their retirement is proposed
+ * @param open the requested changes that are not decided yet
+ * @param notes messages for operators: what a bootstrap or a join waits for, a refusal, or a second
+ *     replica set
+ * @param forms the progress of an upgrade of the members
  */
 public record ReplicasStatus(
     ReplicaId self,
@@ -76,9 +77,10 @@ public record ReplicasStatus(
   /**
    * The format versions that the members write and read.
    *
-   * @param written the highest one that is written: all members read it
+   * @param written the cluster format version, which all members read
    * @param isHeld whether this node holds back a higher one
-   * @param read the highest that each member says it reads, this one as it is
+   * @param read the highest version that each member advertises; for this node, the highest that it
+   *     supports
    */
   public record Forms(int written, boolean isHeld, Map<ReplicaId, Integer> read) {
     public Forms {
@@ -87,13 +89,13 @@ public record ReplicasStatus(
   }
 
   /**
-   * One member.
+   * The status of one member.
    *
-   * @param reachable whether something was heard of it lately; true for this one
-   * @param lagRows for each log, by its origin, how many of the rows that are known to exist this
-   *     member has not confirmed; without those of which it has all
-   * @param promiseAgeMillis how long ago it gave its newest promise that is known here, by the
-   *     clocks; -1 if none is known
+   * @param reachable whether it was heard from recently; true for this replica
+   * @param lagRows the number of known rows that it has not confirmed, by origin; complete logs are
+   *     omitted
+   * @param promiseAgeMillis the age of its newest known watermark, by the clocks; -1 if none is
+   *     known
    */
   public record Member(
       ReplicaId replica, boolean reachable, Map<ReplicaId, Long> lagRows, long promiseAgeMillis) {

@@ -3,7 +3,7 @@ package dev.converge.pekko.membership;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.membership.codec.JoinCodec;
-import dev.converge.pekko.membership.codec.JoinCodec.Answer;
+import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.wire.WireException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,42 +13,42 @@ import org.jspecify.annotations.Nullable;
 
 /** The handlers for requests from other nodes. */
 final class RequestHandlers {
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Peers peers;
   private final Supplier<@Nullable Member> member;
 
-  RequestHandlers(MembershipContext shell, Peers peers, Supplier<@Nullable Member> member) {
-    this.shell = shell;
+  RequestHandlers(MembershipContext context, Peers peers, Supplier<@Nullable Member> member) {
+    this.context = context;
     this.peers = peers;
     this.member = member;
   }
 
   void register() {
-    shell.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
-    shell.link.onAsk(Succession.TOPIC, (from, body) -> held());
-    shell.link.onAsk(FinalityRequests.TOPIC, (from, body) -> ifActive(now -> promise(now, body)));
-    shell.link.onAsk(
+    context.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
+    context.link.onAsk(Succession.TOPIC, (from, body) -> held());
+    context.link.onAsk(FinalityRequests.TOPIC, (from, body) -> ifActive(now -> promise(now, body)));
+    context.link.onAsk(
         Floors.STATE,
         (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
-    shell.link.onAsk(AutoRetirement.TOPIC, (from, body) -> ifActive(RequestHandlers::overdue));
-    shell.link.onAsk(JoinCodec.JOIN, this::join);
-    shell.link.onAsk(
-        JoinCodec.EXPORT, (from, body) -> ifActive(now -> now.door().export(from, body)));
-    shell.link.onAsk(
+    context.link.onAsk(AutoRetirement.TOPIC, (from, body) -> ifActive(RequestHandlers::overdue));
+    context.link.onAsk(JoinCodec.JOIN, this::join);
+    context.link.onAsk(
+        JoinCodec.EXPORT, (from, body) -> ifActive(now -> now.admissions().export(from, body)));
+    context.link.onAsk(
         JoinCodec.FORMER,
         (from, body) ->
             ifActive(
                 now ->
-                    now.door()
+                    now.admissions()
                         .brought(JoinCodec.readRows(body))
-                        .thenApply(held -> MajorityReads.encode(shell.self(), held))));
+                        .thenApply(held -> MajorityReads.encode(context.self(), held))));
   }
 
   private CompletionStage<byte[]> held() {
     return ifActive(
         now ->
             CompletableFuture.completedFuture(
-                MajorityReads.encode(shell.self(), shell.log.held())));
+                MajorityReads.encode(context.self(), context.log.held())));
   }
 
   private static CompletionStage<byte[]> overdue(Member member) {
@@ -57,37 +57,38 @@ final class RequestHandlers {
   }
 
   private static CompletionStage<byte[]> promise(Member member, byte[] request) {
-    member.promiseWanted(FinalityRequests.decode(request));
+    member.watermarkWanted(FinalityRequests.decode(request));
     return CompletableFuture.completedFuture(new byte[0]);
   }
 
   private CompletionStage<byte[]> join(ReplicaId from, byte[] body) {
     Member now = member.get();
-    if (shell.isOver() || now == null || !now.takesPart()) {
-      Answer wait =
-          new Answer.Wait(
+    if (context.isOver() || now == null || !now.takesPart()) {
+      Response wait =
+          new Response.Wait(
               "this node cannot admit new members now",
               VersionVector.empty(),
               VersionVector.empty());
-      return CompletableFuture.completedFuture(Answer.encode(wait));
+      return CompletableFuture.completedFuture(Response.encode(wait));
     }
     try {
-      JoinCodec.Ask ask = JoinCodec.Ask.decode(body);
+      JoinCodec.Request ask = JoinCodec.Request.decode(body);
       peers.learn(from.name(), ask.addresses());
-      return CompletableFuture.completedFuture(Answer.encode(now.door().asked(from, ask.former())));
+      return CompletableFuture.completedFuture(
+          Response.encode(now.admissions().asked(from, ask.former())));
     } catch (WireException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private CompletionStage<byte[]> ifActive(Function<Member, CompletionStage<byte[]>> answer) {
+  private CompletionStage<byte[]> ifActive(Function<Member, CompletionStage<byte[]>> response) {
     Member now = member.get();
-    if (shell.isOver() || now == null || !now.takesPart()) {
+    if (context.isOver() || now == null || !now.takesPart()) {
       return CompletableFuture.failedFuture(
-          new MembershipException(shell.self() + " is not active"));
+          new MembershipException(context.self() + " is not active"));
     }
     try {
-      return answer.apply(now);
+      return response.apply(now);
     } catch (WireException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -10,16 +10,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The set of replicas that begins with a backup: the node that takes it in, alone. All that the
- * backup knows are retired, and what others had after it is never taken in. Not thread-safe.
+ * Builds the replica set after a restore from a backup. The restoring node is its only member. All
+ * replicas in the backup are retired, and their later rows are never accepted. Not thread-safe.
  */
 public final class RestoredSet {
   private final TreeSet<ReplicaId> former = new TreeSet<>();
 
   /**
-   * Looks at a row of the backup: who joined is known by that alone until it writes.
+   * Records the replicas in a row of the backup. A joiner that has not written appears only in its
+   * join record.
    *
-   * @throws dev.converge.pekko.wire.WireException if it is damaged
+   * @throws dev.converge.pekko.wire.WireException if the row is damaged
    */
   public void see(ExportedPage.Row row) {
     former.add(row.origin());
@@ -37,14 +38,15 @@ public final class RestoredSet {
    * Returns the named values to store with the last rows.
    *
    * @param self the node's new incarnation
-   * @param held {origin → LSN}: what is taken in
-   * @param level the highest form in which the backup has something, see {@code ReplicaState.level}
+   * @param held {origin → LSN} of the restored rows
+   * @param formatVersion the highest format version in the backup; see {@code ReplicaState.level}
    */
-  public Map<String, byte[]> states(ReplicaId self, VersionVector held, int level) {
+  public Map<String, byte[]> states(ReplicaId self, VersionVector held, int formatVersion) {
     Membership.Durable set = Membership.restored(self, former, held).durable();
     Map<String, byte[]> states = new TreeMap<>();
     states.put(Epochs.STATE, MembershipCodec.durable(set));
-    states.put(FormatVersionTracker.STATE, new ClusterFormatVersion(level, Map.of()).encode());
+    states.put(
+        FormatVersionTracker.STATE, new ClusterFormatVersion(formatVersion, Map.of()).encode());
     return states;
   }
 }

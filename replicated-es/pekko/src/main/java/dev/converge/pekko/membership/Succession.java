@@ -39,9 +39,9 @@ final class Succession {
   static final String UNKNOWN_TO_OLDER_RELEASES = "nobody answers questions about '" + TOPIC + "'";
 
   /** The {@link ClusterFormatVersion} that excludes release 1. Release 2 has it too. */
-  private static final int LEVEL = 2;
+  private static final int CLUSTER_FORMAT_VERSION = 2;
 
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
 
   /**
@@ -53,12 +53,12 @@ final class Succession {
    */
   record Choice(ReplicaId successor, boolean isDue) {
     byte[] encode() {
-      return VersionedWriter.write(FORM, out -> out.replica(successor).flag(isDue));
+      return VersionedWriter.write(FORMAT_VERSION, out -> out.replica(successor).flag(isDue));
     }
 
     static Choice decode(byte[] bytes) {
       return VersionedReader.read(
-          "the successor", FORM, bytes, in -> new Choice(in.replica(), in.flag()));
+          "the successor", FORMAT_VERSION, bytes, in -> new Choice(in.replica(), in.flag()));
     }
 
     /** Reads the choice of the present incarnation; blocks on the database. */
@@ -69,42 +69,43 @@ final class Succession {
     }
   }
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Epochs epochs;
   private final LogSummary summary;
   private final Predicate<ReplicaId> isAlive;
-  private final IntSupplier level;
+  private final IntSupplier formatVersion;
   private @Nullable ReplicaId successor;
   private boolean isStoring;
 
-  /** Whether a peer has reported a row or a promise of the successor. */
+  /** Whether a peer has reported a row or a watermark of the successor. */
   private boolean hasRunElsewhere;
 
   /** The time of the next attempt; null while there is no reason for one. */
   private @Nullable Long nextAttempt;
 
   Succession(
-      MembershipContext shell,
+      MembershipContext context,
       Epochs epochs,
       LogSummary summary,
       Predicate<ReplicaId> isAlive,
-      IntSupplier level,
+      IntSupplier formatVersion,
       @Nullable ReplicaId successor) {
-    this.shell = shell;
+    this.context = context;
     this.epochs = epochs;
     this.summary = summary;
     this.isAlive = isAlive;
-    this.level = level;
+    this.formatVersion = formatVersion;
     this.successor = successor;
   }
 
   /** Returns whether no member, reachable or not, is known to run a release before 3. */
   boolean isSupported() {
-    return level.getAsInt() >= LEVEL && olderMembers(shell, epochs.set()).isEmpty();
+    return formatVersion.getAsInt() >= CLUSTER_FORMAT_VERSION
+        && olderMembers(context, epochs.set()).isEmpty();
   }
 
-  static List<String> olderMembers(MembershipContext shell, ReplicaSet set) {
-    Set<String> older = shell.olderNodes;
+  static List<String> olderMembers(MembershipContext context, ReplicaSet set) {
+    Set<String> older = context.olderNodes;
     return older.isEmpty()
         ? List.of()
         : set.voters().stream().map(ReplicaId::name).filter(older::contains).sorted().toList();
@@ -115,7 +116,7 @@ final class Succession {
     return successor != null || isStoring;
   }
 
-  /** Records whose rows and promises a peer has. */
+  /** Records whose rows and watermarks a peer has. */
   void told(VersionVector held, Set<ReplicaId> promisers) {
     hasRunElsewhere |=
         successor != null && (held.get(successor) > 0 || promisers.contains(successor));
@@ -127,7 +128,7 @@ final class Succession {
     return record != null
             && !isOldCopy()
             && epochs.set().isVoter(record.joiner())
-            && shell.log.held().covers(record.holds())
+            && context.log.held().covers(record.holds())
         ? record.joiner()
         : null;
   }
@@ -135,32 +136,32 @@ final class Succession {
   /** Returns whether another database has continued this replica, so that this is an old copy. */
   boolean isOldCopy() {
     ReplicaSet set = epochs.set();
-    return set.superseded().contains(shell.self())
+    return set.superseded().contains(context.self())
         && (successor == null
             || !set.isVoter(successor)
             || hasRunElsewhere
-            || shell.log.held().get(successor) > 0);
+            || context.log.held().get(successor) > 0);
   }
 
   /** Proposes the successor when a member stays unreachable; call it periodically while unsure. */
   void tick() {
     ReplicaSet set = epochs.set();
     TreeSet<ReplicaId> present = new TreeSet<>(set.voters());
-    present.removeIf(voter -> !voter.equals(shell.self()) && !isAlive.test(voter));
+    present.removeIf(voter -> !voter.equals(context.self()) && !isAlive.test(voter));
     if (!isSupported()
-        || (!shell.maySucceed && successor == null)
-        || !set.isVoter(shell.self())
+        || (!context.maySucceed && successor == null)
+        || !set.isVoter(context.self())
         || present.size() == set.voters().size()
         || !set.isMajority(present)) {
       nextAttempt = null;
       return;
     }
-    long patience = shell.settings.patience().toNanos();
+    long timeout = context.settings.patience().toNanos();
     if (nextAttempt == null) {
-      nextAttempt = shell.nanos() + patience;
-    } else if (epochs.membership().isCoordinating() && shell.nanos() - nextAttempt < patience) {
+      nextAttempt = context.nanos() + timeout;
+    } else if (epochs.membership().isCoordinating() && context.nanos() - nextAttempt < timeout) {
       epochs.offer(new MembershipInput.Retry());
-    } else if (shell.nanos() - nextAttempt >= 0 && epochs.membership().hasBase()) {
+    } else if (context.nanos() - nextAttempt >= 0 && epochs.membership().hasBase()) {
       attempt(present);
     }
   }
@@ -171,13 +172,13 @@ final class Succession {
       choose();
       return;
     }
-    nextAttempt = shell.nanos() + shell.settings.retryInterval().toNanos() * 4;
-    TreeSet<ReplicaId> active = new TreeSet<>(List.of(shell.self()));
+    nextAttempt = context.nanos() + context.settings.retryInterval().toNanos() * 4;
+    TreeSet<ReplicaId> active = new TreeSet<>(List.of(context.self()));
     for (ReplicaId member : present) {
-      if (!member.equals(shell.self())) {
-        shell.then(
-            shell.link.ask(member.name(), TOPIC, new byte[0], shell.settings.patience()),
-            bytes -> answered(chosen, member, bytes, active),
+      if (!member.equals(context.self())) {
+        context.then(
+            context.link.ask(member.name(), TOPIC, new byte[0], context.settings.patience()),
+            bytes -> onResponse(chosen, member, bytes, active),
             error -> LOG.debug("{} cannot sponsor a successor: {}", member, error.toString()));
       }
     }
@@ -188,11 +189,11 @@ final class Succession {
       return;
     }
     isStoring = true;
-    ReplicaId self = shell.self();
+    ReplicaId self = context.self();
     ReplicaId chosen =
-        new ReplicaId(self.name(), Math.max(shell.host.newIncarnation(), self.incarnation() + 1));
-    shell.then(
-        shell.log.putState(STATE, new Choice(chosen, false).encode()),
+        new ReplicaId(self.name(), Math.max(context.host.newIncarnation(), self.incarnation() + 1));
+    context.then(
+        context.log.putState(STATE, new Choice(chosen, false).encode()),
         stored -> {
           isStoring = false;
           successor = chosen;
@@ -200,12 +201,12 @@ final class Succession {
         error -> isStoring = false); // the journal logs the cause
   }
 
-  private void answered(
-      ReplicaId chosen, ReplicaId member, byte[] answer, TreeSet<ReplicaId> active) {
+  private void onResponse(
+      ReplicaId chosen, ReplicaId member, byte[] response, TreeSet<ReplicaId> active) {
     ReplicaSet set = epochs.set();
     boolean wasMajority = set.isMajority(active);
     try {
-      active.add(MajorityReads.replicaOf(answer));
+      active.add(MajorityReads.replicaOf(response));
     } catch (WireException e) {
       LOG.warn("cannot decode the response of {}: {}", member, e.getMessage());
     }
@@ -213,12 +214,12 @@ final class Succession {
         && chosen.equals(successor)
         && !wasMajority
         && set.isMajority(active)
-        && set.isVoter(shell.self())
+        && set.isVoter(context.self())
         && active.contains(member)) {
       LOG.info(
           "{} may have lost the end of its log and cannot reach all members;"
               + " proposing to continue as {}",
-          shell.self(),
+          context.self(),
           chosen);
       epochs.offer(new MembershipInput.Propose(Change.admit(chosen, member)));
     }
@@ -236,8 +237,8 @@ final class Succession {
         && membership.durable().vote() == null
         && epochs.isIdle()) {
       successor = null;
-      shell.then(
-          shell.log.putState(STATE, new Choice(shell.self(), false).encode()),
+      context.then(
+          context.log.putState(STATE, new Choice(context.self(), false).encode()),
           stored -> {},
           error ->
               LOG.debug(

@@ -6,15 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Promises as long as something here is later than the newest promise, and never otherwise: a node
- * without news costs its database nothing. One promise for each interval, whatever was written in
- * it.
+ * Publishes a new watermark whenever a stored event is later than the newest one, at most once per
+ * interval. A node without changes therefore writes nothing to its database.
  */
 final class WatermarkPublisher {
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(WatermarkPublisher.class);
 
-  private final MembershipContext shell;
+  private final MembershipContext context;
   private final Runnable promised;
   private HybridTimestamp latest = HybridTimestamp.ZERO;
   private boolean planned;
@@ -23,40 +22,43 @@ final class WatermarkPublisher {
   /**
    * @param promised called when there is a newer promise
    */
-  WatermarkPublisher(MembershipContext shell, Runnable promised) {
-    this.shell = shell;
+  WatermarkPublisher(MembershipContext context, Runnable promised) {
+    this.context = context;
     this.promised = promised;
   }
 
   /**
-   * Enables or disables promises, which are made while this replica is a member and accepts writes.
+   * Enables or disables watermarks, which are made while this replica is a member and accepts
+   * writes.
    */
   void setActive(boolean yes) {
     active = yes;
-    plan(shell.settings.promiseInterval());
+    plan(context.settings.promiseInterval());
   }
 
-  /** Schedules a promise after an event with this time was stored. */
+  /** Schedules a watermark after an event with this time was stored. */
   void stored(HybridTimestamp time) {
     if (time.compareTo(latest) > 0) {
       latest = time;
-      plan(shell.settings.promiseInterval());
+      plan(context.settings.promiseInterval());
     }
   }
 
-  /** Schedules a promise of this time for waiting peers, although no such event is stored here. */
+  /**
+   * Schedules a watermark of this time for waiting peers, although no such event is stored here.
+   */
   void wanted(HybridTimestamp time) {
     stored(time);
   }
 
   private boolean isOwed() {
-    return active && shell.log.promise().time().compareTo(latest) < 0;
+    return active && context.log.promise().time().compareTo(latest) < 0;
   }
 
   private void plan(Duration delay) {
     if (!planned && isOwed()) {
       planned = true;
-      shell.later(delay, this::promise);
+      context.later(delay, this::promise);
     }
   }
 
@@ -65,28 +67,28 @@ final class WatermarkPublisher {
     if (!isOwed()) {
       return;
     }
-    HybridTimestamp time = shell.clock.promisable();
-    if (time.compareTo(shell.log.promise().time()) <= 0) {
+    HybridTimestamp time = context.clock.promisable();
+    if (time.compareTo(context.log.promise().time()) <= 0) {
       // A command of an earlier time is still on its way.
-      plan(shell.settings.promiseInterval());
+      plan(context.settings.promiseInterval());
       return;
     }
     planned = true;
-    shell.then(
-        shell.log.promise(time),
+    context.then(
+        context.log.promise(time),
         promise -> {
           planned = false;
           promised.run();
           if (!planned && isOwed()) {
             // Under load, the watermarks of all partitions then share one flushed commit.
             planned = true;
-            shell.aligned(shell.settings.promiseInterval(), this::promise);
+            context.aligned(context.settings.promiseInterval(), this::promise);
           }
         },
         error -> {
           // The journal logs the cause, once.
           LOG.debug("cannot store a watermark; retrying: {}", error.toString());
-          shell.later(AFTER_ERROR, this::promise);
+          context.later(AFTER_ERROR, this::promise);
         });
   }
 }

@@ -1,10 +1,10 @@
 /**
- * The set of replicas of a running node: the shell around the engine's machines of the same name.
- * One idea: the machines decide, on one thread; what they decide is stored before anybody is told,
- * and everything that was lost on the way is asked for again.
+ * The replica set of a running node: the shell around the state machines of the engine's {@code
+ * membership} package. They decide on one thread. Each decision is stored before it is sent, and
+ * lost messages are requested again.
  *
- * <p>{@link dev.converge.pekko.membership.Replicas} is all that others need; {@link
- * dev.converge.pekko.membership.ReplicasHost} is what it needs of the node around it.
+ * <p>{@link dev.converge.pekko.membership.Replicas} is the entry point, and {@link
+ * dev.converge.pekko.membership.ReplicasHost} is what it needs from its node.
  */
 @NullMarked
 package dev.converge.pekko.membership;

@@ -14,13 +14,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A planner of requests for rows that are not pushed: rows of unreachable origins, gaps,
- * dependencies of other rows, and rows that membership needs.
+ * Plans the requests for rows that are not pushed: rows of unreachable origins, gaps, dependencies
+ * of other rows, and rows that membership needs.
  *
- * <p>A log that its origin can send itself gets a while for that. Then, or at once if the origin is
- * out of reach, one of those who say that they hold the rows is asked, and the next one if nothing
- * comes. One request to a peer at a time, answered by a page: so a request cannot multiply.
- * Single-threaded, without clock or I/O. A plan costs O(peers × replicas).
+ * <p>A reachable origin gets some time to send its log itself. After that, or at once if it is
+ * unreachable, a peer that reports having the rows gets a request, and then the next one if nothing
+ * arrives. Each peer has at most one request in flight, whose response is one page, so requests
+ * cannot multiply. Single-threaded, without clock or I/O. A plan costs O(peers × replicas).
  */
 final class Fetches {
   /** The most logs in one request. */

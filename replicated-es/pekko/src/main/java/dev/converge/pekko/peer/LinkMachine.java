@@ -27,16 +27,16 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The link of a node to all its peers, without threads or I/O: what arrives or happens goes in, and
- * {@link LinkEffects} are asked for. It puts together the machines of this package.
+ * The link of a node to all its peers, without threads or I/O: it takes messages and events as
+ * input, and calls {@link LinkEffects}. It combines the state machines of this package.
  *
  * <pre>
- * committed(rows)  → recent rows; own ones are sent, together if many come; peers are told soon
+ * committed(rows)  → recent rows; own ones are sent, together if many come; peers are notified soon
  * Rows             → receiver; what is next is stored, one batch at a time
  * a batch stored   → Progress at once to who sent it
  * Progress         → acknowledges own rows; shows what to fetch, and from whom
  * Fetch            → a page of any log, from memory or from the database
- * tick             → greetings, heartbeats, losses, rows again, requests again
+ * tick             → handshakes, heartbeats, losses, rows again, requests again
  * </pre>
  *
  * <p>Single-threaded. The clock is a source of monotonic milliseconds.
@@ -70,7 +70,7 @@ final class LinkMachine {
   private final RecentRows recent;
   private final LogReceiver receiver;
   private final Fetches fetches;
-  private final GreetingDriver greeter;
+  private final HandshakeDriver greeter;
   private final LogServer server;
   private final RequestRouter questions;
   private long toldNumber;
@@ -120,7 +120,7 @@ final class LinkMachine {
     this.fetches = new Fetches(self, receiver, membership, settings);
     this.server = new LogServer(log, membership, recent, effects, settings.limits());
     this.questions = new RequestRouter(settings.limits().asks(), effects);
-    this.greeter = new GreetingDriver(this, log, server, questions, effects, session);
+    this.greeter = new HandshakeDriver(this, log, server, questions, effects, session);
   }
 
   void addPeer(String name) {

@@ -5,11 +5,11 @@ import dev.converge.crdt.clock.ReplicaId;
 /**
  * A fault between two nodes that will not resolve itself.
  *
- * @param kind what it is
- * @param peer with whom, by configured name
- * @param origin whose log it is about
- * @param lsn which row of it; 0 if none in particular
- * @param detail the evidence, and what to do
+ * @param kind the kind of fault
+ * @param peer the peer's configured name
+ * @param origin the replica whose log is affected
+ * @param lsn the affected row; 0 if none in particular
+ * @param detail the evidence and the remedy
  */
 public record LinkReport(Kind kind, String peer, ReplicaId origin, long lsn, String detail) {
   /** The kind of fault. */

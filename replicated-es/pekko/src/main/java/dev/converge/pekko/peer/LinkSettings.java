@@ -1,11 +1,11 @@
 package dev.converge.pekko.peer;
 
 /**
- * The settings of the link between nodes. The defaults are for nodes up to some hundred
- * milliseconds apart.
+ * The settings of the link between nodes. The defaults suit latencies of up to a few hundred
+ * milliseconds.
  *
- * @param timing when things are done
- * @param limits how much of them
+ * @param timing the intervals and timeouts
+ * @param limits the limits on sizes and counts
  */
 public record LinkSettings(Timing timing, Limits limits) {
   /** The defaults. */

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * offered ─→ held already?          compared with what is in memory, dropped
  *         ─→ may not be stored?     dropped
- *         ─→ next, and all there?   ready ─→ under way ─→ stored
+ *         ─→ next, and all there?   ready ─→ in flight ─→ stored
  *         ─→ else                   early, if there is room; dropped, and sent again, if not
  * </pre>
  *
- * <p>The next row of a log needs no room, so there is always one that can go on. Single-threaded,
+ * <p>The next row of a log needs no room, so there is always one that can proceed. Single-threaded,
  * without clock or I/O.
  */
 final class LogReceiver {

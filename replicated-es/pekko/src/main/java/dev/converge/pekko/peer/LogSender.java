@@ -9,18 +9,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the own log to one peer: go-back-N with acknowledgements of what is <em>stored</em>, as in
- * any text on sliding windows (Tanenbaum, <em>Computer Networks</em>). Rows come from memory, or
+ * Sends the local log to one peer: go-back-N with acknowledgements of what is <em>stored</em>, as
+ * in any text on sliding windows (Tanenbaum, <em>Computer Networks</em>). Rows come from memory, or
  * page by page from the database.
  *
  * <pre>
- * acked ≤ ... next - 1        under way: at most a window of them
+ * acked ≤ ... next - 1        in flight: at most a window of them
  * next ... last               to be sent; next = acked + 1 after a time-out
  * </pre>
  *
- * <p>After a time-out one chunk goes as a probe, until something is acknowledged: who stores
- * nothing (a fence, a database that is away) costs next to nothing. Single-threaded, without clock
- * or I/O.
+ * <p>After a time-out one chunk goes as a probe, until something is acknowledged: a peer that
+ * stores nothing, because of fencing or an unreachable database, costs almost nothing.
+ * Single-threaded, without clock or I/O.
  */
 final class LogSender {
   /** The sender's next action. */

@@ -14,8 +14,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests for rows of any log, from memory or from the database: one request of a peer at
- * a time, with a page at most. Single-threaded.
+ * Serves requests for rows of any log, from memory or from the database. It handles one request of
+ * each peer at a time, and responds with at most one page. Single-threaded.
  */
 final class LogServer {
   private final ReplicaLog log;

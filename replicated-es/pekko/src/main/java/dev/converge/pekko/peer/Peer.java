@@ -4,7 +4,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The machines of one peer. */
+/** The state machines for one peer. */
 final class Peer {
   final String name;
   final PeerSession peering;

@@ -38,12 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link of a node to its peers: sends the own log to each, stores theirs, and carries what the
- * set of replicas and others have to say. The shell around the machines of this package: transport,
- * timers, and the database on an executor of its own.
+ * A node's link to its peers: sends the local log to each, stores their logs, and carries the
+ * messages of membership and other components. It is the shell around this package's state
+ * machines, with the transport, the timers, and a separate executor for the database.
  *
- * <p>What {@link LinkSide} says of threads holds, but {@link #ask}, {@link #onAsk}, {@link #status}
- * and {@link #reports} may be called on any.
+ * <p>The thread rules of {@link LinkSide} apply, but {@link #ask}, {@link #onAsk}, {@link #status}
+ * and {@link #reports} may be called on any thread.
  */
 public final class PeerLink implements LinkSide, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Unless it is UP, a Hello is sent now and then, with exponential back-off and jitter. A Hello
- * that wants an answer is answered; an answer wants one only while its sender has none. So the
- * greetings end, whatever is lost or doubled. Single-threaded; time and chance are arguments.
+ * that requests a response gets one; a response requests one only while its sender has none. So the
+ * handshake ends, whatever is lost or duplicated. Single-threaded; time and randomness are
+ * arguments.
  */
 final class PeerSession {
   enum State {

@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
  * A peer's status, for operators and metrics.
  *
  * @param name its configured name
- * @param isUp whether the handshake is through and it was heard lately
- * @param replica who it is, or was when it was last met; null if it never was
- * @param held {origin → LSN}: what it said it has stored
- * @param acknowledged up to where it has stored this node's log
- * @param roundTripMillis smoothed, commit at the peer included; -1 if unknown
+ * @param isUp whether the handshake is complete and it was heard from recently
+ * @param replica its replica id at the last handshake; null if there was none
+ * @param held {origin → LSN} that it reports as stored
+ * @param acknowledged the LSN up to which it has stored this node's log
+ * @param roundTripMillis smoothed, including the peer's commit; -1 if unknown
  * @param clockSkewMillis how far its clock is ahead of this node's; 0 if unknown
- * @param clockIsOff whether that is more than allowed
- * @param rowsSent since the start, repetitions included
- * @param rowsReceived since the start, repetitions included
+ * @param clockIsOff whether the skew exceeds the limit
+ * @param rowsSent since the start, including duplicates
+ * @param rowsReceived since the start, including duplicates
  * @param resends how often rows had to be sent again
- * @param convergedMillis when it had all of this node's log and nothing that this node lacked, for
- *     the last time; since 1970, 0 if not since the start
+ * @param convergedMillis the last time at which it had this node's whole log and nothing that this
+ *     node lacked, in epoch milliseconds; 0 if never since the start
  */
 public record PeerStatus(
     String name,

@@ -3,9 +3,9 @@ package dev.converge.pekko.peer;
 import java.util.function.Consumer;
 
 /**
- * Carries frames between nodes. Obligations of an implementation: {@link #send} never blocks and
- * may lose, double or reorder frames; it works whatever the cluster's membership says; the receiver
- * is called from any threads, one after the other or at once.
+ * Carries frames between nodes. {@link #send} must never block, and may lose, duplicate or reorder
+ * frames. An implementation must work regardless of cluster membership. It may call the receiver
+ * from any thread, also concurrently.
  */
 public interface PeerTransport {
   /**

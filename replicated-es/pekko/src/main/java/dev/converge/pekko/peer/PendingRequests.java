@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Questions to peers that wait for their answer. Bounded a peer. Single-threaded. */
+/** The requests to peers that await a response, with a limit for each peer. Single-threaded. */
 final class PendingRequests {
   private record Waiting(String peer, CompletableFuture<byte[]> answer, long until, String topic) {}
 

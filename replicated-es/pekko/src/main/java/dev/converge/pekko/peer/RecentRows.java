@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that were committed here last, of all logs: what peers lack is mostly among them, so the
- * database is not asked. Holds so many bytes; the oldest commits make room. Single-threaded; O(1) a
- * row.
+ * A cache of the most recently committed rows of all logs. Peers mostly lack only these, which
+ * saves database reads. It is bounded in bytes, and evicts the oldest commits. Single-threaded;
+ * O(1) for each row.
  */
 final class RecentRows {
   static final long KEPT_BYTES = 512 << 10;

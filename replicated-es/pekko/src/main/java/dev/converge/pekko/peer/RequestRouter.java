@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Questions to peers, and of peers. Bounded both ways. Single-threaded. */
+/** Routes requests to and from peers, with limits in both directions. Single-threaded. */
 final class RequestRouter {
   private final int maxEach;
   private final LinkEffects effects;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** Integrity checks of rows, and comparison of two copies of one row. O(bytes). */
+/** Verifies the integrity of rows, and compares two copies of one row. O(bytes). */
 final class RowIntegrity {
   private RowIntegrity() {}
 

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells peers which of the rows that they are about to get are followed. That goes as a question
- * for which nobody waits: versions that do not know it say so, and are not asked again before the
- * next greeting. To be used on the loop.
+ * Notifies peers which of the rows that they are about to receive are traced. The notification is a
+ * request whose response nobody awaits. A release that does not know it says so, and gets no more
+ * until the next handshake. Used on the loop.
  */
 final class RowTraces {
   static final String TOPIC = "traces";

@@ -1,6 +1,6 @@
 package dev.converge.pekko.replication;
 
-/** A question to a peer has no answer; the message says why. */
+/** Thrown when a request to a peer gets no response. The message gives the cause. */
 public final class PeerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

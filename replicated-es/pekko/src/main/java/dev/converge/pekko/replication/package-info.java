@@ -1,7 +1,7 @@
 /**
- * The interfaces between a node's replication components. One idea: all of it is decided on one
- * thread, by state machines; the parts are the link (package {@code peer}), the set of replicas
- * (package {@code membership}) and the journal.
+ * The interfaces between a node's replication components: the link (package {@code peer}), the
+ * replica set (package {@code membership}) and the journal. State machines make all decisions, on
+ * one thread.
  */
 @NullMarked
 package dev.converge.pekko.replication;

@@ -3,7 +3,7 @@ package dev.converge.pekko.snapshot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.journal.history.HistoryMark;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,14 +11,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Storage for checkpoints, beside the journal so that both are lost or saved together.
+ * Storage for snapshots. It is in the journal's database, so that both are lost or saved together.
  *
- * <p>Of each entity at least the newest two stay, and the newest whose {@linkplain
- * CheckpointHeader#covered cover} lies below every member's floor; the journal is kept behind the
- * oldest of those. A checkpoint need not survive a crash that follows its saving.
+ * <p>Each entity keeps at least its newest two snapshots, and the newest whose {@linkplain
+ * SnapshotHeader#covered covered events} lie below every member's floor. The journal keeps the rows
+ * after the oldest of those. A snapshot need not survive a crash just after it is saved.
  *
- * <p>Beside them are marks: checkpoints between which old history is read. Nothing rests on them,
- * and any may be gone. Thread-safe.
+ * <p>History marks are snapshots between which old history is read. They are only a cache, and may
+ * be missing. Thread-safe.
  */
 public interface CheckpointStore {
   /**
@@ -32,15 +32,15 @@ public interface CheckpointStore {
    * Returns the checkpoints of an entity, newest first; a damaged one has no bytes. May block on
    * the database.
    */
-  List<StoredCheckpoint> checkpoints(String persistenceId);
+  List<StoredSnapshot> checkpoints(String persistenceId);
 
   /** Returns the first of {@link #checkpoints}, without reading the others. */
-  default Optional<StoredCheckpoint> newest(String persistenceId) {
+  default Optional<StoredSnapshot> newest(String persistenceId) {
     return checkpoints(persistenceId).stream().findFirst();
   }
 
   /** See {@link JournalDatabase#replaceCheckpoints}. Blocks. */
-  void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement);
+  void replaceAll(String persistenceId, Supplier<Optional<StoredSnapshot>> replacement);
 
   /** Returns the replicas of whose logs compaction has removed rows. May block on the database. */
   default Set<ReplicaId> compactedLogs() {
@@ -65,18 +65,17 @@ public interface CheckpointStore {
       }
 
       @Override
-      public List<StoredCheckpoint> checkpoints(String persistenceId) {
+      public List<StoredSnapshot> checkpoints(String persistenceId) {
         return database.checkpointsWithDamaged(persistenceId);
       }
 
       @Override
-      public Optional<StoredCheckpoint> newest(String persistenceId) {
+      public Optional<StoredSnapshot> newest(String persistenceId) {
         return database.checkpointsWithDamaged(persistenceId, 1).stream().findFirst();
       }
 
       @Override
-      public void replaceAll(
-          String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
+      public void replaceAll(String persistenceId, Supplier<Optional<StoredSnapshot>> replacement) {
         database.replaceCheckpoints(persistenceId, replacement);
       }
 

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The small parts of a checkpoint, as arrays: a replica is two elements, its name and its
+ * The small parts of a snapshot, as arrays: a replica is two elements, its name and its
  * incarnation; a dot is three. What is read is checked: anything unexpected is a {@link
  * WireException}.
  */

@@ -1,7 +1,7 @@
 /**
- * Stored checkpoints of a prefix of an entity's events, so that an entity starts without reading
- * its whole journal, and the journal need not be kept for ever. One idea: a checkpoint is a cache
- * of the journal; one that cannot be used is passed over.
+ * Stored snapshots of a prefix of an entity's events, so that an entity loads without reading its
+ * whole journal, and the journal can be compacted. A snapshot is a cache of the journal; an
+ * unusable one is ignored.
  */
 @NullMarked
 package dev.converge.pekko.snapshot;

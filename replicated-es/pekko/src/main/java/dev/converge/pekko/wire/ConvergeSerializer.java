@@ -3,8 +3,7 @@ package dev.converge.pekko.wire;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Pekko's door to the forms of this package. The manifests below are the whole allow-list; bytes
- * with any other are refused.
+ * The Pekko serializer for this package's formats. It accepts only the manifests below.
  *
  * <p>Thread-safe.
  */

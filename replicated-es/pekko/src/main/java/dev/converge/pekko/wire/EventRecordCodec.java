@@ -26,10 +26,9 @@ import java.util.TreeMap;
  *  [name, incarnation, sequence, ...] (vector), [name, incarnation, sequence, ...] (cloud), payload]
  * </pre>
  *
- * <p>The first element is the version of this form. An event with {@linkplain EventFields fields}
- * has form 2, which ends with one more element, {@code [number, value as bytes, ...]} by number.
- * Reading takes the input as hostile: anything unexpected is a {@link WireException}. Thread-safe;
- * O(bytes).
+ * <p>The first element is the format version. An event with {@linkplain EventFields fields} has
+ * version 2, which ends with one more element, {@code [number, value as bytes, ...]} by number.
+ * Input is untrusted: anything unexpected is a {@link WireException}. Thread-safe; O(bytes).
  */
 public final class EventRecordCodec {
   private static final int PLAIN = 1;

@@ -5,8 +5,8 @@ package dev.converge.pekko.wire;
  * exchange, including events; a reader of one version reads all earlier ones. The first release has
  * version 1.
  *
- * @param written the highest that it writes: who does not read it cannot follow
- * @param read the highest that it reads, as far as it says so
+ * @param written the highest version that it writes, which its peers must read
+ * @param read the highest version that it advertises as readable
  */
 public record Forms(int written, int read) {
   /** The highest form that this version reads. */

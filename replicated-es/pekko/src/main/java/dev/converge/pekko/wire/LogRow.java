@@ -4,15 +4,15 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 
 /**
- * One row of a replica's log, as it is shipped, stored and read.
+ * One row of a replica's log, as it is sent, stored and read.
  *
- * @param origin whose log
- * @param lsn the place in that log, contiguous from 1
- * @param after {origin → LSN} of other logs: what the origin held when it committed this row.
- *     Whoever stores the row holds that already
- * @param entry what it says
- * @param position the place in this node's journal, in the order of its commits; 0 where it is not
- *     stored yet. Not part of what is shipped
+ * @param origin the replica that wrote it
+ * @param lsn its position in that log, contiguous from 1
+ * @param after {origin → LSN} of other logs that the origin had when it committed this row. A node
+ *     stores these rows before this one
+ * @param entry its contents
+ * @param position its position in this node's journal, in commit order; 0 until it is stored. It is
+ *     not sent
  */
 public record LogRow(
     ReplicaId origin, long lsn, VersionVector after, LogEntry entry, long position) {

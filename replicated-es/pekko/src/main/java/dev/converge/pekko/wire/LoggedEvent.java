@@ -6,11 +6,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event with its place in its origin's log and in this node's journal. Immutable by agreement:
- * nobody writes into the array.
+ * An event with its positions in its origin's log and in this node's journal. The array must not be
+ * modified.
  *
- * <p>One from the journal is decoded when it is asked for its parts, not before: so a damaged one
- * harms its entity, which can say which row it is, and not the journal.
+ * <p>An event from the journal is decoded lazily, so damage affects only its entity, which can name
+ * the row, and not the journal.
  */
 public final class LoggedEvent {
   private final @Nullable EventRecord record;

@@ -8,19 +8,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between nodes about their logs. Every message may be lost, doubled or reordered.
+ * A message between nodes about their logs. Every message may be lost, duplicated or reordered.
  *
  * <pre>
  * Hello           who I am, and how much of your log I have; answered while the sender wants it
- * Progress        what I have stored, and what is promised: acknowledgement and heartbeat in one
+ * Progress        what I have stored, and the watermarks: acknowledgement and heartbeat in one
  * Rows            rows of logs, in the order of their log; acknowledged by Progress
  * Fetch           send me these rows; answered by Rows
  * MembershipData  something about the set of replicas
- * Ask             a question of some other part; answered by Answer
- * Answer          its answer, or why there is none
+ * Ask             a request of another component; answered by Answer
+ * Answer          its response, or why there is none
  * </pre>
  *
- * <p>Immutable by agreement: nobody writes into the arrays.
+ * <p>The arrays must not be modified.
  */
 public sealed interface PeerMessage {
   /**

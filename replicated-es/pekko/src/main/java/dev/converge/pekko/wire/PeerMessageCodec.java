@@ -23,12 +23,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of messages between nodes: {@code form written, highest form read, sender, session,
- * kind, content}. What comes before the kind never changes, so that nodes of any versions can say
- * that they do not understand each other.
+ * The encoding of messages between nodes: {@code format version written, highest format version
+ * read, sender, session, kind, content}. The fields before the kind never change, so that nodes of
+ * any releases can detect that they are incompatible.
  *
- * <p>Reading takes the input as hostile: whatever it is, the outcome is a message or a {@link
- * WireException}. Thread-safe; O(bytes).
+ * <p>Input is untrusted: decoding gives a message or a {@link WireException}. Thread-safe;
+ * O(bytes).
  */
 public final class PeerMessageCodec {
   /** The longest message, in bytes, also after decompression. */

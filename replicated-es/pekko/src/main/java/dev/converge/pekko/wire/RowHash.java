@@ -5,8 +5,9 @@ import dev.converge.crdt.platform.Sha256;
 import java.security.MessageDigest;
 
 /**
- * SHA-256 over what a row of a log says: two rows at one place of one log with different hashes
- * contradict each other. What it comes {@code after} is left out: that is how it travels.
+ * The SHA-256 of a log row's contents. Two rows with the same origin and LSN but different hashes
+ * contradict each other. The dependencies ({@code after}) are excluded, because they only govern
+ * delivery.
  *
  * <p>Thread-safe. O(bytes).
  */

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One object for each replica id that is decoded: ids stand in every dot, and identical ones
- * compare at once. Thread-safe.
+ * Interns decoded replica ids. Every dot has one, and identical instances compare quickly.
+ * Thread-safe.
  */
 public final class SharedReplicaIds {
   /** The bound on memory where input invents ids; further ones stay unshared. */

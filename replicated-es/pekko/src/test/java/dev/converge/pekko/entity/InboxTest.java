@@ -22,14 +22,14 @@ class InboxTest {
     Inbox inbox = new Inbox();
     for (int i = 0; i < 5; i++) {
       assertThat(inbox.add(command(i))).isEqualTo(Inbox.Added.YES);
-      assertThat(inbox.mustTell()).isEqualTo(i == 0);
+      assertThat(inbox.mustNotify()).isEqualTo(i == 0);
     }
     assertThat(inbox.take())
         .extracting(work -> ((EntityMsg.Run) work).command())
         .containsExactly(0, 1, 2, 3, 4);
     assertThat(inbox.isEmpty()).isTrue();
     inbox.add(command(6));
-    assertThat(inbox.mustTell()).isTrue();
+    assertThat(inbox.mustNotify()).isTrue();
   }
 
   @Test
@@ -73,7 +73,7 @@ class InboxTest {
               for (int i = 0; i < all; ) {
                 if (inbox.add(command(i)) == Inbox.Added.YES) {
                   i++;
-                  if (inbox.mustTell()) {
+                  if (inbox.mustNotify()) {
                     told.incrementAndGet();
                   }
                 } else {
@@ -89,7 +89,7 @@ class InboxTest {
       if (told.get() > 0) {
         told.decrementAndGet();
         inbox.take().forEach(work -> taken.add(((EntityMsg.Run) work).command()));
-        if (!inbox.isEmpty() && inbox.mustTell()) {
+        if (!inbox.isEmpty() && inbox.mustNotify()) {
           told.incrementAndGet();
         }
       } else if (!adding.isAlive() && told.get() == 0) {

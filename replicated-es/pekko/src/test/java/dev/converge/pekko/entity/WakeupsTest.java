@@ -80,7 +80,7 @@ class WakeupsTest {
       soon.remove().run();
       assertThat(actors.getAllReceived()).hasSize(Wakeups.BUSY - 1);
       assertThat(soon).isEmpty();
-      entities.forEach(entity -> entity.frontierTold.set(false));
+      entities.forEach(entity -> entity.isFrontierNotified.set(false));
     }
   }
 }

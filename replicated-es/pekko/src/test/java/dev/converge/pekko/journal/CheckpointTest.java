@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -90,12 +90,12 @@ class CheckpointTest {
   void the_newest_is_loaded_with_its_position_as_sequence_number() throws Exception {
     SelectedSnapshot found = load("a").orElseThrow();
     assertThat(found.metadata().sequenceNr()).isEqualTo(30);
-    StoredCheckpoint checkpoint = (StoredCheckpoint) found.snapshot();
+    StoredSnapshot checkpoint = (StoredSnapshot) found.snapshot();
     assertThat(checkpoint.position()).isEqualTo(30);
     assertThat(checkpoint.bytes()).containsExactly(30);
     assertThat(load("b")).isEmpty();
     assertThat(database.checkpoints("a"))
-        .extracting(StoredCheckpoint::position)
+        .extracting(StoredSnapshot::position)
         .containsExactly(30L, 20L, 10L);
   }
 
@@ -104,7 +104,7 @@ class CheckpointTest {
     damage(30);
     assertThat(load("a").orElseThrow().metadata().sequenceNr()).isEqualTo(20);
     assertThat(database.checkpoints("a"))
-        .extracting(StoredCheckpoint::position)
+        .extracting(StoredSnapshot::position)
         .containsExactly(20L, 10L);
   }
 

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Promise;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -150,9 +150,9 @@ class CommitThreadTest {
     for (int i = 0; i < 4; i++) {
       assertThat(found.get(i).position()).isEqualTo(i + 1);
       assertThat(found.get(i).after()).isEqualTo(sent.get(i).after());
-      assertThat(EntryForm.of(found.get(i).entry()))
+      assertThat(EntryColumns.of(found.get(i).entry()))
           .usingRecursiveComparison()
-          .isEqualTo(EntryForm.of(sent.get(i).entry()));
+          .isEqualTo(EntryColumns.of(sent.get(i).entry()));
     }
     assertThat(database.row(THREE, 2).orElseThrow().entry()).isInstanceOf(LogEntry.Join.class);
     assertThat(database.row(THREE, 4)).isEmpty();
@@ -195,7 +195,7 @@ class CommitThreadTest {
   void pages_of_a_log_hold_to_both_limits_and_have_one_row_at_least() {
     List<LogRow> rows = rows(TWO, 1, 200);
     await(database.store(rows));
-    int bytes = EntryForm.of(rows.get(0).entry()).payload().length;
+    int bytes = EntryColumns.of(rows.get(0).entry()).payload().length;
     assertThat(database.log(TWO, 0, 7, Long.MAX_VALUE)).hasSize(7);
     assertThat(database.log(TWO, 0, 1_000, 1)).hasSize(1);
     assertThat(database.log(TWO, 0, 1_000, 9L * bytes)).hasSize(9);

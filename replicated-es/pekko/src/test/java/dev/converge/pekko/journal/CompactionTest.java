@@ -13,12 +13,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.frontier.Retention;
-import dev.converge.pekko.journal.history.CheckpointRule;
 import dev.converge.pekko.journal.history.CompactionReport;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.JournalArchive;
+import dev.converge.pekko.journal.history.SnapshotRule;
 import dev.converge.pekko.journal.history.SnapshotSql;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.wire.LogRow;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(TestDatabase.Kind.class)
 class CompactionTest {
-  private static final CheckpointRule ANY = (id, checkpoint) -> true;
+  private static final SnapshotRule ANY = (id, checkpoint) -> true;
 
   private final TestDatabase.Kind kind;
 
@@ -79,7 +79,7 @@ class CompactionTest {
   }
 
   private List<Long> checkpoints(String id) {
-    return database.checkpoints(id).stream().map(StoredCheckpoint::position).toList();
+    return database.checkpoints(id).stream().map(StoredSnapshot::position).toList();
   }
 
   private static Retention upTo(long lsn) {
@@ -87,7 +87,7 @@ class CompactionTest {
     return new Retention(time(1_000_000), vector, vector, time(1_000_000));
   }
 
-  private CompactionReport compact(Retention retention, CheckpointRule rule) {
+  private CompactionReport compact(Retention retention, SnapshotRule rule) {
     return database.compact(retention, rule, null, "", 100);
   }
 
@@ -165,7 +165,7 @@ class CompactionTest {
     checkpoint("k1", 500);
     checkpoint("k1", 1_501);
     List<Long> asked = new ArrayList<>();
-    CheckpointRule onlyTheOlder =
+    SnapshotRule onlyTheOlder =
         (id, checkpoint) -> {
           asked.add(checkpoint.position());
           return checkpoint.position() == 500;

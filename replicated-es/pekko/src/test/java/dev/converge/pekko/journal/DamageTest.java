@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -182,7 +182,7 @@ class DamageTest {
         new LogRow(TWO, 4, Samples.NOTHING, Samples.entry("even", event(TWO, 5, 1_004)), 0);
     assertThatThrownBy(() -> database.repair(otherDot))
         .hasMessageContaining("differs from the row that was written on this node");
-    byte[] bytes = rotten(EntryForm.of(row(TWO, 4, "even").entry()).payload());
+    byte[] bytes = rotten(EntryColumns.of(row(TWO, 4, "even").entry()).payload());
     LogRow rotten = new LogRow(TWO, 4, Samples.NOTHING, new LogEntry.Event("even", bytes), 0);
     assertThatThrownBy(() -> database.repair(rotten))
         .hasMessageContaining("the copy is also damaged");

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.write.LogHead;
@@ -156,7 +156,7 @@ class LogHeadTest {
               return new LogEntry.Floor(held);
             });
     assertThat(lsns(step)).containsExactly(7L);
-    assertThat(EntryForm.of(new LogEntry.Floor(HEAD.held())).entry())
+    assertThat(EntryColumns.of(new LogEntry.Floor(HEAD.held())).entry())
         .isEqualTo(new LogEntry.Floor(HEAD.held()));
     assertThatThrownBy(() -> HEAD.append((promise, held) -> Samples.entry("a", event(SELF, 1, 1))))
         .hasMessageContaining("written by its entity");

@@ -82,14 +82,14 @@ class BootstrapTest {
   void whoFollowsALaterFounderAdoptsNoSetOfAnEarlierOne() {
     TreeSet<ReplicaId> members = new TreeSet<>(List.of(id("a", 2), id("b", 1), id("c", 1)));
     Bootstrap follower = start(id("b", 1));
-    follower = follower.step(new Input.PledgeAsked(id("a", 2), members)).state();
+    follower = follower.step(new Input.PledgeRequested(id("a", 2), members)).state();
     assertThat(follower.durable().pledged()).isEqualTo(id("a", 2));
 
     Step<Bootstrap, Effect> told =
         follower.step(new Input.Heard(id("a", 1), formed(id("a", 1), id("b", 1), id("c", 1))));
     assertThat(told.effects()).isEmpty();
     assertThat(told.state().durable().isOpen()).isTrue();
-    assertThat(follower.step(new Input.PledgeAsked(id("a", 1), members)).effects()).isEmpty();
+    assertThat(follower.step(new Input.PledgeRequested(id("a", 1), members)).effects()).isEmpty();
   }
 
   @Test
@@ -191,8 +191,8 @@ class BootstrapTest {
       }
       if (letter.greeting() != null) {
         take(letter.to(), new Input.Heard(letter.from(), letter.greeting()));
-      } else if (message instanceof Message.PledgeAsk ask) {
-        take(letter.to(), new Input.PledgeAsked(letter.from(), ask.members()));
+      } else if (message instanceof Message.PledgeRequest ask) {
+        take(letter.to(), new Input.PledgeRequested(letter.from(), ask.members()));
       } else if (message instanceof Message.Pledge pledge) {
         take(letter.to(), new Input.Pledged(letter.from(), pledge.founder()));
       }
@@ -202,16 +202,16 @@ class BootstrapTest {
       Step<Bootstrap, Effect> step = get(name).step(input);
       nodes.put(name, step.state());
       for (Effect effect : step.effects()) {
-        if (effect instanceof Effect.Say say) {
-          if (careless && say.message() instanceof Message.PledgeAsk ask) {
+        if (effect instanceof Effect.Send send) {
+          if (careless && send.message() instanceof Message.PledgeRequest ask) {
             // As if asking were enough.
             for (ReplicaId member : ask.members()) {
-              if (member.name().equals(say.peer())) {
+              if (member.name().equals(send.peer())) {
                 take(name, new Input.Pledged(member, step.state().self()));
               }
             }
           } else {
-            letters.add(new Letter(step.state().self(), say.peer(), null, say.message()));
+            letters.add(new Letter(step.state().self(), send.peer(), null, send.message()));
           }
         }
       }

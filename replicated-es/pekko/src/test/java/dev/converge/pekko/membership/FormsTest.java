@@ -15,7 +15,7 @@ import dev.converge.engine.membership.MembershipMessage;
 import dev.converge.engine.membership.MembershipMessage.Vote;
 import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.membership.codec.JoinCodec;
-import dev.converge.pekko.membership.codec.JoinCodec.Answer;
+import dev.converge.pekko.membership.codec.JoinCodec.Response;
 import dev.converge.pekko.membership.codec.MembershipCodec;
 import dev.converge.pekko.membership.codec.Message;
 import dev.converge.pekko.membership.codec.NodeDescription;
@@ -95,7 +95,7 @@ class FormsTest {
       comesBack(new Message.EpochMessage(C, change));
     }
     comesBack(new Message.Hello(GREETING, true));
-    comesBack(new Message.PledgeAsk(new TreeSet<>(List.of(A, B))));
+    comesBack(new Message.PledgeRequest(new TreeSet<>(List.of(A, B))));
     comesBack(new Message.Pledge(A));
     assertThat(NodeDescription.decode(GREETING.encode())).isEqualTo(GREETING);
   }
@@ -106,15 +106,17 @@ class FormsTest {
 
   @Test
   void whatIsSaidAboutJoiningComesBack() {
-    JoinCodec.Ask ask = new JoinCodec.Ask(List.of(CHANGE), Map.of("a", "host:1"));
-    assertThat(JoinCodec.Ask.decode(ask.encode())).isEqualTo(ask);
-    Answer wait = new Answer.Wait("later", HELD, VersionVector.empty());
-    assertThat(Answer.decode(Answer.encode(wait))).isEqualTo(wait);
-    assertThat(Answer.decode(Answer.encode(new Answer.TooLate()))).isEqualTo(new Answer.TooLate());
-    Answer letIn = Answer.decode(Answer.encode(new Answer.LetIn(RECORD, new byte[] {1, 2})));
-    assertThat(letIn)
+    JoinCodec.Request ask = new JoinCodec.Request(List.of(CHANGE), Map.of("a", "host:1"));
+    assertThat(JoinCodec.Request.decode(ask.encode())).isEqualTo(ask);
+    Response wait = new Response.Wait("later", HELD, VersionVector.empty());
+    assertThat(Response.decode(Response.encode(wait))).isEqualTo(wait);
+    assertThat(Response.decode(Response.encode(new Response.TooLate())))
+        .isEqualTo(new Response.TooLate());
+    Response admitted =
+        Response.decode(Response.encode(new Response.Admitted(RECORD, new byte[] {1, 2})));
+    assertThat(admitted)
         .isInstanceOfSatisfying(
-            Answer.LetIn.class,
+            Response.Admitted.class,
             in -> {
               assertThat(in.record()).isEqualTo(RECORD);
               assertThat(in.membership()).containsExactly(1, 2);
@@ -185,8 +187,8 @@ class FormsTest {
             Message.encode(
                 new Message.EpochMessage(C, new MembershipMessage.Accept(2, BALLOT, CHANGE))),
             Message.encode(new Message.Hello(GREETING, false)),
-            Answer.encode(new Answer.LetIn(RECORD, new byte[] {1})),
-            new JoinCodec.Ask(List.of(CHANGE), Map.of("a", "h:1")).encode(),
+            Response.encode(new Response.Admitted(RECORD, new byte[] {1})),
+            new JoinCodec.Request(List.of(CHANGE), Map.of("a", "h:1")).encode(),
             MajorityReads.encode(A, HELD));
     List<Consumer<byte[]>> readers =
         List.of(
@@ -195,8 +197,8 @@ class FormsTest {
             NodeDescription::decode,
             Message::decode,
             Message::decode,
-            Answer::decode,
-            JoinCodec.Ask::decode,
+            Response::decode,
+            JoinCodec.Request::decode,
             JoinCodec::readPage);
     long seed = Long.getLong("converge.seed", 1);
     Random random = new Random(seed);

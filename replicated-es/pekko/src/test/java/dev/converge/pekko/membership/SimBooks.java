@@ -66,7 +66,7 @@ final class SimBooks {
     ReplicaSet theirs = durable.first();
     if (first == null) {
       first = theirs;
-      world.say("the first set is " + first.members());
+      world.send("the first set is " + first.members());
     }
     require(first.equals(theirs), "two first sets, " + first + " and at " + disk.id + " " + theirs);
     for (EpochChange change : durable.changes()) {
@@ -75,7 +75,7 @@ final class SimBooks {
           known == null || known.equals(change),
           "two changes, " + known + " and at " + disk.id + " " + change);
       if (known == null) {
-        world.say("decided: " + change);
+        world.send("decided: " + change);
         retirements += change.retired().size();
         joins += change.admission() == null ? 0 : 1;
       }

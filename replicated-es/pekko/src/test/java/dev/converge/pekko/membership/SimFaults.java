@@ -201,7 +201,7 @@ final class SimFaults {
     ReplicaSet set = world.books().latest();
     SimProcess asked = any().process();
     if (set != null && asked != null && set.members().size() > 2 && isSettled(node)) {
-      world.say(asked + " is asked to retire " + node.disk().id);
+      world.send(asked + " is asked to retire " + node.disk().id);
       asked.replicas().retire(List.of(node.name()), false, Duration.ofSeconds(3));
     }
   }
@@ -209,7 +209,7 @@ final class SimFaults {
   private void restore(SimNode node) {
     SimProcess process = node.process();
     if (process != null && world.books().latest() != null && isSettled(node)) {
-      world.say(process + " is taken for a backup");
+      world.send(process + " is taken for a backup");
       process.replicas().restored();
     }
   }

@@ -122,7 +122,7 @@ final class SimLog implements ReplicaLog {
           }
           Runnable tell = job.commit().get();
           if (!world.isCalm() && world.chance(0.0004)) {
-            world.say(disk.id + " crashes between a commit and what follows from it");
+            world.send(disk.id + " crashes between a commit and what follows from it");
             crash.run();
           } else {
             tell.run();

@@ -67,7 +67,7 @@ final class SimNode {
 
   void start() {
     if (process == null && !gone && world.now() >= downUntil) {
-      world.say(disk.id + " starts");
+      world.send(disk.id + " starts");
       SimProcess fresh = new SimProcess(world, this, disk, attics);
       process = fresh;
       fresh.start();
@@ -77,7 +77,7 @@ final class SimNode {
   void crash() {
     SimProcess running = process;
     if (running != null) {
-      world.say(disk.id + " ends");
+      world.send(disk.id + " ends");
       running.end();
       process = null;
     }
@@ -122,7 +122,7 @@ final class SimNode {
   private void lostPower(List<LogRow> missing) {
     boot++;
     unsure = true;
-    world.say(disk.id + " loses power, and with it " + missing.size() + " rows");
+    world.send(disk.id + " loses power, and with it " + missing.size() + " rows");
     world.books().lostPower(disk, missing);
   }
 
@@ -132,7 +132,7 @@ final class SimNode {
     SimProcess running = process;
     VersionVector held = disk.held;
     List<LogRow> missing = disk.failOver(world.random());
-    world.say(disk.id + " fails over, and loses " + missing.size() + " rows");
+    world.send(disk.id + " fails over, and loses " + missing.size() + " rows");
     world.books().lostPower(disk, missing);
     if (running != null && world.chance(0.7)) {
       running.log().failedOver(held, running.replicas()::wentBack);
@@ -163,7 +163,7 @@ final class SimNode {
 
   void loseDisk() {
     crash();
-    world.say(disk.id + " loses its disk");
+    world.send(disk.id + " loses its disk");
     world.books().lost(disk);
     attics.forEach(world.books()::lost);
     attics.clear();
@@ -179,7 +179,7 @@ final class SimNode {
 
   void destroy() {
     crash();
-    world.say(disk.id + " is gone for good");
+    world.send(disk.id + " is gone for good");
     world.books().lost(disk);
     attics.forEach(world.books()::lost);
     attics.clear();
@@ -192,7 +192,7 @@ final class SimNode {
       world.books().cameBack();
       attics.add(disk);
       disk = fresh();
-      world.say(attics.get(attics.size() - 1) + " comes back as " + disk.id);
+      world.send(attics.get(attics.size() - 1) + " comes back as " + disk.id);
     } else {
       ReplicaLog log = SimLog.attic(world, disk);
       Replicas.successor(log).ifPresent(id -> continueAs(id, Replicas.statesOf(id, log)));
@@ -206,7 +206,7 @@ final class SimNode {
     next.states.putAll(disk.states);
     next.states.putAll(states);
     next.flush();
-    world.say(disk.id + " continues as " + successor);
+    world.send(disk.id + " continues as " + successor);
     world.books().succeeded(disk.id, successor);
     disk = next;
   }

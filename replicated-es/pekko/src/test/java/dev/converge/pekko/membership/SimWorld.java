@@ -74,7 +74,7 @@ final class SimWorld {
     return now;
   }
 
-  void say(String line) {
+  void send(String line) {
     trace.add(now / MS + " " + line);
     if (trace.size() > 400) {
       trace.remove(0);

@@ -27,16 +27,16 @@ import org.jspecify.annotations.Nullable;
  * calls the handler, and encodes its events. Single-threaded, without I/O.
  */
 public final class CommandDecider<C, E, S> {
-  /** The {@linkplain ReplicaState#level level} of the set from which on events have fields. */
-  private static final int LEVEL_OF_FIELDS = 2;
+  /** The {@linkplain ReplicaState#level cluster format version} from which events have fields. */
+  private static final int FORMAT_VERSION_OF_FIELDS = 2;
 
   private final LiveEntity<C, E, S> live;
-  private final IntSupplier level;
+  private final IntSupplier formatVersion;
   private final StaleContexts<C, E, S> staleContexts;
 
-  CommandDecider(LiveEntity<C, E, S> live, IntSupplier level) {
+  CommandDecider(LiveEntity<C, E, S> live, IntSupplier formatVersion) {
     this.live = live;
-    this.level = level;
+    this.formatVersion = formatVersion;
     this.staleContexts = new StaleContexts<>(live);
   }
 
@@ -62,7 +62,10 @@ public final class CommandDecider<C, E, S> {
     return staleContexts.markStale(request);
   }
 
-  /** Decides either a command or a conflict. A refusal may rest on omitted rivals, too. */
+  /**
+   * Decides either a command or a conflict. A refusal may depend on omitted conflicting events,
+   * too.
+   */
   private PreparedCommand<S, E> decideExactly(
       @Nullable C command, @Nullable Function<S, Effect<E>> onConflict, CommandRequest request) {
     try {
@@ -177,8 +180,9 @@ public final class CommandDecider<C, E, S> {
    * fields.
    */
   private EventFields fields(CommandRequest request) {
-    if (level.getAsInt() < LEVEL_OF_FIELDS) {
-      // A new cluster is at this level until it has formed, and a revision must not be lost there.
+    if (formatVersion.getAsInt() < FORMAT_VERSION_OF_FIELDS) {
+      // A new cluster has this format version until it has formed, and a revision must not be lost
+      // there.
       return EventFields.NONE.withRevision(live.kind().type().revision());
     }
     EventFields fields =

@@ -25,12 +25,13 @@ public final class EventRecovery {
   private EventRecovery() {}
 
   /**
-   * Recovers an event, unless its name counts already. What follows from it was decided long ago,
-   * so nothing is decided anew.
+   * Recovers an event, unless its request id was already applied. The command was decided when the
+   * event was first written, so it is not decided again.
    *
    * @param notLater the writes that do not supersede the event, although it had not seen them
    * @throws UnreadableException if its payload cannot be read
-   * @throws RefoldNeededException if its context needs what has left memory; nothing is done then
+   * @throws RefoldNeededException if its context needs events that have left memory; nothing is
+   *     changed then
    */
   public static <S, E> CommandResult<S> recover(
       LiveEntity<?, E, S> live,

@@ -75,17 +75,17 @@ public final class LiveEntity<C, E, S> {
       ReplicatedEntity<C, E, S> entity,
       EntityMemory<S, E> memory,
       HybridClock clock,
-      IntSupplier level) {
+      IntSupplier formatVersion) {
     this.kind = kind;
     this.id = id;
     this.entity = entity;
     this.memory = memory;
     this.clock = clock;
-    this.decider = new CommandDecider<>(this, level);
+    this.decider = new CommandDecider<>(this, formatVersion);
     clock.observe(replica().latestTime());
   }
 
-  /** Goes on with a new fold of the journal, which has at least the same events. */
+  /** Continues with a new fold of the journal, which has at least the same events. */
   public void replace(EntityMemory<S, E> refolded) {
     tooLate.addAll(cameTooLate());
     refolded.inheritPasts(memory);
@@ -155,7 +155,10 @@ public final class LiveEntity<C, E, S> {
     isSpoiled = spoiled;
   }
 
-  /** Abandons a command whose outcome may rest on omitted rivals, so that it is run again. */
+  /**
+   * Abandons a command whose outcome may depend on omitted conflicting events, so that it is run
+   * again.
+   */
   void requireExact() {
     RefoldNeed missed = memory.missed();
     if (missed != null) {
@@ -174,7 +177,7 @@ public final class LiveEntity<C, E, S> {
   }
 
   /**
-   * Takes in rows that were committed, own and others'.
+   * Applies committed rows of any origin.
    *
    * @throws UnreadableException if a row is damaged
    */
@@ -184,10 +187,9 @@ public final class LiveEntity<C, E, S> {
   }
 
   /**
-   * Takes note of how far all replicas are; all rows that this rests on must have been {@linkplain
-   * #take taken}.
+   * Applies a new frontier. All rows that it depends on must have been {@linkplain #take taken}.
    *
-   * @param ownHold own events behind this LSN stay in memory
+   * @param ownHold local events after this LSN stay in memory
    */
   public void advance(Frontier frontier, long ownHold) {
     stable = frontier.stable();
@@ -197,8 +199,8 @@ public final class LiveEntity<C, E, S> {
   }
 
   /**
-   * Takes note of what is final, and lets nothing go yet; all rows that this rests on must have
-   * been {@linkplain #take taken}.
+   * Records the final time without releasing events. All rows that it depends on must have been
+   * {@linkplain #take taken}.
    */
   public void knows(Frontier frontier) {
     finalTime = finalTime.max(memory.heldBack(frontier.finalTime()));
@@ -233,8 +235,8 @@ public final class LiveEntity<C, E, S> {
     return !replica().openConflicts().isEmpty();
   }
 
-  /** Returns the entity's current state as an answer. */
-  public EntityAnswer<S> answer() {
+  /** Returns the entity's current state as a response. */
+  public EntityAnswer<S> response() {
     return EntityResponses.current(this);
   }
 

@@ -40,7 +40,7 @@ record PreparedEvents<E>(
    *
    * @param seen their context; null for all events
    * @param notAfter the latest time that they may have, in epoch milliseconds
-   * @throws RefoldNeededException if rivals that they need have left memory
+   * @throws RefoldNeededException if conflicting events that they need have left memory
    */
   static <E> PreparedEvents<E> of(
       LiveEntity<?, E, ?> live,
@@ -49,10 +49,10 @@ record PreparedEvents<E>(
       EventFields fields,
       @Nullable CausalContext seen,
       @Nullable Long notAfter) {
-    RefoldNeed rivals =
+    RefoldNeed conflictingEvents =
         seen == null ? null : live.memory().trimmer().wantedBy(seen, FoldLimits.END_OF_TIME);
-    if (rivals != null) {
-      throw new RefoldNeededException(rivals);
+    if (conflictingEvents != null) {
+      throw new RefoldNeededException(conflictingEvents);
     }
     Schema<E> schema = live.kind().schema();
     List<byte[]> payloads = new ArrayList<>(events.size());

@@ -37,46 +37,47 @@ final class HookCalls {
 
   private static final Logger LOG = LoggerFactory.getLogger(HookCalls.class);
 
-  private final EntityRuntime hosting;
-  private final HookLane lane;
-  private final int lanes;
+  private final EntityRuntime runtime;
+  private final HookGroup group;
+  private final int groups;
   private final Duration timeout;
   private final ReactionOrder order;
   private final EntityResources.View shared;
 
-  /** Creates the caller for one of a partition's lanes, which divide its threads equally. */
+  /** Creates the caller for one of a partition's groups, which divide its threads equally. */
   HookCalls(
-      EntityRuntime hosting, HookLane lane, int lanes, Duration timeout, ReactionOrder order) {
+      EntityRuntime runtime, HookGroup group, int groups, Duration timeout, ReactionOrder order) {
     this.order = order;
-    this.hosting = hosting;
-    this.lane = lane;
-    this.lanes = lanes;
+    this.runtime = runtime;
+    this.group = group;
+    this.groups = groups;
     this.timeout = timeout;
-    this.shared = hosting.shared();
+    this.shared = runtime.shared();
   }
 
-  HookLane lane() {
-    return lane;
+  HookGroup group() {
+    return group;
   }
 
-  /** Returns this lane's present share of a limit on calls, at least 1. */
+  /** Returns this group's present share of a limit on calls, at least 1. */
   int shareOf(int limit) {
-    return Math.max(1, limit * shared.hookAllowance() / EntityResources.HOOK_CALLS / lanes);
+    return Math.max(1, limit * shared.hookAllowance() / EntityResources.HOOK_CALLS / groups);
   }
 
   /**
    * Completes when the event needs no further call. Fails with {@link ReactionOrder.Deferred} if it
    * was not made because others come first.
    *
-   * @param sinceNanos when the entity's calls in this lane began to wait
+   * @param sinceNanos when the entity's calls in this group began to wait
    */
   CompletionStage<?> call(HookQueue.Entry entry, long sinceNanos) {
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(entry.key()));
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(entry.key()));
     if (type == null) {
       return failedFuture(
           new EntityUnavailableException("this node does not host the entity's type", null));
     }
-    CompletionStage<?> called = lane.isNamed() ? react(type, entry, sinceNanos) : call(type, entry);
+    CompletionStage<?> called =
+        group.isNamed() ? react(type, entry, sinceNanos) : call(type, entry);
     shared.hookCalls.incrementAndGet();
     called.whenComplete((done, error) -> shared.hookCalls.decrementAndGet());
     return called;
@@ -87,19 +88,20 @@ final class HookCalls {
     if (hook == null) {
       return completedFuture(entry);
     }
-    return new Outcomes(hosting)
+    return new Outcomes(runtime)
         .of(type, entry.key(), List.of(entry.dot()))
         .thenCompose(found -> call(entry, found, event -> withTimeout(() -> hook.onFinal(event))));
   }
 
   private <C, E, S> CompletionStage<?> react(
       EntityType<C, E, S> type, HookQueue.Entry entry, long sinceNanos) {
-    NamedReaction<E, S> reaction = lane.reactionOf(type);
+    NamedReaction<E, S> reaction = group.reactionOf(type);
     if (reaction == null) {
       return completedFuture(entry);
     }
-    ReactionCommands commands = new ReactionCommands(hosting, order, type, lane, entry, sinceNanos);
-    return new Outcomes(hosting)
+    ReactionCommands commands =
+        new ReactionCommands(runtime, order, type, group, entry, sinceNanos);
+    return new Outcomes(runtime)
         .withStates(type, entry.key(), List.of(entry.dot()))
         .thenCompose(
             result ->
@@ -126,7 +128,7 @@ final class HookCalls {
       Outcomes.Found<E> found,
       Function<FinalEvent<E>, CompletionStage<Boolean>> hook) {
     String key = entry.key();
-    if (hosting.isErased(key)) {
+    if (runtime.isErased(key)) {
       return completedFuture(true);
     }
     Folded<E> folded = found.outcomes().get(entry.dot());
@@ -134,7 +136,7 @@ final class HookCalls {
       LOG.warn("event {} of {} is no longer in the journal", entry.dot(), key);
       return completedFuture(true);
     }
-    if (folded == null || (lane.awaitsFinality() && !folded.isFinal())) {
+    if (folded == null || (group.awaitsFinality() && !folded.isFinal())) {
       return failedFuture(
           new EntityUnavailableException(
               "the event is blocked by events that this node cannot read", null));
@@ -159,14 +161,14 @@ final class HookCalls {
               return failedFuture(
                   new TimeoutException(
                       "%s did not complete within %d ms (%s)"
-                          .formatted(lane.shown(), timeout.toMillis(), TIMEOUT_SETTING)));
+                          .formatted(group.shown(), timeout.toMillis(), TIMEOUT_SETTING)));
             });
   }
 
   private void run(Supplier<CompletionStage<?>> hook, CompletableFuture<Boolean> ended) {
     try {
       // The process may have been paused while the entity loaded or the call was queued.
-      LocalRef.requireConfirmed(hosting.log());
+      LocalRef.requireConfirmed(runtime.log());
       hook.get()
           .whenComplete(
               (value, error) -> {

@@ -19,36 +19,36 @@ public final class HookControl {
   /** A call that waits for longer than this depends on a failing call or on a lost node. */
   private static final Duration HELD_UP = ReactionOrder.GRACE.plusSeconds(2);
 
-  private final EntityRuntime hosting;
-  private final List<Hooks> lanes;
+  private final EntityRuntime runtime;
+  private final List<Hooks> groups;
 
   /** Creates the view for a node's entities. */
-  public HookControl(EntityRuntime hosting) {
-    this(hosting, lanesOf(hosting));
+  public HookControl(EntityRuntime runtime) {
+    this(runtime, groupsOf(runtime));
   }
 
-  private HookControl(EntityRuntime hosting, List<Hooks> lanes) {
-    this.hosting = hosting;
-    this.lanes = lanes;
+  private HookControl(EntityRuntime runtime, List<Hooks> groups) {
+    this.runtime = runtime;
+    this.groups = groups;
   }
 
-  private static List<Hooks> lanesOf(EntityRuntime hosting) {
-    return hosting.hooks() instanceof HookLanes hooks ? hooks.all() : List.of();
+  private static List<Hooks> groupsOf(EntityRuntime runtime) {
+    return runtime.hooks() instanceof HookGroups hooks ? hooks.all() : List.of();
   }
 
   /** Returns the sorted names of the reactions, and the empty string for the unnamed hooks. */
   public List<String> names() {
-    return lanes.stream().map(hooks -> hooks.lane().name()).distinct().sorted().toList();
+    return groups.stream().map(hooks -> hooks.group().name()).distinct().sorted().toList();
   }
 
   /** Returns the view of one of the {@link #names}. */
   public HookControl named(String name) {
     return new HookControl(
-        hosting, lanes.stream().filter(hooks -> hooks.lane().name().equals(name)).toList());
+        runtime, groups.stream().filter(hooks -> hooks.group().name().equals(name)).toList());
   }
 
   private List<OriginHooks> logs() {
-    return lanes.stream().flatMap(hooks -> hooks.logs().stream()).toList();
+    return groups.stream().flatMap(hooks -> hooks.logs().stream()).toList();
   }
 
   /** Returns the number of waiting events. */
@@ -66,7 +66,7 @@ public final class HookControl {
 
   /** Returns {key → reason} of the entities that have long waited for their earlier reactions. */
   public Map<String, String> heldUp() {
-    long since = hosting.nanoTime() - HELD_UP.toNanos();
+    long since = runtime.nanoTime() - HELD_UP.toNanos();
     Map<String, String> reasons = new TreeMap<>();
     logs().forEach(log -> reasons.putAll(log.with(queue -> queue.failing().deferredSince(since))));
     return reasons;
@@ -76,7 +76,7 @@ public final class HookControl {
   public boolean retry(String key) {
     boolean isListed = false;
     for (OriginHooks log : logs()) {
-      isListed |= log.with(queue -> queue.failing().retry(key, hosting.nanoTime()));
+      isListed |= log.with(queue -> queue.failing().retry(key, runtime.nanoTime()));
       log.turn();
     }
     return isListed;
@@ -84,7 +84,7 @@ public final class HookControl {
 
   /** Gives up the failing event; completes when that is stored. */
   public CompletionStage<Long> skip(String key) {
-    return skip(key, failing -> failing.skip(key, hosting.nanoTime()));
+    return skip(key, failing -> failing.skip(key, runtime.nanoTime()));
   }
 
   /** Gives up all waiting events; completes when that is stored. */

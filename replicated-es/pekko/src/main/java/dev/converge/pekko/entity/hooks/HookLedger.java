@@ -27,7 +27,7 @@ final class HookLedger {
   /** {type → {origin → LSN}}: a type's hook is for the rows after these. */
   private final Map<String, VersionVector> starts = new ConcurrentHashMap<>();
 
-  /** The entity types to which a reaction of this lane has sent a command, on any node. */
+  /** The entity types to which a reaction of this group has sent a command, on any node. */
   private final Set<String> targets = new ConcurrentSkipListSet<>();
 
   private final Map<String, Long> done = new TreeMap<>();
@@ -37,7 +37,7 @@ final class HookLedger {
    * The stored and sent form. 5a07fdc5 reads and writes only {@code done}.
    *
    * @param done {origin → LSN} up to which no event waits
-   * @param targets the entity types that the lane sends commands to; release 3 ignores them
+   * @param targets the entity types that the group sends commands to; release 3 ignores them
    */
   record Report(
       Map<String, Long> done,
@@ -68,9 +68,9 @@ final class HookLedger {
    *
    * @param start where new hooks begin
    */
-  void deploy(Collection<EntityType<?, ?, ?>> types, HookLane lane, VersionVector start) {
+  void deploy(Collection<EntityType<?, ?, ?>> types, HookGroup group, VersionVector start) {
     for (EntityType<?, ?, ?> type : types) {
-      if (!lane.covers(type)) {
+      if (!group.covers(type)) {
         starts.remove(type.name());
       } else {
         starts.putIfAbsent(type.name(), start);
@@ -116,7 +116,7 @@ final class HookLedger {
         });
   }
 
-  /** Returns the entity types to which this lane is known to send commands. */
+  /** Returns the entity types to which this group is known to send commands. */
   Set<String> targets() {
     return Set.copyOf(targets);
   }

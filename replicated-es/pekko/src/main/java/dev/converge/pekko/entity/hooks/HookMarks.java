@@ -23,16 +23,16 @@ public final class HookMarks {
   private static final String OWN_MARK = "final-hooks";
   private static final String LEDGER = "final-hooks-of-others";
 
-  private static final String NAMED_LANES = "reactions";
+  private static final String NAMED_GROUPS = "reactions";
 
-  /** The stored list of the lanes of reactions, each by its {@link HookLane#id}. */
-  record NamedLanes(int version, List<String> lanes) {
+  /** The stored list of the groups of reactions, each by its {@link HookGroup#id}. */
+  record NamedGroups(int version, List<String> lanes) {
     static final int VERSION = 1;
   }
 
   /**
    * The progress in a backup: the report of the unnamed hooks, which is all that earlier releases
-   * read, with that of each named lane.
+   * read, with that of each named group.
    */
   record Backup(
       Map<String, Long> done,
@@ -44,7 +44,7 @@ public final class HookMarks {
 
   /** Reads {origin → LSN} up to which no event waits, from a node that may be running. */
   public static VersionVector of(ReplicaLog log) {
-    HookLedger ledger = ledger(log, HookLane.UNNAMED);
+    HookLedger ledger = ledger(log, HookGroup.UNNAMED);
     Map<ReplicaId, Long> done = new TreeMap<>();
     for (ReplicaId origin : log.held().entries().keySet()) {
       done.put(origin, ledger.progress(origin).doneUpTo());
@@ -56,12 +56,12 @@ public final class HookMarks {
   /** Reads the exact progress, with the failing entities; empty if at most marks are stored. */
   public static Optional<byte[]> exact(ReplicaLog log) {
     Map<String, Report> reactions = new TreeMap<>();
-    namedLanes(log).forEach(lane -> reactions.put(lane.id(), ledger(log, lane).complete()));
-    Report stored = report(log, HookLane.UNNAMED);
+    namedGroups(log).forEach(group -> reactions.put(group.id(), ledger(log, group).complete()));
+    Report stored = report(log, HookGroup.UNNAMED);
     if (reactions.isEmpty() && (stored == null || stored.starts() == null)) {
       return Optional.empty();
     }
-    Report hooks = ledger(log, HookLane.UNNAMED).complete();
+    Report hooks = ledger(log, HookGroup.UNNAMED).complete();
     Backup all = new Backup(hooks.done(), hooks.starts(), hooks.logs(), reactions);
     return Optional.of(reactions.isEmpty() ? CborRecords.write(hooks) : CborRecords.write(all));
   }
@@ -82,9 +82,9 @@ public final class HookMarks {
     }
     Map<String, byte[]> states = new TreeMap<>();
     states.put(LEDGER, CborRecords.write(new Report(all.done(), all.starts(), all.logs(), null)));
-    states.put(NAMED_LANES, encode(List.copyOf(reactions.keySet())));
+    states.put(NAMED_GROUPS, encode(List.copyOf(reactions.keySet())));
     reactions.forEach(
-        (id, report) -> states.put(ledgerName(HookLane.parse(id)), CborRecords.write(report)));
+        (id, report) -> states.put(ledgerName(HookGroup.parse(id)), CborRecords.write(report)));
     return states;
   }
 
@@ -96,76 +96,76 @@ public final class HookMarks {
   }
 
   /**
-   * Reads the lanes of the reactions that have stored progress.
+   * Reads the groups of the reactions that have stored progress.
    *
    * @throws WireException if the list is damaged or has a newer format version
    */
-  static List<HookLane> namedLanes(ReplicaLog log) {
-    Optional<byte[]> bytes = log.state(NAMED_LANES);
+  static List<HookGroup> namedGroups(ReplicaLog log) {
+    Optional<byte[]> bytes = log.state(NAMED_GROUPS);
     if (bytes.isEmpty()) {
       return List.of();
     }
-    NamedLanes stored = CborRecords.read(bytes.get(), NamedLanes.class);
-    if (stored.version() != NamedLanes.VERSION) {
+    NamedGroups stored = CborRecords.read(bytes.get(), NamedGroups.class);
+    if (stored.version() != NamedGroups.VERSION) {
       throw new WireException(
           "the progress of reactions has format version "
               + stored.version()
               + "; upgrade this node",
           null);
     }
-    return stored.lanes().stream().map(HookLane::parse).toList();
+    return stored.lanes().stream().map(HookGroup::parse).toList();
   }
 
-  static CompletionStage<Void> saveNamedLanes(ReplicaLog log, Collection<HookLane> lanes) {
-    return log.putState(NAMED_LANES, encode(lanes.stream().map(HookLane::id).toList()));
+  static CompletionStage<Void> saveNamedGroups(ReplicaLog log, Collection<HookGroup> groups) {
+    return log.putState(NAMED_GROUPS, encode(groups.stream().map(HookGroup::id).toList()));
   }
 
-  private static byte[] encode(List<String> lanes) {
-    return CborRecords.write(new NamedLanes(NamedLanes.VERSION, lanes));
+  private static byte[] encode(List<String> groups) {
+    return CborRecords.write(new NamedGroups(NamedGroups.VERSION, groups));
   }
 
-  /** Reads all that is stored for a lane. */
-  static HookLedger ledger(ReplicaLog log, HookLane lane) {
-    HookLedger ledger = new HookLedger(report(log, lane));
+  /** Reads all that is stored for a group. */
+  static HookLedger ledger(ReplicaLog log, HookGroup group) {
+    HookLedger ledger = new HookLedger(report(log, group));
     // The own log is not among those held before its first row.
-    read(log, lane, log.self(), ledger);
-    log.held().forEach((origin, end) -> read(log, lane, origin, ledger));
+    read(log, group, log.self(), ledger);
+    log.held().forEach((origin, end) -> read(log, group, origin, ledger));
     return ledger;
   }
 
-  private static void read(ReplicaLog log, HookLane lane, ReplicaId origin, HookLedger into) {
-    log.state(progressName(lane, origin))
+  private static void read(ReplicaLog log, HookGroup group, ReplicaId origin, HookLedger into) {
+    log.state(progressName(group, origin))
         .ifPresent(bytes -> into.put(origin, CborRecords.read(bytes, HookProgress.class)));
-    if (!lane.isNamed()) {
+    if (!group.isNamed()) {
       log.state(markName(log, origin))
           .filter(bytes -> bytes.length == Long.BYTES)
           .ifPresent(bytes -> into.put(origin, ByteBuffer.wrap(bytes).getLong()));
     }
   }
 
-  static @Nullable Report report(ReplicaLog log, HookLane lane) {
-    return log.state(ledgerName(lane))
+  static @Nullable Report report(ReplicaLog log, HookGroup group) {
+    return log.state(ledgerName(group))
         .map(bytes -> CborRecords.readPartial(bytes, HookLedger.Report.class))
         .orElse(null);
   }
 
   /** Returns whether hooks ran on this data under a release that did not store their starts. */
   static boolean hasOnlyMarks(ReplicaLog log) {
-    Report report = report(log, HookLane.UNNAMED);
+    Report report = report(log, HookGroup.UNNAMED);
     return (report == null || report.starts() == null)
         && (log.state(OWN_MARK).isPresent() || (report != null && !report.done().isEmpty()));
   }
 
-  static CompletionStage<Void> save(ReplicaLog log, HookLane lane, Report report) {
-    return log.putState(ledgerName(lane), CborRecords.write(report));
+  static CompletionStage<Void> save(ReplicaLog log, HookGroup group, Report report) {
+    return log.putState(ledgerName(group), CborRecords.write(report));
   }
 
   /** Stores a log's progress, and the mark from which 5a07fdc5 would resume after a rollback. */
   static CompletionStage<Void> save(
-      ReplicaLog log, HookLane lane, ReplicaId origin, HookProgress progress) {
+      ReplicaLog log, HookGroup group, ReplicaId origin, HookProgress progress) {
     CompletionStage<Void> stored =
-        log.putState(progressName(lane, origin), CborRecords.write(progress));
-    if (lane.isNamed()) {
+        log.putState(progressName(group, origin), CborRecords.write(progress));
+    if (group.isNamed()) {
       return stored;
     }
     byte[] mark = ByteBuffer.allocate(Long.BYTES).putLong(progress.doneUpTo()).array();
@@ -176,11 +176,11 @@ public final class HookMarks {
     return origin.equals(log.self()) ? OWN_MARK : OWN_MARK + "/" + origin;
   }
 
-  private static String ledgerName(HookLane lane) {
-    return lane.isNamed() ? NAMED_LANES + "/" + lane.id() : LEDGER;
+  private static String ledgerName(HookGroup group) {
+    return group.isNamed() ? NAMED_GROUPS + "/" + group.id() : LEDGER;
   }
 
-  private static String progressName(HookLane lane, ReplicaId origin) {
-    return (lane.isNamed() ? ledgerName(lane) : "final-hooks-progress") + "/" + origin;
+  private static String progressName(HookGroup group, ReplicaId origin) {
+    return (group.isNamed() ? ledgerName(group) : "final-hooks-progress") + "/" + origin;
   }
 }

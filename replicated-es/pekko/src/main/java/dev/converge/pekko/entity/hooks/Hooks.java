@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the hooks of one {@link HookLane} for this node's log, for those of the members that it
+ * Runs the hooks of one {@link HookGroup} for this node's log, for those of the members that it
  * supersedes and, if it is the smallest voter, for those of retired replicas. Nodes exchange their
  * {@link HookLedger}, so that a successor resumes where a replica stopped. Thread-safe.
  */
@@ -43,8 +43,8 @@ final class Hooks {
   /** Own events stay in memory for their hook, but not when it lags by more rows than this. */
   private static final long MAX_HELD_ROWS = 100_000;
 
-  private final EntityRuntime hosting;
-  private final HookLane lane;
+  private final EntityRuntime runtime;
+  private final HookGroup group;
   private final String topic;
   private final HookLedger ledger;
   private final HookCalls calls;
@@ -65,40 +65,42 @@ final class Hooks {
   private long ticks;
 
   /** Resumes from the ledger's progress. Blocks shortly on the database. */
-  Hooks(EntityRuntime hosting, HookLedger ledger, HookCalls calls) {
-    this.hosting = hosting;
+  Hooks(EntityRuntime runtime, HookLedger ledger, HookCalls calls) {
+    this.runtime = runtime;
     this.ledger = ledger;
     this.calls = calls;
-    this.lane = calls.lane();
-    this.topic = lane.isNamed() ? "reactions/" + lane.id() : "final-hooks";
-    this.own = new OriginHooks(hosting, hosting.self(), calls, ledger);
-    logs.put(hosting.self(), own);
-    hosting.parts().peers().handle(topic, this::answer);
-    if (lane.isNamed()) {
-      hosting.parts().peers().handle(entityTopic(), this::answerEntity);
+    this.group = calls.group();
+    this.topic = group.isNamed() ? "reactions/" + group.id() : "final-hooks";
+    this.own = new OriginHooks(runtime, runtime.self(), calls, ledger);
+    logs.put(runtime.self(), own);
+    runtime.parts().peers().handle(topic, this::respond);
+    if (group.isNamed()) {
+      runtime.parts().peers().handle(entityTopic(), this::respondForEntity);
     }
   }
 
-  /** A question to the runner of a log about one entity. */
-  record EntityQuestion(String origin, String key) {}
+  /** A request to the runner of a log about one entity. */
+  record EntityRequest(String origin, String key) {}
 
-  /** The exact progress for that entity, and the lane's {@linkplain HookLedger#targets targets}. */
+  /**
+   * The exact progress for that entity, and the group's {@linkplain HookLedger#targets targets}.
+   */
   record EntityProgress(HookProgress progress, List<String> targets) {}
 
   private String entityTopic() {
-    return "reactions-of-entity/" + lane.id();
+    return "reactions-of-entity/" + group.id();
   }
 
   HookLedger ledger() {
     return ledger;
   }
 
-  /** Returns whether this node runs the lane for a log, or another has reported that it does. */
+  /** Returns whether this node runs the group for a log, or another has reported that it does. */
   boolean isRunFor(ReplicaId origin) {
     return logs.containsKey(origin) || ledger.knows(origin);
   }
 
-  /** Records that a call of this lane sends a command to an entity of a type. */
+  /** Records that a call of this group sends a command to an entity of a type. */
   void sendsTo(String type) {
     if (ledger.addTargets(List.of(type))) {
       store();
@@ -115,35 +117,35 @@ final class Hooks {
    * Works like {@link #progressOf}, but asks the log's runner. If that is down or runs release 3,
    * the result is its last report, which may show calls as open that are done.
    */
-  CompletionStage<HookProgress> askProgressOf(ReplicaId origin, String key) {
-    ReplicaSet set = hosting.parts().replicas().set();
+  CompletionStage<HookProgress> requestProgressOf(ReplicaId origin, String key) {
+    ReplicaSet set = runtime.parts().replicas().set();
     ReplicaId runner = set == null ? origin : runnerOf(origin, set);
-    if (logs.containsKey(origin) || runner.equals(hosting.self())) {
+    if (logs.containsKey(origin) || runner.equals(runtime.self())) {
       return CompletableFuture.completedFuture(progressOf(origin, key));
     }
-    byte[] question = CborRecords.write(new EntityQuestion(origin.toString(), key));
-    return hosting
+    byte[] request = CborRecords.write(new EntityRequest(origin.toString(), key));
+    return runtime
         .parts()
         .peers()
-        .ask(runner.name(), entityTopic(), question, ENTITY_LIMIT)
+        .ask(runner.name(), entityTopic(), request, ENTITY_LIMIT)
         .thenApply(
             bytes -> {
-              EntityProgress answer = CborRecords.read(bytes, EntityProgress.class);
-              ledger.addTargets(answer.targets());
-              return answer.progress();
+              EntityProgress response = CborRecords.read(bytes, EntityProgress.class);
+              ledger.addTargets(response.targets());
+              return response.progress();
             })
         .exceptionally(error -> progressOf(origin, key));
   }
 
-  private CompletionStage<byte[]> answerEntity(byte[] bytes) {
-    EntityQuestion question = CborRecords.read(bytes, EntityQuestion.class);
-    HookProgress progress = progressOf(ReplicaId.parse(question.origin()), question.key());
+  private CompletionStage<byte[]> respondForEntity(byte[] bytes) {
+    EntityRequest request = CborRecords.read(bytes, EntityRequest.class);
+    HookProgress progress = progressOf(ReplicaId.parse(request.origin()), request.key());
     return CompletableFuture.completedFuture(
         CborRecords.write(new EntityProgress(progress, List.copyOf(ledger.targets()))));
   }
 
-  HookLane lane() {
-    return lane;
+  HookGroup group() {
+    return group;
   }
 
   /** Returns the runners of this node's log and of the logs that it has taken over. */
@@ -157,20 +159,20 @@ final class Hooks {
       if (hooks != null) {
         hooks.committed(row);
       }
-      if (row.entry() instanceof LogEntry.Event event && hosting.isErased(event.key())) {
+      if (row.entry() instanceof LogEntry.Event event && runtime.isErased(event.key())) {
         logs().forEach(log -> log.forget(event.key()));
         ledger.forget(event.key());
       }
     }
-    if (!lane.awaitsFinality()) {
+    if (!group.awaitsFinality()) {
       // The frontier does not advance while a member is down.
-      hosting.executor().execute(this::turn);
+      runtime.executor().execute(this::turn);
     }
   }
 
   /** Signals that a joining node has received the cluster's history. */
   void imported() {
-    ledger.imported(hosting.log().held());
+    ledger.imported(runtime.log().held());
     store();
   }
 
@@ -186,13 +188,13 @@ final class Hooks {
     }
     turn();
     logs().forEach(OriginHooks::saveIfIdle);
-    ReplicaSet set = hosting.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().set();
     if ((++ticks % TICKS_PER_EXCHANGE == 0 || !Objects.equals(set, lastSet))
         && exchanging.compareAndSet(false, true)) {
       lastSet = set;
       var unused =
           exchange(LIMIT)
-              .thenRunAsync(this::takeOver, hosting.blocking())
+              .thenRunAsync(this::takeOver, runtime.blocking())
               .whenComplete((done, error) -> exchanged(error));
     }
   }
@@ -206,7 +208,7 @@ final class Hooks {
 
   /** Returns the LSN after which own events stay in their entities' memory. */
   long holdBehind() {
-    return Math.max(own.savedMark(), hosting.log().held().get(hosting.self()) - MAX_HELD_ROWS);
+    return Math.max(own.savedMark(), runtime.log().held().get(runtime.self()) - MAX_HELD_ROWS);
   }
 
   /** Returns whether a hook still needs any of an entity's rows up to {origin → LSN}. */
@@ -236,7 +238,7 @@ final class Hooks {
             error -> {
               LOG.warn(
                   "{} cannot store the progress of hooks; some will be called again",
-                  hosting.self(),
+                  runtime.self(),
                   error);
               return null;
             });
@@ -251,16 +253,16 @@ final class Hooks {
   }
 
   private byte[] report() {
-    ReplicaSet set = hosting.parts().replicas().set();
-    return CborRecords.write(ledger.report(set != null && set.contains(hosting.self())));
+    ReplicaSet set = runtime.parts().replicas().set();
+    return CborRecords.write(ledger.report(set != null && set.contains(runtime.self())));
   }
 
-  private CompletionStage<byte[]> answer(byte[] question) {
-    if (question.length > 0) { // 5a07fdc5 asks without a report
-      merge(question);
+  private CompletionStage<byte[]> respond(byte[] request) {
+    if (request.length > 0) { // 5a07fdc5 asks without a report
+      merge(request);
     }
     // A peer takes over a log right after this reply, which must therefore include all its calls.
-    ReplicaSet set = hosting.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().set();
     if (set != null) {
       handOver(set);
     }
@@ -269,7 +271,7 @@ final class Hooks {
 
   /** Never fails: a peer without hooks does not answer. */
   private CompletionStage<Void> exchange(Duration limit) {
-    PeerRequests peers = hosting.parts().peers();
+    PeerRequests peers = runtime.parts().peers();
     byte[] report = report();
     return all(
         peers.peers(),
@@ -282,7 +284,7 @@ final class Hooks {
 
   private void merge(byte[] report) {
     try {
-      ledger.merge(CborRecords.readPartial(report, HookLedger.Report.class), hosting.self());
+      ledger.merge(CborRecords.readPartial(report, HookLedger.Report.class), runtime.self());
       store();
     } catch (WireException e) {
       LOG.warn("cannot decode a peer's hook progress report: {}", e.getMessage());
@@ -294,7 +296,7 @@ final class Hooks {
       Report report = ledger.report(true);
       if (!report.equals(stored)) {
         stored = report;
-        HookMarks.save(hosting.log(), lane, report)
+        HookMarks.save(runtime.log(), group, report)
             .whenComplete((done, error) -> stored = error == null ? stored : null);
       }
     }
@@ -302,25 +304,25 @@ final class Hooks {
 
   private synchronized void takeOver() {
     store();
-    ReplicaSet set = hosting.parts().replicas().set();
+    ReplicaSet set = runtime.parts().replicas().set();
     if (stopped || set == null) {
       return;
     }
     // Without progress of its own, a node must first hear from every member that could have some.
     boolean hasAskedAll =
         set.voters().stream()
-            .filter(member -> !member.equals(hosting.self()))
-            .allMatch(member -> hosting.parts().peers().peers().contains(member.name()));
+            .filter(member -> !member.equals(runtime.self()))
+            .allMatch(member -> runtime.parts().peers().peers().contains(member.name()));
     handOver(set);
-    for (ReplicaId origin : hosting.log().held().entries().keySet()) {
-      if (runnerOf(origin, set).equals(hosting.self())
+    for (ReplicaId origin : runtime.log().held().entries().keySet()) {
+      if (runnerOf(origin, set).equals(runtime.self())
           && !logs.containsKey(origin)
           && (set.contains(origin) || hasAskedAll || ledger.knows(origin))) {
         LOG.info(
             "this node takes over {} of the former replica {}",
-            lane.isNamed() ? lane.shown() : "the hooks",
+            group.isNamed() ? group.shown() : "the hooks",
             origin);
-        logs.put(origin, new OriginHooks(hosting, origin, calls, ledger));
+        logs.put(origin, new OriginHooks(runtime, origin, calls, ledger));
       }
     }
     turn();
@@ -339,7 +341,7 @@ final class Hooks {
     synchronized (logs) {
       for (Map.Entry<ReplicaId, OriginHooks> running : List.copyOf(logs.entrySet())) {
         ReplicaId origin = running.getKey();
-        if (!origin.equals(hosting.self()) && !runnerOf(origin, set).equals(hosting.self())) {
+        if (!origin.equals(runtime.self()) && !runnerOf(origin, set).equals(runtime.self())) {
           OriginHooks log = running.getValue();
           logs.remove(origin);
           CompletionStage<Void> saved =

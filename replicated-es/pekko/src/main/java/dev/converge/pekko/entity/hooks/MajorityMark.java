@@ -14,14 +14,14 @@ import java.util.concurrent.atomic.AtomicLong;
 final class MajorityMark {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
   private final ReplicaId origin;
   private final AtomicLong mark = new AtomicLong();
   private final AtomicBoolean awaitsFirst = new AtomicBoolean();
   private final AtomicBoolean awaitsLast = new AtomicBoolean();
 
-  MajorityMark(EntityRuntime hosting, ReplicaId origin) {
-    this.hosting = hosting;
+  MajorityMark(EntityRuntime runtime, ReplicaId origin) {
+    this.runtime = runtime;
     this.origin = origin;
   }
 
@@ -46,12 +46,12 @@ final class MajorityMark {
       return;
     }
     VersionVector rows = VersionVector.empty().with(origin, lsn);
-    hosting
+    runtime
         .parts()
         .replicas()
         .heldBy(0, rows, LIMIT)
         // The entity must have the row before it is asked for the event's outcome.
-        .thenCompose(held -> hosting.handedOut().await(rows, LIMIT))
+        .thenCompose(held -> runtime.dispatchProgress().await(rows, LIMIT))
         .whenComplete(
             (done, error) -> {
               if (error == null) {
@@ -59,7 +59,7 @@ final class MajorityMark {
               }
               isWaiting.set(false);
               if (error == null) {
-                hosting.executor().execute(moved);
+                runtime.executor().execute(moved);
               }
             });
   }

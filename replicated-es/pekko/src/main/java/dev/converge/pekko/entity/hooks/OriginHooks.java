@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the hooks of one lane for the events of one origin's log, and stores the progress: the
+ * Calls the hooks of one group for the events of one origin's log, and stores the progress: the
  * shell around a {@link HookQueue}. Thread-safe.
  */
 final class OriginHooks {
@@ -30,14 +30,14 @@ final class OriginHooks {
 
   private static final Logger LOG = LoggerFactory.getLogger(OriginHooks.class);
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
   private final ReplicaId origin;
   private final HookRows rows;
   private final HookCalls calls;
   private final HookLedger ledger;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  /** Null if the lane waits for finality instead. */
+  /** Null if the group waits for finality instead. */
   private final @Nullable MajorityMark majority;
 
   // Guarded by this:
@@ -52,18 +52,18 @@ final class OriginHooks {
   private volatile long savedMark;
 
   /** Resumes from the ledger's progress. Blocks on the database. */
-  OriginHooks(EntityRuntime hosting, ReplicaId origin, HookCalls calls, HookLedger ledger) {
-    this.hosting = hosting;
+  OriginHooks(EntityRuntime runtime, ReplicaId origin, HookCalls calls, HookLedger ledger) {
+    this.runtime = runtime;
     this.origin = origin;
     this.calls = calls;
     this.ledger = ledger;
-    this.majority = calls.lane().awaitsFinality() ? null : new MajorityMark(hosting, origin);
-    this.rows = new HookRows(hosting.log(), origin, ledger);
+    this.majority = calls.group().awaitsFinality() ? null : new MajorityMark(runtime, origin);
+    this.rows = new HookRows(runtime.log(), origin, ledger);
     HookProgress progress = ledger.progress(origin);
-    this.queue = new HookQueue(progress, rows.at(progress.pending()), hosting.nanoTime());
+    this.queue = new HookQueue(progress, rows.at(progress.pending()), runtime.nanoTime());
     progress.failing().stream()
         .map(HookProgress.Failing::key)
-        .filter(hosting::isErased)
+        .filter(runtime::isErased)
         .forEach(queue::forget);
     // Differs from any real progress, so that the first save writes.
     this.written = new HookProgress(progress.sequence(), -1, List.of(), List.of());
@@ -106,27 +106,27 @@ final class OriginHooks {
     List<Retry> deferred;
     synchronized (this) {
       // After a pause, another process may own the journal and call the same hooks.
-      if (stopped || !hosting.log().isConfirmed()) {
+      if (stopped || !runtime.log().isConfirmed()) {
         return;
       }
-      long held = hosting.log().held().get(origin);
+      long held = runtime.log().held().get(origin);
       if (!scanning && queue.hasRoom() && queue.scanned() < held) {
         scanning = true;
         long after = queue.scanned();
-        CompletableFuture.supplyAsync(() -> rows.after(after), hosting.blocking())
+        CompletableFuture.supplyAsync(() -> rows.after(after), runtime.blocking())
             .whenComplete((page, error) -> scanned(page, held));
       }
       due = begin(held, calls.shareOf(MAX_CALLS) - running);
       running += due.size();
-      retries = queue.failing().begin(hosting.nanoTime(), calls.shareOf(MAX_RETRIES) - retrying);
+      retries = queue.failing().begin(runtime.nanoTime(), calls.shareOf(MAX_RETRIES) - retrying);
       retrying += retries.size();
       // Deferred calls are no retries, so they may also use the slots that new calls leave free.
       deferred =
-          queue.failing().beginDeferred(hosting.nanoTime(), calls.shareOf(MAX_CALLS) - running);
+          queue.failing().beginDeferred(runtime.nanoTime(), calls.shareOf(MAX_CALLS) - running);
       running += deferred.size();
     }
     for (Entry entry : due) {
-      calls.call(entry, hosting.nanoTime()).whenComplete((done, error) -> called(entry, error));
+      calls.call(entry, runtime.nanoTime()).whenComplete((done, error) -> called(entry, error));
     }
     retries.forEach(retry -> retry(retry, () -> retrying--));
     deferred.forEach(retry -> retry(retry, () -> running--));
@@ -134,7 +134,7 @@ final class OriginHooks {
 
   private List<Entry> begin(long held, int most) {
     if (majority == null) {
-      return queue.begin(hosting.frontier().finalTime(), most);
+      return queue.begin(runtime.frontier().finalTime(), most);
     }
     long lsn = majority.lsn();
     if (!queue.isEmpty()) {
@@ -146,7 +146,7 @@ final class OriginHooks {
 
   private boolean isDue(Entry entry) {
     return majority == null
-        ? entry.time().compareTo(hosting.frontier().finalTime()) <= 0
+        ? entry.time().compareTo(runtime.frontier().finalTime()) <= 0
         : entry.lsn() <= majority.lsn();
   }
 
@@ -165,21 +165,21 @@ final class OriginHooks {
         queue.pass(held);
       }
     }
-    hosting.executor().execute(this::turn);
+    runtime.executor().execute(this::turn);
   }
 
   private void called(Entry entry, @Nullable Throwable error) {
     synchronized (this) {
       running--;
-      if (error == null || hosting.isErased(entry.key())) {
+      if (error == null || runtime.isErased(entry.key())) {
         queue.done(entry.lsn());
       } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
         queue.deferred(
-            entry, deferred.reason(), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
+            entry, deferred.reason(), runtime.nanoTime(), runtime.clock().wallMillis().getAsLong());
         turnAfter(RetrySchedule.FIRST_DEFERRAL_NANOS);
       } else {
         queue.failed(
-            entry, describe(error), hosting.nanoTime(), hosting.clock().wallMillis().getAsLong());
+            entry, describe(error), runtime.nanoTime(), runtime.clock().wallMillis().getAsLong());
         warn(entry.key(), entry, error);
       }
     }
@@ -188,7 +188,7 @@ final class OriginHooks {
 
   /** Runs a retry; {@code free} gives back its slot, and is called under the lock. */
   private void retry(Retry retry, Runnable free) {
-    CompletableFuture.supplyAsync(() -> rows.first(retry), hosting.blocking())
+    CompletableFuture.supplyAsync(() -> rows.first(retry), runtime.blocking())
         .whenComplete(
             (found, error) -> {
               if (error != null || found.isEmpty()) {
@@ -208,7 +208,7 @@ final class OriginHooks {
   private void postpone(Retry retry, Runnable free) {
     synchronized (this) {
       free.run();
-      queue.failing().postpone(retry, hosting.nanoTime());
+      queue.failing().postpone(retry, runtime.nanoTime());
     }
     next();
   }
@@ -217,7 +217,7 @@ final class OriginHooks {
       Retry retry, Runnable free, @Nullable Entry entry, long position, @Nullable Throwable error) {
     synchronized (this) {
       free.run();
-      long now = hosting.nanoTime();
+      long now = runtime.nanoTime();
       if (error == null) {
         queue.failing().done(retry, entry == null ? retry.last() : entry.lsn(), position, now);
       } else if (Failures.cause(error) instanceof ReactionOrder.Deferred deferred) {
@@ -229,9 +229,9 @@ final class OriginHooks {
     next();
   }
 
-  /** The tick of a second would be too slow for an entity whose events alternate between lanes. */
+  /** The tick of a second would be too slow for an entity whose events alternate between groups. */
   private void turnAfter(long nanos) {
-    Scheduler.on(hosting.executor()).later(Duration.ofNanos(nanos), this::turn);
+    Scheduler.on(runtime.executor()).later(Duration.ofNanos(nanos), this::turn);
   }
 
   private static String describe(Throwable error) {
@@ -241,7 +241,7 @@ final class OriginHooks {
   private void warn(String key, @Nullable Entry entry, Throwable error) {
     LOG.warn(
         "{} of event {} {} failed and will be retried; see 'converge hooks': {}",
-        calls.lane().shown(),
+        calls.group().shown(),
         Keys.shown(key),
         entry == null ? "" : entry.dot(),
         describe(error));
@@ -251,7 +251,7 @@ final class OriginHooks {
     if (isDrained()) {
       drained.complete(null);
     } else {
-      hosting.executor().execute(this::turn);
+      runtime.executor().execute(this::turn);
     }
   }
 
@@ -287,7 +287,7 @@ final class OriginHooks {
     long mark = queue.mark();
     written = progress;
     saved =
-        HookMarks.save(hosting.log(), calls.lane(), origin, progress)
+        HookMarks.save(runtime.log(), calls.group(), origin, progress)
             .thenRun(
                 () -> {
                   savedMark = mark;

@@ -29,10 +29,10 @@ import java.util.concurrent.Executor;
 final class ReactionCommands implements NamedReaction.Commands {
   private static final Backoff PAUSE_MILLIS = new Backoff(10, 500);
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
   private final ReactionOrder order;
   private final EntityType<?, ?, ?> source;
-  private final HookLane lane;
+  private final HookGroup group;
   private final HookQueue.Entry entry;
   private final long sinceNanos;
 
@@ -46,16 +46,16 @@ final class ReactionCommands implements NamedReaction.Commands {
   private CompletionStage<?> sent = completedFuture(true);
 
   ReactionCommands(
-      EntityRuntime hosting,
+      EntityRuntime runtime,
       ReactionOrder order,
       EntityType<?, ?, ?> source,
-      HookLane lane,
+      HookGroup group,
       HookQueue.Entry entry,
       long sinceNanos) {
-    this.hosting = hosting;
+    this.runtime = runtime;
     this.order = order;
     this.source = source;
-    this.lane = lane;
+    this.group = group;
     this.entry = entry;
     this.sinceNanos = sinceNanos;
   }
@@ -65,13 +65,13 @@ final class ReactionCommands implements NamedReaction.Commands {
    * would have to wait. Waiting before the call occupies no thread and repeats no side effect.
    */
   CompletionStage<Boolean> requireTurn() {
-    Set<String> targets = order.of(lane).ledger().targets();
+    Set<String> targets = order.of(group).ledger().targets();
     return targets.isEmpty() ? completedFuture(true) : requireTurn(targets);
   }
 
   private CompletionStage<Boolean> requireTurn(Set<String> targets) {
     return order
-        .turn(source, lane, entry, targets, sinceNanos)
+        .turn(source, group, entry, targets, sinceNanos)
         .thenApply(
             turn -> {
               if (turn.waitsFor().isPresent()) {
@@ -95,7 +95,7 @@ final class ReactionCommands implements NamedReaction.Commands {
                 return unavailable(error);
               }
               Executor later =
-                  Scheduler.on(hosting.executor())
+                  Scheduler.on(runtime.executor())
                       .delayed(Duration.ofMillis(PAUSE_MILLIS.pause(attempts)));
               return CompletableFuture.runAsync(() -> {}, later)
                   .thenCompose(paused -> awaitTurn(type, attempts + 1));
@@ -135,7 +135,7 @@ final class ReactionCommands implements NamedReaction.Commands {
   public synchronized <C, T> CompletionStage<T> run(
       EntityType<C, ?, T> type, String id, C command, OriginId request) {
     // By name, because a plugin cannot always refer to the instance that the node hosts.
-    EntityType<C, Object, T> hosted = (EntityType<C, Object, T>) hosting.types().get(type.name());
+    EntityType<C, Object, T> hosted = (EntityType<C, Object, T>) runtime.types().get(type.name());
     if (hosted == null) {
       return CompletableFuture.failedFuture(
           new EntityUnavailableException(
@@ -143,13 +143,13 @@ final class ReactionCommands implements NamedReaction.Commands {
     }
     // Peers learn that the call is done, so its events must survive the loss of this node.
     RunOptions options = RunOptions.DEFAULT.withRequest(request).withLevel(WriteLevel.majority());
-    EntityRef<C, Object, T> target = hosting.shared().target(hosting, hosted, id);
-    order.of(lane).sendsTo(type.name());
+    EntityRef<C, Object, T> target = runtime.shared().target(runtime, hosted, id);
+    order.of(group).sendsTo(type.name());
     CompletionStage<CompletionStage<EntityAnswer<T>>> running =
         sent.thenCompose(earlier -> awaitTurn(type.name(), 0))
             .thenCompose(turn -> catchUp(target))
             .thenApply(caughtUp -> target.run(command, options));
     sent = running;
-    return running.thenCompose(answer -> answer).thenApply(EntityAnswer::state);
+    return running.thenCompose(response -> response).thenApply(EntityAnswer::state);
   }
 }

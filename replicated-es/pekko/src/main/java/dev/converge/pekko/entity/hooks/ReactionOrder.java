@@ -22,12 +22,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Keeps the commands that one entity causes in the order of its events. Each lane and each log has
+ * Keeps the commands that one entity causes in the order of its events. Each group and each log has
  * its own progress, so a call that sends commands first waits for the calls of the entity's earlier
- * events in the other lanes and logs.
+ * events in the other groups and logs.
  *
  * <p>Only running a reaction shows where it sends commands, and a reaction that sends mail must not
- * stop the others when it fails. A call therefore waits indefinitely only for lanes that have sent
+ * stop the others when it fails. A call therefore waits indefinitely only for groups that have sent
  * a command to one of its target types, and at most {@link #GRACE} for the rest. Calls wait only
  * for earlier events, so they cannot deadlock. Thread-safe.
  */
@@ -35,11 +35,11 @@ final class ReactionOrder {
   /** Covers finality, and the first three retries of a reaction that has never got to a command. */
   static final Duration GRACE = Duration.ofSeconds(10);
 
-  /** With more open events than this in one lane and log, a call waits without examining them. */
+  /** With more open events than this in one group and log, a call waits without examining them. */
   private static final int MAX_EXAMINED = 200;
 
-  private final EntityRuntime hosting;
-  private final List<Hooks> lanes = new CopyOnWriteArrayList<>();
+  private final EntityRuntime runtime;
+  private final List<Hooks> groups = new CopyOnWriteArrayList<>();
 
   /** Ends a call before its reaction has run, because it is not its turn. Not a failure. */
   static final class Deferred extends RuntimeException {
@@ -62,16 +62,16 @@ final class ReactionOrder {
    */
   record Turn(Optional<String> waitsFor, boolean isShared) {}
 
-  ReactionOrder(EntityRuntime hosting) {
-    this.hosting = hosting;
+  ReactionOrder(EntityRuntime runtime) {
+    this.runtime = runtime;
   }
 
-  void add(Hooks lane) {
-    lanes.add(lane);
+  void add(Hooks group) {
+    groups.add(group);
   }
 
-  Hooks of(HookLane lane) {
-    return lanes.stream().filter(one -> one.lane().equals(lane)).findFirst().orElseThrow();
+  Hooks of(HookGroup group) {
+    return groups.stream().filter(one -> one.group().equals(group)).findFirst().orElseThrow();
   }
 
   /**
@@ -81,31 +81,32 @@ final class ReactionOrder {
    * @param sinceNanos when it began to wait
    */
   <C, E, S> CompletionStage<Turn> turn(
-      EntityType<C, E, S> type, HookLane own, Entry entry, Set<String> targets, long sinceNanos) {
-    boolean isPatient = hosting.nanoTime() - sinceNanos < GRACE.toNanos();
+      EntityType<C, E, S> type, HookGroup own, Entry entry, Set<String> targets, long sinceNanos) {
+    boolean isInGracePeriod = runtime.nanoTime() - sinceNanos < GRACE.toNanos();
     CompletableFuture<VersionVector> ends = new CompletableFuture<>();
-    hosting.give(entry.key(), new EntityMsg.Look<>(ReactionOrder::lastLsns, ends));
+    runtime.give(entry.key(), new EntityMsg.Query<>(ReactionOrder::lastLsns, ends));
     return ends.thenComposeAsync(
         last -> {
           ReplicaId origin = entry.dot().replica();
           CompletionStage<Optional<String>> found = completedFuture(Optional.empty());
-          for (Hooks lane : lanes) {
-            NamedReaction<E, S> reaction = lane.lane().reactionOf(type);
+          for (Hooks group : groups) {
+            NamedReaction<E, S> reaction = group.group().reactionOf(type);
             for (ReplicaId log : last.entries().keySet()) {
               boolean isOwnLog = log.equals(origin);
               long end = isOwnLog ? entry.lsn() - 1 : last.get(log);
-              if (reaction != null && !(isOwnLog && lane.lane().equals(own))) {
-                Check<E> check = new Check<>(type, reaction, lane, log, entry, targets, isPatient);
+              if (reaction != null && !(isOwnLog && group.group().equals(own))) {
+                Check<E> check =
+                    new Check<>(type, reaction, group, log, entry, targets, isInGracePeriod);
                 found =
                     found.thenCompose(
                         first -> first.isPresent() ? completedFuture(first) : run(check, end));
               }
             }
           }
-          boolean isShared = !Set.of(hosting.self()).containsAll(last.entries().keySet());
+          boolean isShared = !Set.of(runtime.self()).containsAll(last.entries().keySet());
           return found.thenApply(first -> new Turn(first, isShared));
         },
-        hosting.executor());
+        runtime.executor());
   }
 
   /** Returns {origin → LSN} of an entity's last events, or an upper bound while one is stored. */
@@ -117,46 +118,46 @@ final class ReactionOrder {
     return lsns;
   }
 
-  /** The question whether {@code entry} has to wait for the calls of one lane in one log. */
+  /** The question whether {@code entry} has to wait for the calls of one group in one log. */
   private record Check<E>(
       EntityType<?, E, ?> type,
       NamedReaction<E, ?> reaction,
-      Hooks lane,
+      Hooks group,
       ReplicaId log,
       Entry entry,
       Set<String> targets,
-      boolean isPatient) {
+      boolean isInGracePeriod) {
     boolean matters() {
       // A node that has never reported on its log may not have this reaction.
-      return isPatient
-          || (!Collections.disjoint(lane.ledger().targets(), targets) && lane.isRunFor(log));
+      return isInGracePeriod
+          || (!Collections.disjoint(group.ledger().targets(), targets) && group.isRunFor(log));
     }
   }
 
   /** Returns the first open call; {@code end} is the last LSN that an earlier event can have. */
   private <E> CompletionStage<Optional<String>> run(Check<E> check, long end) {
     String key = check.entry().key();
-    if (!check.matters() || check.lane().progressOf(check.log(), key).doneUpTo(key) >= end) {
+    if (!check.matters() || check.group().progressOf(check.log(), key).doneUpTo(key) >= end) {
       return completedFuture(Optional.empty());
     }
-    HookRows rows = new HookRows(hosting.log(), check.log(), check.lane().ledger());
+    HookRows rows = new HookRows(runtime.log(), check.log(), check.group().ledger());
     return check
-        .lane()
-        .askProgressOf(check.log(), key)
+        .group()
+        .requestProgressOf(check.log(), key)
         .thenCompose(
             progress ->
                 progress.doneUpTo(key) >= end
                     ? completedFuture(List.<Entry>of())
                     : CompletableFuture.supplyAsync(
                         () -> rows.openBefore(check.entry(), progress, MAX_EXAMINED),
-                        hosting.blocking()))
+                        runtime.blocking()))
         .thenCompose(open -> firstCalled(check, open))
         .thenApply(
             first ->
                 first.map(
                     open ->
                         "its commands wait for %s of the earlier event %s"
-                            .formatted(check.lane().lane().shown(), open.dot())));
+                            .formatted(check.group().group().shown(), open.dot())));
   }
 
   /** Returns the first of these events that the reaction is called for, or may be. */
@@ -164,7 +165,7 @@ final class ReactionOrder {
     if (open.isEmpty() || open.size() == MAX_EXAMINED) {
       return completedFuture(open.stream().findFirst());
     }
-    return new Outcomes(hosting)
+    return new Outcomes(runtime)
         .of(check.type(), check.entry().key(), open.stream().map(Entry::dot).toList())
         .thenApply(
             found ->

@@ -5,12 +5,12 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.IndexedFold;
-import dev.converge.engine.fold.RivalNeeds;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +45,7 @@ public final class AuthorPast<S, E> {
 
   /** Creates a past to be {@linkplain #add read} from the journal. */
   public AuthorPast(
-      String key, EntityModel<S, E> model, EntityCheckpoint<S, E> start, Author author) {
+      String key, EntityModel<S, E> model, EntitySnapshot<S, E> start, Author author) {
     IndexedFold<S, E> fromStart =
         new IndexedFold<>(model, new FoldOptions(key, false), start.fold());
     this.author = author;
@@ -77,8 +77,8 @@ public final class AuthorPast<S, E> {
     ownEvents++;
   }
 
-  /** Takes in the entity's next events in the total order. */
-  public void add(List<Schema.Read<E>> events, int window, RivalNeeds needs) {
+  /** Adds the entity's next events in the total order. */
+  public void add(List<Schema.Read<E>> events, int window, ConflictingEventNeeds needs) {
     List<ReplicatedEvent<E>> seen = new ArrayList<>();
     for (Schema.Read<E> read : events) {
       ReplicatedEvent<E> event = Objects.requireNonNull(read.event());
@@ -98,7 +98,7 @@ public final class AuthorPast<S, E> {
     }
   }
 
-  private void fold(List<ReplicatedEvent<E>> events, int window, RivalNeeds needs) {
+  private void fold(List<ReplicatedEvent<E>> events, int window, ConflictingEventNeeds needs) {
     if (fold == null || isStale || hasFailed) {
       return;
     }
@@ -114,15 +114,15 @@ public final class AuthorPast<S, E> {
     }
   }
 
-  /** Returns the number of events that it keeps as rivals. */
+  /** Returns the number of events that it keeps as conflicting events. */
   public int kept() {
     return fold == null ? 0 : fold.kept();
   }
 
-  /** Drops all rivals, which the author's next events have seen. */
+  /** Drops all conflicting events, which the author's next events have seen. */
   public void finish() {
     if (fold != null) {
-      fold.eviction().drop(fold.releasedVector(), new RivalNeeds());
+      fold.eviction().drop(fold.releasedVector(), new ConflictingEventNeeds());
     }
   }
 
@@ -132,7 +132,7 @@ public final class AuthorPast<S, E> {
     dots.forEach(this::addOwn);
     OwnRequests own = new OwnRequests.Builder(author.own()).add(request, dots).build();
     author = new Author(author.seen(), author.floor(), own);
-    fold(events, 0, new RivalNeeds());
+    fold(events, 0, new ConflictingEventNeeds());
     finish();
   }
 
@@ -157,7 +157,7 @@ public final class AuthorPast<S, E> {
   /** Folds the state from an entity's memory, whose released events are all in the context. */
   public void foldFrom(IndexedFold<S, E> entity) {
     fold = entity.seenBy(context);
-    fold(List.of(), 0, new RivalNeeds());
+    fold(List.of(), 0, new ConflictingEventNeeds());
     finish();
   }
 
@@ -167,7 +167,7 @@ public final class AuthorPast<S, E> {
   }
 
   /** See {@link dev.converge.engine.fold.Eviction#missed}. */
-  public RivalNeeds missed() {
+  public ConflictingEventNeeds missed() {
     return Objects.requireNonNull(fold).eviction().missed();
   }
 

@@ -6,22 +6,22 @@ import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.StaleCommands;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.StoredStates;
-import dev.converge.pekko.snapshot.CheckpointForm;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type with what follows from the code of its entities: the schema that it knows, the form of its
- * checkpoints. Made for each entity, as only an entity says its version.
+ * An entity type with what the code of its entities determines: the event schema and the snapshot
+ * codec. It is created for each entity, because only an instance reports its schema version.
  *
- * @param form writes checkpoints, and reads those that this code could have written; null if the
- *     type stores none
+ * @param snapshotCodec writes snapshots, and reads those that this code could have written; null if
+ *     the type stores none
  * @param staleCommands the entity, if it decides commands from beyond the offline horizon
  */
 public record EntityKind<C, E, S>(
     EntityType<C, E, S> type,
     EntityModel<S, E> model,
     Schema<E> schema,
-    @Nullable CheckpointForm<S, E> form,
+    @Nullable SnapshotCodec<S, E> snapshotCodec,
     @Nullable StaleCommands<C, E, S> staleCommands) {
   public static <C, E, S> EntityKind<C, E, S> of(
       EntityType<C, E, S> type, ReplicatedEntity<C, E, S> entity) {
@@ -32,7 +32,7 @@ public record EntityKind<C, E, S>(
         schema,
         type.states() == null
             ? null
-            : new CheckpointForm<>(schema.complete(), StoredStates.current(type.states())),
+            : new SnapshotCodec<>(schema.complete(), StoredStates.current(type.states())),
         staleCommandsOf(entity));
   }
 
@@ -42,11 +42,11 @@ public record EntityKind<C, E, S>(
     return entity instanceof StaleCommands<?, ?, ?> ? (StaleCommands<C, E, S>) entity : null;
   }
 
-  /** Returns a reader that converts checkpoints of other code; null if the type stores none. */
-  public @Nullable CheckpointForm<S, E> convertingForm() {
+  /** Returns a reader that converts snapshots of other code; null if the type stores none. */
+  public @Nullable SnapshotCodec<S, E> convertingCodec() {
     StateCodec<S> states = type.states();
     return states == null
         ? null
-        : new CheckpointForm<>(schema, StoredStates.converting(states, model::emptyState));
+        : new SnapshotCodec<>(schema, StoredStates.converting(states, model::emptyState));
   }
 }

@@ -5,13 +5,13 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.EntityModel;
 import dev.converge.engine.fold.Eviction;
 import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.IndexedFold;
-import dev.converge.engine.fold.RivalNeeds;
 import dev.converge.engine.fold.TailNeeded;
 import dev.converge.engine.replica.EntityFrontier;
 import dev.converge.engine.replica.EntityReplica;
@@ -19,7 +19,7 @@ import dev.converge.engine.sync.AdmitResult;
 import dev.converge.engine.sync.SyncLimits;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.wire.EventOrder;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -37,14 +37,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An entity's events in the memory of a node: the engine's replica, with where each event stands in
- * the logs and in the journal, and what is parked. Single-threaded, without I/O.
+ * An entity's events in a node's memory: the engine's replica, the log and journal positions of
+ * each event, and the parked events. Single-threaded, without I/O.
  *
- * <p>Rows come in any order that a journal may have, and more than once: what is known is passed
- * over. They are taken in by the total order, which extends causality.
+ * <p>Rows may arrive in any order that a journal can have, and duplicates are ignored. They are
+ * applied in the total order, which extends causality.
  *
- * @param <S> the states
- * @param <E> the events
+ * @param <S> the state type
+ * @param <E> the event type
  */
 public final class EntityMemory<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(EntityMemory.class);
@@ -79,11 +79,11 @@ public final class EntityMemory<S, E> {
   /** The released events that are known to be final, even if later ones are not. */
   private VersionVector finalDots = VersionVector.empty();
 
-  /** The number of events that the newest final checkpoint covered at load time, or -1. */
+  /** The number of events that the newest final snapshot covered at load time, or -1. */
   private long checkpointed;
 
   /** The start of this fold, if the journal has no older one. */
-  private @Nullable EntityCheckpoint<S, E> earliest;
+  private @Nullable EntitySnapshot<S, E> earliest;
 
   private boolean acceptsWithoutTail;
   private boolean requiresOrder;
@@ -91,7 +91,7 @@ public final class EntityMemory<S, E> {
   private long lastPosition;
 
   /**
-   * Creates the memory of an entity whose first events are in a checkpoint.
+   * Creates the memory of an entity whose first events are in a snapshot.
    *
    * @param entity names it in errors
    */
@@ -99,7 +99,7 @@ public final class EntityMemory<S, E> {
       String entity,
       ReplicaId self,
       EntityKind<?, E, S> kind,
-      EntityCheckpoint<S, E> start,
+      EntitySnapshot<S, E> start,
       FoldLimits limits) {
     this.entity = entity;
     this.self = self;
@@ -126,19 +126,19 @@ public final class EntityMemory<S, E> {
     return replica.fold().eviction();
   }
 
-  /** Records the entity's newest final checkpoint. */
+  /** Records the entity's newest final snapshot. */
   public void knowsFinal(FoldCheckpoint<S, E> checkpoint) {
     finalDots = checkpoint.vector();
     checkpointed = checkpointed < 0 ? checkpoint.size() : checkpointed;
   }
 
-  /** Returns the number of events that the newest final checkpoint covered at load time. */
+  /** Returns the number of events that the newest final snapshot covered at load time. */
   public long checkpointed() {
     return Math.max(0, checkpointed);
   }
 
   /** Records that no fold can start before this one did. */
-  public void startedAtEarliest(EntityCheckpoint<S, E> start) {
+  public void startedAtEarliest(EntitySnapshot<S, E> start) {
     earliest = start;
   }
 
@@ -162,9 +162,9 @@ public final class EntityMemory<S, E> {
     return Math.max(places.lsnOf(event), offsets.of(event));
   }
 
-  /** Returns the checkpoint before any event. */
-  public static <S, E> EntityCheckpoint<S, E> nothing(EntityModel<S, E> model) {
-    return new EntityCheckpoint<>(FoldCheckpoint.empty(model), VersionVector.empty(), 0);
+  /** Returns the snapshot before any event. */
+  public static <S, E> EntitySnapshot<S, E> nothing(EntityModel<S, E> model) {
+    return new EntitySnapshot<>(FoldCheckpoint.empty(model), VersionVector.empty(), 0);
   }
 
   /**
@@ -257,7 +257,7 @@ public final class EntityMemory<S, E> {
    * Returns whether a {@link #checkpoint} may be stored. One that covers a partly read event would
    * keep its wrong effect after the code that reads all of it is deployed.
    */
-  public boolean mayStoreCheckpoint() {
+  public boolean mayStoreSnapshot() {
     VersionVector released = replica.fold().releasedVector();
     return missed() == null
         && firstPartial.entrySet().stream()
@@ -265,7 +265,7 @@ public final class EntityMemory<S, E> {
   }
 
   /**
-   * Takes in rows that were committed. Those that need released events are {@linkplain #hasDeferred
+   * Adds rows that were committed. Those that need released events are {@linkplain #hasDeferred
    * deferred}.
    *
    * @return the events that were folded, in the total order
@@ -310,10 +310,10 @@ public final class EntityMemory<S, E> {
   private void admit(List<ReplicatedEvent<E>> events) {
     AdmitResult<E> result = replica.admitWithoutTail(events); // isFoldable has checked the tail
     if (!result.refused().isEmpty()) {
-      throw notWhole(result.refused().get(0).detail());
+      throw incomplete(result.refused().get(0).detail());
     }
     if (!result.waiting().isEmpty()) {
-      throw notWhole(
+      throw incomplete(
           "event "
               + result.waiting().get(0)
               + " depends on "
@@ -323,7 +323,7 @@ public final class EntityMemory<S, E> {
     replica.applied(result.toPersist());
   }
 
-  private UnreadableException notWhole(String why) {
+  private UnreadableException incomplete(String why) {
     return new UnreadableException("the journal of " + entity + " is incomplete: " + why, null);
   }
 
@@ -357,9 +357,12 @@ public final class EntityMemory<S, E> {
     return lastPosition;
   }
 
-  /** Returns the omitted rivals that a decision needed; unless null, this memory is wrong. */
+  /**
+   * Returns the omitted conflicting events that a decision needed; unless null, this memory is
+   * wrong.
+   */
   public @Nullable RefoldNeed missed() {
-    RivalNeeds missed = eviction().missed();
+    ConflictingEventNeeds missed = eviction().missed();
     return missed.isEmpty() ? null : RefoldNeed.of(missed, true);
   }
 
@@ -410,11 +413,11 @@ public final class EntityMemory<S, E> {
     evict(eviction().late());
   }
 
-  /** Evicts events and omits rivals until about {@code tailBytes} of them are left. */
+  /** Evicts events and omits conflicting events until about {@code tailBytes} of them are left. */
   public void trim(long tailBytes) {
     int excess = trimmer.excess(tailBytes);
     evict(excess);
-    trimmer.trimRivals(tailBytes, excess > 0);
+    trimmer.trimConflictingEvents(tailBytes, excess > 0);
   }
 
   /** Returns whether some released events are not known to be final and stable. */
@@ -466,9 +469,9 @@ public final class EntityMemory<S, E> {
   }
 
   /**
-   * Takes note of how far all replicas are.
+   * Applies a new frontier.
    *
-   * @param ownHold own events behind this LSN stay in memory whatever the frontier says
+   * @param ownHold local events after this LSN stay in memory regardless of the frontier
    */
   public void advance(Frontier frontier, long ownHold) {
     HybridTimestamp finalTime = heldBack(frontier.finalTime());
@@ -509,27 +512,27 @@ public final class EntityMemory<S, E> {
   }
 
   /**
-   * Returns a checkpoint of the released events; every row that it does not cover comes after its
+   * Returns a snapshot of the released events; every row that it does not cover comes after its
    * position. It may be stored as a final one unless this memory {@linkplain #isTentative is
    * tentative}.
    */
-  public EntityCheckpoint<S, E> checkpoint() {
+  public EntitySnapshot<S, E> checkpoint() {
     return checkpoint(replica.fold(), Long.MAX_VALUE).confirmed();
   }
 
   /**
-   * Returns a checkpoint that omits the rivals which the events in memory do not have.
+   * Returns a snapshot that omits the conflicting events which the events in memory do not have.
    *
    * @param unread a position before every row that was not taken in
    */
-  public EntityCheckpoint<S, E> thinCheckpoint(long unread) {
+  public EntitySnapshot<S, E> thinSnapshot(long unread) {
     return checkpoint(eviction().thinCopy(trimmer.needs()), unread);
   }
 
-  private EntityCheckpoint<S, E> checkpoint(IndexedFold<S, E> of, long unread) {
+  private EntitySnapshot<S, E> checkpoint(IndexedFold<S, E> of, long unread) {
     long waiting = Math.min(parked.firstPosition(), deferred.firstPosition());
     FoldCheckpoint<S, E> fold = of.checkpoint();
-    return new EntityCheckpoint<>(
+    return new EntitySnapshot<>(
         fold,
         places.covered(),
         Math.min(Math.min(unread, places.startPosition()), Math.max(0, waiting - 1)),

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * journal (position), and in time. Converts between log vectors, {origin → LSN}, and the entity's
  * dots. Of the released events, only the last of each origin is known.
  *
- * <p>Of one origin dots, LSNs, positions and times grow together. An LSN of 0 is not known yet; an
- * event behind which a known one follows counts as standing there. Single-threaded; a look-up costs
- * O(replicas · log events).
+ * <p>Within one origin, dots, LSNs, positions and times increase together. An LSN of 0 is not known
+ * yet; such an event gets the LSN of the next event whose LSN is known. Single-threaded; a look-up
+ * costs O(replicas · log events).
  */
 public final class EventPositions {
   /** Sorted by origin. */
@@ -27,11 +27,11 @@ public final class EventPositions {
   private long last;
 
   /**
-   * Creates the positions of an entity whose first events are in a checkpoint.
+   * Creates the positions of an entity whose first events are in a snapshot.
    *
-   * @param released the dots of those
-   * @param covered {origin → LSN}: of each origin the last of those
-   * @param position the place in the journal up to which nothing else is known
+   * @param released the dots of those events
+   * @param covered {origin → LSN} of the last of them from each origin
+   * @param position the journal position up to which no other event is known
    */
   EventPositions(VersionVector released, VersionVector covered, long position) {
     last = position;
@@ -197,7 +197,7 @@ public final class EventPositions {
   /**
    * The event in memory that comes first in the total order.
    *
-   * @param lsn its place in its origin's log; 0 if that is not known
+   * @param lsn its position in its origin's log; 0 if that is not known
    */
   public record Head(ReplicaId origin, HybridTimestamp time, long lsn) {}
 

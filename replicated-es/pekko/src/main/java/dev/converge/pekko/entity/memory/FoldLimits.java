@@ -7,10 +7,10 @@ import dev.converge.crdt.clock.HybridTimestamp;
  *
  * @param tailBytes the estimated heap of the events that stay in memory
  * @param window an event that missed at most so many events of a replica knows all of them as
- *     rivals
- * @param maxBytes the most heap for events and rivals; a fold that needs more fails
+ *     conflicting events
+ * @param maxBytes the most heap for events and conflicting events; a fold that needs more fails
  * @param batch the number of rows that are folded together
- * @param spacing the number of events between two tentative checkpoints of medium size
+ * @param spacing the number of events between two tentative snapshots of medium size
  */
 public record FoldLimits(long tailBytes, int window, long maxBytes, int batch, int spacing) {
   /** For an operator's repair, which needs the positions of all events. */
@@ -29,7 +29,7 @@ public record FoldLimits(long tailBytes, int window, long maxBytes, int batch, i
     return new FoldLimits(tailBytes, 1_000, Runtime.getRuntime().maxMemory() / 3, 500, 2_000);
   }
 
-  /** Returns a number of events that is cheaper to fold than a checkpoint is to write and read. */
+  /** Returns a number of events that is cheaper to fold than a snapshot is to write and read. */
   public int fewEvents() {
     return spacing / 20;
   }

@@ -5,8 +5,8 @@ import dev.converge.crdt.clock.ReplicaId;
 import java.util.Arrays;
 
 /**
- * The positions of one origin's in-memory events of an entity, in the order of their dots. They
- * stand in one array, as an object for each event would cost a cache miss for each step of a
+ * The positions of one origin's in-memory events of an entity, in the order of their dots. They are
+ * kept in one array, because an object for each event would cost a cache miss for each step of a
  * search. Single-threaded.
  */
 final class OriginPositions {
@@ -84,7 +84,7 @@ final class OriginPositions {
     cells[at + POSITION] = 0;
   }
 
-  /** Records where an event stands; earlier ones without an LSN count as standing there too. */
+  /** Records an event's position. Earlier events without an LSN get the same LSN. */
   void learned(long sequence, long lsn, long position) {
     if (!holds(sequence)) {
       return;

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of an entity that are in the journal and cannot be folded: of a newer schema than this
- * node knows, or behind such. They stay in the journal, and are read again after an upgrade; here
- * is only which they are. Of each replica they are its last ones, as each event depends on the one
- * before it. Single-threaded; O(replicas) in memory.
+ * The events of an entity that are stored but cannot be folded, because they have a newer schema
+ * version than this node knows, or depend on such an event. Only their dots are kept here; the
+ * events are read from the journal again after an upgrade. They are the last events of each
+ * replica, because each event depends on its predecessor. Single-threaded; O(replicas) in memory.
  */
 public final class ParkedEvents {
   private final TreeMap<ReplicaId, Range> ranges = new TreeMap<>();

@@ -1,9 +1,9 @@
 package dev.converge.pekko.entity.memory;
 
+import dev.converge.engine.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.Omissions;
-import dev.converge.engine.fold.RivalNeeds;
 import dev.converge.engine.fold.TailNeeded;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param needed an event that is ordered before released ones, or has not seen dropped ones
  * @param author an author who has not seen all released events
- * @param rivals omitted rivals that an event needs; not changed once it is here
- * @param isForDecision whether user code needs those rivals, rather than only the history's display
+ * @param conflictingEvents omitted conflicting events that an event needs; not changed once it is
+ *     here
+ * @param isForDecision whether user code needs those conflicting events, rather than only the
+ *     history's display
  */
 public record RefoldNeed(
     @Nullable TailNeeded needed,
     AuthorPast.@Nullable Author author,
-    @Nullable RivalNeeds rivals,
+    @Nullable ConflictingEventNeeds conflictingEvents,
     boolean isForDecision) {
   public static RefoldNeed of(TailNeeded needed) {
     return new RefoldNeed(needed, null, null, false);
@@ -28,23 +30,25 @@ public record RefoldNeed(
     return new RefoldNeed(null, author, null, false);
   }
 
-  public static RefoldNeed of(RivalNeeds rivals, boolean isForDecision) {
-    return new RefoldNeed(null, null, rivals, isForDecision);
+  public static RefoldNeed of(ConflictingEventNeeds conflictingEvents, boolean isForDecision) {
+    return new RefoldNeed(null, null, conflictingEvents, isForDecision);
   }
 
   /** Returns the same need for a command that is run again, and whose events get later times. */
   public RefoldNeed forLaterEvents() {
-    RivalNeeds later = new RivalNeeds();
-    later.add(Objects.requireNonNull(rivals));
+    ConflictingEventNeeds later = new ConflictingEventNeeds();
+    later.add(Objects.requireNonNull(conflictingEvents));
     later.extendTo(FoldLimits.END_OF_TIME);
     return of(later, isForDecision);
   }
 
-  /** Returns whether a checkpoint is old enough. */
-  public boolean isMetBy(EntityCheckpoint<?, ?> checkpoint) {
+  /** Returns whether a snapshot is old enough. */
+  public boolean isMetBy(EntitySnapshot<?, ?> checkpoint) {
     Omissions omissions = checkpoint.omissions();
     return (needed == null || needed.isMetBy(checkpoint.fold()))
         && (author == null || author.seen().merge(author.floor()).covers(checkpoint.covered()))
-        && (rivals == null || omissions == null || rivals.allows(omissions.upTo()));
+        && (conflictingEvents == null
+            || omissions == null
+            || conflictingEvents.allows(omissions.upTo()));
   }
 }

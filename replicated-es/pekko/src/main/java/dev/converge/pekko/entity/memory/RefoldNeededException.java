@@ -1,6 +1,6 @@
 package dev.converge.pekko.entity.memory;
 
-/** Nothing was done: see {@link RefoldNeed}. */
+/** Thrown when work needs a refold first; see {@link RefoldNeed}. Nothing was changed. */
 public final class RefoldNeededException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

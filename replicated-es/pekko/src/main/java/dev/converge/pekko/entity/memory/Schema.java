@@ -7,7 +7,7 @@ import dev.converge.engine.fold.FoldRules;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.Upcaster;
-import dev.converge.pekko.snapshot.CheckpointForm;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <E> the events
  */
-public final class Schema<E> implements CheckpointForm.Payloads<E> {
+public final class Schema<E> implements SnapshotCodec.Payloads<E> {
   private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
 
   /** The types for which an unknown property has been logged. */
@@ -36,10 +36,10 @@ public final class Schema<E> implements CheckpointForm.Payloads<E> {
   private final int version;
 
   /**
-   * A row of the journal, read.
+   * A decoded journal row.
    *
-   * @param event null if it is of a newer schema, or newer rules of the fold, than this node knows,
-   *     or has a subtype or enum constant that it does not know
+   * @param event null if it has a newer schema version or newer fold rules than this node knows, or
+   *     an unknown subtype or enum constant
    * @param isPartial whether the event lacks a property that the row has
    */
   public record Read<E>(
@@ -90,9 +90,9 @@ public final class Schema<E> implements CheckpointForm.Payloads<E> {
     return type.events().decode(present, skipped);
   }
 
-  /** Returns the payloads of checkpoints that this code could have written: it skips nothing. */
-  CheckpointForm.Payloads<E> complete() {
-    return new CheckpointForm.Payloads<>() {
+  /** Returns the payloads of snapshots that this code could have written: it skips nothing. */
+  SnapshotCodec.Payloads<E> complete() {
+    return new SnapshotCodec.Payloads<>() {
       @Override
       public int schemaVersion() {
         return version;

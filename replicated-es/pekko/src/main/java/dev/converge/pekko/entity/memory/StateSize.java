@@ -1,25 +1,25 @@
 package dev.converge.pekko.entity.memory;
 
 /**
- * An estimate of a state's heap, from the size of its last checkpoint and of the events since.
+ * An estimate of a state's heap, from the size of its last snapshot and of the events since.
  * Single-threaded.
  */
 public final class StateSize {
-  /** The heap of a state for each byte of its checkpoint, or of the events that built it. */
+  /** The heap of a state for each byte of its snapshot, or of the events that built it. */
   private static final int EXPANSION = 4;
 
-  /** The most that small events add until a checkpoint tells whether the state has grown. */
+  /** The most that small events add until a snapshot tells whether the state has grown. */
   private static final int MAX_UNMEASURED_BYTES = 256 << 10;
 
   private long measured;
   private long unmeasured;
 
-  /** Records the size of the checkpoint that the fold started from. */
+  /** Records the size of the snapshot that the fold started from. */
   public void loadedFrom(int checkpointBytes) {
     measured = Math.max(measured, checkpointBytes);
   }
 
-  /** Records the size of a new checkpoint. */
+  /** Records the size of a new snapshot. */
   public void measured(int checkpointBytes) {
     measured = checkpointBytes;
     unmeasured = 0;

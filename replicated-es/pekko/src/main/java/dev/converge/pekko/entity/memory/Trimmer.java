@@ -4,15 +4,15 @@ import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.Eviction;
 import dev.converge.engine.fold.IndexedFold;
-import dev.converge.engine.fold.RivalNeeds;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of an entity's events and rivals stay in memory, by their estimated size.
- * Single-threaded, without I/O.
+ * Decides which of an entity's events and conflicting events stay in memory, by their estimated
+ * size. Single-threaded, without I/O.
  */
 public final class Trimmer<S, E> {
   /** The heap of an event in the fold and its indexes, without its payload. */
@@ -21,15 +21,18 @@ public final class Trimmer<S, E> {
   /** The heap of a decoded payload for each of its encoded bytes. */
   private static final int EXPANSION = 6;
 
-  /** The most heap for the rivals that one replica's events keep only for the history's display. */
+  /**
+   * The most heap for the conflicting events that one replica's events keep only for the history's
+   * display.
+   */
   private static final long WINDOW_BYTES = 4 << 20;
 
   private final IndexedFold<S, E> fold;
   private final Eviction<S, E> eviction;
-  private final RivalNeeds needs = new RivalNeeds();
+  private final ConflictingEventNeeds needs = new ConflictingEventNeeds();
   private int window;
 
-  /** True if user code has asked this entity for rivals that omitting removes. */
+  /** True if user code has asked this entity for conflicting events that omitting removes. */
   private boolean asksForOmitted;
 
   private boolean isLive;
@@ -42,10 +45,10 @@ public final class Trimmer<S, E> {
     this.window = window;
   }
 
-  /** Retains the rivals that a need names, from now on. */
+  /** Retains the conflicting events that a need names, from now on. */
   public void meet(RefoldNeed wanted) {
-    if (wanted.rivals() != null) {
-      needs.add(wanted.rivals());
+    if (wanted.conflictingEvents() != null) {
+      needs.add(wanted.conflictingEvents());
       asksForOmitted |= wanted.isForDecision();
     }
   }
@@ -77,23 +80,31 @@ public final class Trimmer<S, E> {
     return EVENT_BYTES + EXPANSION * (long) averagePayload;
   }
 
-  /** Returns the estimated encoded size of the events in memory, without those kept as rivals. */
+  /**
+   * Returns the estimated encoded size of the events in memory, without those kept as conflicting
+   * events.
+   */
   public long payloadBytes() {
     return (long) (averagePayload * fold.size());
   }
 
-  /** Returns the estimated heap of the events in memory, including those kept as rivals. */
+  /**
+   * Returns the estimated heap of the events in memory, including those kept as conflicting events.
+   */
   public long bytes() {
     return eventBytes() * (fold.size() + fold.kept());
   }
 
-  /** Returns the omitted rivals that an event should get back before it is judged, or null. */
+  /**
+   * Returns the omitted conflicting events that an event should get back before it is judged, or
+   * null.
+   */
   public @Nullable RefoldNeed wantedBy(CausalContext context, HybridTimestamp time) {
     VersionVector omitted = eviction.omitted();
     if (omitted.isEmpty() || context.vector().covers(omitted)) {
       return null;
     }
-    RivalNeeds wanted = new RivalNeeds();
+    ConflictingEventNeeds wanted = new ConflictingEventNeeds();
     omitted.forEach(
         (replica, last) -> {
           long seen = context.vector().get(replica);
@@ -112,8 +123,8 @@ public final class Trimmer<S, E> {
     return Math.max(eviction.late(), fold.size() <= fit ? 0 : (int) (fold.size() - fit / 2));
   }
 
-  /** Omits the rivals that a live entity's events in memory do not have. */
-  void trimRivals(long tailBytes, boolean hasEvicted) {
+  /** Omits the conflicting events that a live entity's events in memory do not have. */
+  void trimConflictingEvents(long tailBytes, boolean hasEvicted) {
     long fit = tailBytes / eventBytes();
     if (hasEvicted || fold.kept() > 2L * keptAfterTrim + fit) {
       needs.keepOnlyEnds();
@@ -127,11 +138,11 @@ public final class Trimmer<S, E> {
   }
 
   /**
-   * Omits rivals while the journal is folded, when the events to come are unknown.
+   * Omits conflicting events while the journal is folded, when the events to come are unknown.
    *
    * @param mayDrop what every event to come is expected to have seen; null for everything
    */
-  public void trimRivalsAhead(long maxBytes, @Nullable VersionVector mayDrop) {
+  public void trimConflictingEventsAhead(long maxBytes, @Nullable VersionVector mayDrop) {
     if (isOmissionDue(fold.kept(), keptAfterTrim, window)) {
       VersionVector old = before(fold.releasedVector(), window);
       eviction.omit(old, needs);
@@ -142,7 +153,10 @@ public final class Trimmer<S, E> {
     }
   }
 
-  /** Returns whether the rivals have grown enough since the last omission to pay for another. */
+  /**
+   * Returns whether the conflicting events have grown enough since the last omission to pay for
+   * another.
+   */
   static boolean isOmissionDue(int kept, int keptAfterLast, int window) {
     return kept > keptAfterLast + Math.max(keptAfterLast / 2, window);
   }
@@ -160,7 +174,7 @@ public final class Trimmer<S, E> {
     return window;
   }
 
-  public RivalNeeds needs() {
+  public ConflictingEventNeeds needs() {
     return needs;
   }
 }

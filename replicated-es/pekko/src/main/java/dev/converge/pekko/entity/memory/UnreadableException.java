@@ -2,7 +2,9 @@ package dev.converge.pekko.entity.memory;
 
 import org.jspecify.annotations.Nullable;
 
-/** The rows of an entity are not what was written; the message names entity and row. */
+/**
+ * Thrown when an entity's rows are damaged or missing. The message names the entity and the row.
+ */
 public final class UnreadableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

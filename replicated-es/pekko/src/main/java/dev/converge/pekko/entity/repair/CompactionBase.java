@@ -3,9 +3,9 @@ package dev.converge.pekko.entity.repair;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.fold.ConflictingEventNeeds;
 import dev.converge.engine.fold.FoldOptions;
 import dev.converge.engine.fold.IndexedFold;
-import dev.converge.engine.fold.RivalNeeds;
 import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.EntityMemory;
@@ -15,9 +15,9 @@ import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.HistoryFold.Place;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +25,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares a checkpoint to be the oldest start of an entity's fold. An offline write that was
- * stored after the checkpoint may be concurrent with events that the checkpoint has dropped. Such a
- * checkpoint is folded again, keeping those events as rivals, while the journal still has them.
+ * Prepares a snapshot to be the oldest start of an entity's fold. An offline write that was stored
+ * after the snapshot may be concurrent with events that the snapshot has dropped. Such a snapshot
+ * is folded again, keeping those events as conflicting events, while the journal still has them.
  * Blocks on the database.
  */
 final class CompactionBase<S, E> {
-  /** The most events that a checkpoint keeps as rivals. */
-  private static final int MAX_RIVALS = 20_000;
+  /** The most events that a snapshot keeps as conflicting events. */
+  private static final int MAX_CONFLICTING_EVENTS = 20_000;
 
   private final String key;
   private final EntityKind<?, E, S> kind;
@@ -49,11 +49,11 @@ final class CompactionBase<S, E> {
   }
 
   /**
-   * Returns whether the deployed code can fold every stored event from a checkpoint, which is
-   * replaced first if that takes more rivals.
+   * Returns whether the deployed code can fold every stored event from a snapshot, which is
+   * replaced first if that takes more conflicting events.
    */
-  boolean prepare(StoredCheckpoint stored) {
-    EntityCheckpoint<S, E> base = storage.usable(stored);
+  boolean prepare(StoredSnapshot stored) {
+    EntitySnapshot<S, E> base = storage.usable(stored);
     if (base == null) {
       return false;
     }
@@ -61,20 +61,20 @@ final class CompactionBase<S, E> {
     if (mayDrop == null || mayDrop.covers(base.fold().dropped())) {
       return mayDrop != null;
     }
-    EntityCheckpoint<S, E> wider = widened(base, mayDrop);
+    EntitySnapshot<S, E> wider = widened(base, mayDrop);
     if (wider == null) {
       return false;
     }
-    byte[] bytes = Objects.requireNonNull(kind.form()).encode(wider);
+    byte[] bytes = Objects.requireNonNull(kind.snapshotCodec()).encode(wider);
     checkpoints.save(key, stored.position(), bytes).toCompletableFuture().join();
     return true;
   }
 
   /**
-   * Returns the dropped events that every later event has seen, if it can have rivals; null if one
-   * of them cannot be read.
+   * Returns the dropped events that every later event has seen, if it can have conflicting events;
+   * null if one of them cannot be read.
    */
-  private @Nullable VersionVector seenByLaterEvents(EntityCheckpoint<S, E> base) {
+  private @Nullable VersionVector seenByLaterEvents(EntitySnapshot<S, E> base) {
     VersionVector seen = base.fold().dropped();
     if (kind.model().commutes()) {
       return seen;
@@ -97,25 +97,27 @@ final class CompactionBase<S, E> {
     return seen;
   }
 
-  /** Folds the checkpoint's events again; returns null if no start is old enough for that. */
-  private @Nullable EntityCheckpoint<S, E> widened(
-      EntityCheckpoint<S, E> base, VersionVector mayDrop) {
-    if (base.fold().size() - Place.of(mayDrop).events() > MAX_RIVALS) {
-      return null; // a later checkpoint will cover the events that need them
+  /** Folds the snapshot's events again; returns null if no start is old enough for that. */
+  private @Nullable EntitySnapshot<S, E> widened(EntitySnapshot<S, E> base, VersionVector mayDrop) {
+    if (base.fold().size() - Place.of(mayDrop).events() > MAX_CONFLICTING_EVENTS) {
+      return null; // a later snapshot will cover the events that need them
     }
-    RivalNeeds rivals = new RivalNeeds();
+    ConflictingEventNeeds conflictingEvents = new ConflictingEventNeeds();
     base.fold()
         .vector()
         .forEach(
             (replica, last) ->
-                rivals.addAllAfter(replica, mayDrop.get(replica), FoldLimits.END_OF_TIME));
-    for (EntityCheckpoint<S, E> start : startsBefore(base)) {
+                conflictingEvents.addAllAfter(
+                    replica, mayDrop.get(replica), FoldLimits.END_OF_TIME));
+    for (EntitySnapshot<S, E> start : startsBefore(base)) {
       if (!mayDrop.covers(start.fold().dropped())) {
         continue;
       }
       EntityMemory<S, E> memory;
       try {
-        memory = storage.load(start, base.fold().vector(), List.of(RefoldNeed.of(rivals, false)));
+        memory =
+            storage.load(
+                start, base.fold().vector(), List.of(RefoldNeed.of(conflictingEvents, false)));
       } catch (UnreadableException e) {
         continue; // compaction has removed events between the two
       }
@@ -126,8 +128,8 @@ final class CompactionBase<S, E> {
         fold.release(
             base.fold().vector(), List.of(CausalContext.of(mayDrop)), base.fold().vector());
         fold.settleRequests(base.fold().time());
-        return memory.mayStoreCheckpoint()
-            ? new EntityCheckpoint<>(
+        return memory.mayStoreSnapshot()
+            ? new EntitySnapshot<>(
                 fold.checkpoint(), base.covered(), base.position(), base.offsets())
             : null;
       }
@@ -135,12 +137,12 @@ final class CompactionBase<S, E> {
     return null;
   }
 
-  /** Returns the starts of a fold that ends at a checkpoint, nearest first. */
-  private List<EntityCheckpoint<S, E>> startsBefore(EntityCheckpoint<S, E> base) {
-    List<EntityCheckpoint<S, E>> starts = new ArrayList<>();
-    List<StoredCheckpoint> all = checkpoints.checkpoints(key);
-    for (StoredCheckpoint stored : all) {
-      EntityCheckpoint<S, E> start =
+  /** Returns the starts of a fold that ends at a snapshot, nearest first. */
+  private List<EntitySnapshot<S, E>> startsBefore(EntitySnapshot<S, E> base) {
+    List<EntitySnapshot<S, E>> starts = new ArrayList<>();
+    List<StoredSnapshot> all = checkpoints.checkpoints(key);
+    for (StoredSnapshot stored : all) {
+      EntitySnapshot<S, E> start =
           stored.position() < base.position() ? storage.usable(stored) : null;
       if (start != null && base.fold().vector().covers(start.fold().vector())) {
         starts.add(start);
@@ -148,7 +150,7 @@ final class CompactionBase<S, E> {
     }
     if (all.get(all.size() - 1).position() < base.position()
         && storage.usable(all.get(all.size() - 1)) == null) {
-      // After a deploy the oldest checkpoint may need a migration.
+      // After a deploy the oldest snapshot may need a migration.
       starts.add(storage.earliest());
     }
     starts.add(storage.nothing());

@@ -21,39 +21,39 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts peers' copies in the places of an entity's damaged rows; and gives peers copies. */
+/** Replaces an entity's damaged rows with copies from peers, and serves copies to peers. */
 final class DamagedRowRepair {
   private static final Logger LOG = LoggerFactory.getLogger(DamagedRowRepair.class);
   private static final String TOPIC = "row";
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
 
   /** A good copy of a damaged row, with the peer that had it. */
   private record Copy(LogRow row, String peer) {}
 
-  DamagedRowRepair(EntityRuntime hosting) {
-    this.hosting = hosting;
-    hosting.parts().peers().handle(TOPIC, this::answer);
+  DamagedRowRepair(EntityRuntime runtime) {
+    this.runtime = runtime;
+    runtime.parts().peers().handle(TOPIC, this::respond);
   }
 
-  private CompletionStage<byte[]> answer(byte[] question) {
+  private CompletionStage<byte[]> respond(byte[] request) {
     return CompletableFuture.supplyAsync(
         () -> {
-          RepairMessages.RowQuestion row =
-              CborRecords.read(question, RepairMessages.RowQuestion.class);
+          RepairMessages.RowRequest row =
+              CborRecords.read(request, RepairMessages.RowRequest.class);
           return CborRecords.write(
-              RepairMessages.of(hosting.log().row(ReplicaId.parse(row.origin()), row.lsn())));
+              RepairMessages.of(runtime.log().row(ReplicaId.parse(row.origin()), row.lsn())));
         },
-        hosting.blocking());
+        runtime.blocking());
   }
 
   CompletionStage<RepairReport> repair(EntityType<?, ?, ?> type, String id) {
-    return CompletableFuture.supplyAsync(() -> now(type, id), hosting.blocking())
+    return CompletableFuture.supplyAsync(() -> now(type, id), runtime.blocking())
         .thenCompose(
             report ->
                 report.isWhole()
-                    ? hosting.repaired(type.key(id)).thenApply(done -> report)
+                    ? runtime.repaired(type.key(id)).thenApply(done -> report)
                     : CompletableFuture.completedFuture(report));
   }
 
@@ -61,8 +61,8 @@ final class DamagedRowRepair {
     List<Copy> copies = new ArrayList<>();
     List<String> lost = new ArrayList<>();
     try {
-      hosting.stateReader().repairing(type.key(id));
-      for (DamagedRowException damage : hosting.parts().rows().damaged(type.key(id))) {
+      runtime.stateReader().repairing(type.key(id));
+      for (DamagedRowException damage : runtime.parts().rows().damaged(type.key(id))) {
         Copy copy = copy(damage);
         if (copy == null) {
           lost.add(damage.getMessage() + "; no reachable peer has a copy");
@@ -73,7 +73,7 @@ final class DamagedRowRepair {
       List<String> repaired = new ArrayList<>();
       if (lost.isEmpty()) {
         for (Copy copy : copies) {
-          if (hosting.parts().rows().repair(copy.row())) {
+          if (runtime.parts().rows().repair(copy.row())) {
             repaired.add(
                 "row " + copy.row().lsn() + " of " + copy.row().origin() + " from " + copy.peer());
           }
@@ -91,7 +91,7 @@ final class DamagedRowRepair {
     long count = 0;
     for (long position = 0; ; ) {
       try {
-        List<LogRow> page = hosting.log().entityRows(key, position, 1_000);
+        List<LogRow> page = runtime.log().entityRows(key, position, 1_000);
         if (page.isEmpty()) {
           return count;
         }
@@ -109,15 +109,15 @@ final class DamagedRowRepair {
     if (origin == null || damage.lsn() == 0) {
       return null;
     }
-    PeerRequests peers = hosting.parts().peers();
-    byte[] question =
-        CborRecords.write(new RepairMessages.RowQuestion(origin.toString(), damage.lsn()));
+    PeerRequests peers = runtime.parts().peers();
+    byte[] request =
+        CborRecords.write(new RepairMessages.RowRequest(origin.toString(), damage.lsn()));
     for (String peer : peers.peers()) {
       try {
-        byte[] answer = peers.ask(peer, TOPIC, question, LIMIT).toCompletableFuture().join();
+        byte[] response = peers.ask(peer, TOPIC, request, LIMIT).toCompletableFuture().join();
         LogRow row =
             RepairMessages.row(
-                origin, damage.lsn(), CborRecords.read(answer, RepairMessages.RowAnswer.class));
+                origin, damage.lsn(), CborRecords.read(response, RepairMessages.RowResponse.class));
         if (row != null) {
           return new Copy(row, peer);
         }

@@ -18,9 +18,9 @@ import dev.converge.pekko.entity.hooks.HookControl;
 import dev.converge.pekko.entity.hooks.HookProgress;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.journal.JournalException;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.replication.PeerRequests;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.CborRecords;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.WireException;
@@ -40,7 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after a node's entities: compares their states with peers', repairs, tells how they are.
+ * The maintenance of a partition's entities: compares their states with those of peers, repairs
+ * them, and reports their status.
  */
 public final class EntityMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(EntityMaintenance.class);
@@ -53,7 +54,7 @@ public final class EntityMaintenance {
   private static final int RECHECKS = 50;
   private static final int AT_ONCE = 8;
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
   private final DamagedRowRepair repair;
   private final StateRepair states;
   private final TypeExchange exchange;
@@ -63,13 +64,13 @@ public final class EntityMaintenance {
   private final StateComparison comparison = new StateComparison();
 
   /** Sets up maintenance for the entities of a node. */
-  public EntityMaintenance(EntityRuntime hosting) {
-    this.hosting = hosting;
-    this.repair = new DamagedRowRepair(hosting);
-    this.states = new StateRepair(hosting);
-    this.exchange = new TypeExchange(hosting.parts(), hosting.types().values());
-    this.changed = new ChangedTypes(hosting.parts(), hosting.types(), exchange);
-    hosting.parts().peers().handle(TOPIC, this::answer);
+  public EntityMaintenance(EntityRuntime runtime) {
+    this.runtime = runtime;
+    this.repair = new DamagedRowRepair(runtime);
+    this.states = new StateRepair(runtime);
+    this.exchange = new TypeExchange(runtime.parts(), runtime.types().values());
+    this.changed = new ChangedTypes(runtime.parts(), runtime.types(), exchange);
+    runtime.parts().peers().handle(TOPIC, this::respond);
   }
 
   /**
@@ -108,16 +109,16 @@ public final class EntityMaintenance {
   /** Returns how the node's types fit its peers' and its data. */
   public TypesStatus types() {
     Map<String, String> incompatible = new TreeMap<>();
-    hosting.directory().incompatible.forEach((key, why) -> incompatible.put(Keys.shown(key), why));
+    runtime.directory().incompatible.forEach((key, why) -> incompatible.put(Keys.shown(key), why));
     return new TypesStatus(exchange.differences(), incompatible);
   }
 
   /**
-   * Returns whether compaction may make a checkpoint the only copy of the events before it. Runs
-   * the type's code, and may {@linkplain CompactionBase rewrite} the checkpoint.
+   * Returns whether compaction may make a snapshot the only copy of the events before it. Runs the
+   * type's code, and may {@linkplain CompactionBase rewrite} the snapshot.
    */
-  public boolean mayCompactTo(String key, StoredCheckpoint checkpoint) {
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+  public boolean mayCompactTo(String key, StoredSnapshot checkpoint) {
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
     if (type == null
         || type.keepsHistory()
         || !exchange.isAgreed(type.name())
@@ -136,7 +137,7 @@ public final class EntityMaintenance {
 
   /** Returns {@link dev.converge.pekko.ReplicatedEntity#usesContext()}; true if it is unknown. */
   public boolean usesContext(String key) {
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
     try {
       return type == null || type.factory().apply(Keys.idOf(key)).usesContext();
     } catch (Throwable e) {
@@ -147,27 +148,27 @@ public final class EntityMaintenance {
 
   private <C, E, S> CompactionBase<S, E> baseOf(EntityType<C, E, S> type, String key) {
     return new CompactionBase<>(
-        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), hosting.parts());
+        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), runtime.parts());
   }
 
-  private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredCheckpoint checkpoint) {
-    HookRunner hooks = hosting.hooks();
+  private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredSnapshot checkpoint) {
+    HookRunner hooks = runtime.hooks();
     return hooks != null
         && hooks.covers(type)
-        && hooks.needs(type, key, CheckpointHeader.read(checkpoint.bytes()).covered());
+        && hooks.needs(type, key, SnapshotHeader.read(checkpoint.bytes()).covered());
   }
 
   /** Returns the status of this node's entities. */
   public EntitiesStatus status() {
-    EntityRuntime.Census census = hosting.census();
+    EntityRuntime.Census census = runtime.census();
     Map<String, String> damaged = new TreeMap<>();
-    hosting.directory().failing.forEach((key, why) -> damaged.put(Keys.shown(key), why));
-    hosting.directory().damaged.forEach((key, why) -> damaged.put(Keys.shown(key), why));
+    runtime.directory().failing.forEach((key, why) -> damaged.put(Keys.shown(key), why));
+    runtime.directory().damaged.forEach((key, why) -> damaged.put(Keys.shown(key), why));
     Map<String, String> differing;
     synchronized (comparison) {
       differing = comparison.differing();
     }
-    HookControl hooks = new HookControl(hosting);
+    HookControl hooks = new HookControl(runtime);
     Map<String, String> hookFailures = new TreeMap<>();
     for (String name : hooks.names()) {
       String suffix = name.isEmpty() ? "" : " (" + name + ")";
@@ -182,7 +183,7 @@ public final class EntityMaintenance {
     }
     return new EntitiesStatus(
         census.live(),
-        hosting.settings().maxLive(),
+        runtime.settings().maxLive(),
         census.notSettled(),
         damaged,
         census.parked(),
@@ -198,10 +199,10 @@ public final class EntityMaintenance {
     if (codec == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    CompletableFuture<Optional<StateHash>> answer = new CompletableFuture<>();
-    hosting.give(
-        type.key(id), new EntityMsg.Look<>(live -> Optional.of(hash(codec, live)), answer));
-    return answer.orTimeout(hosting.settings().askTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    CompletableFuture<Optional<StateHash>> response = new CompletableFuture<>();
+    runtime.give(
+        type.key(id), new EntityMsg.Query<>(live -> Optional.of(hash(codec, live)), response));
+    return response.orTimeout(runtime.settings().askTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @SuppressWarnings("unchecked") // the entity of the codec's type
@@ -212,10 +213,10 @@ public final class EntityMaintenance {
         version, Sha256.of(form, StoredStates.canonical(codec, (S) live.state())), codec.version());
   }
 
-  private CompletionStage<byte[]> answer(byte[] question) {
-    String key = CborRecords.read(question, RepairMessages.HashQuestion.class).key();
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
-    if (type == null || hosting.isErased(key)) {
+  private CompletionStage<byte[]> respond(byte[] request) {
+    String key = CborRecords.read(request, RepairMessages.HashRequest.class).key();
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
+    if (type == null || runtime.isErased(key)) {
       return CompletableFuture.completedFuture(
           CborRecords.write(RepairMessages.of((StateHash) null)));
     }
@@ -224,17 +225,17 @@ public final class EntityMaintenance {
   }
 
   /**
-   * Compares the next entity, in the order of keys, with each peer that can be reached. To be
-   * called now and then: it costs a query, and wakes the entity here and there. Blocks on the
-   * database.
+   * Compares the next entity, in key order, with each reachable peer. Call it periodically: it
+   * costs a query, and loads the entity on each node. Blocks on the database.
    *
-   * @return completed when the answers are there, with the entity; empty at the end of a round
+   * @return completed with the entity's key when the peers have responded; empty at the end of a
+   *     round
    */
   public CompletionStage<Optional<String>> compareNext() {
     String key;
     try {
       synchronized (comparison) {
-        List<String> page = hosting.parts().rows().keys("", comparison.after(), 1);
+        List<String> page = runtime.parts().rows().keys("", comparison.after(), 1);
         key = comparison.next(page);
       }
     } catch (JournalException e) {
@@ -269,8 +270,8 @@ public final class EntityMaintenance {
   }
 
   private CompletionStage<Void> compare(String key) {
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(key));
-    if (type == null || hosting.isErased(key)) {
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
+    if (type == null || runtime.isErased(key)) {
       return CompletableFuture.completedFuture(null);
     }
     return stateHash(type, Keys.idOf(key))
@@ -278,20 +279,20 @@ public final class EntityMaintenance {
   }
 
   private CompletionStage<Void> compareWithPeers(String key, @Nullable StateHash own) {
-    PeerRequests peers = hosting.parts().peers();
+    PeerRequests peers = runtime.parts().peers();
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     if (own == null) {
       return all;
     }
-    byte[] question = CborRecords.write(new RepairMessages.HashQuestion(key));
+    byte[] request = CborRecords.write(new RepairMessages.HashRequest(key));
     for (String peer : peers.peers()) {
       CompletionStage<Void> asked =
           peers
-              .ask(peer, TOPIC, question, LIMIT)
+              .ask(peer, TOPIC, request, LIMIT)
               .handle(
-                  (answer, error) -> {
+                  (response, error) -> {
                     if (error == null) {
-                      compare(key, own, peer, answer);
+                      compare(key, own, peer, response);
                     }
                     return null;
                   });
@@ -300,10 +301,10 @@ public final class EntityMaintenance {
     return all;
   }
 
-  private void compare(String key, StateHash own, String peer, byte[] answer) {
+  private void compare(String key, StateHash own, String peer, byte[] response) {
     try {
       StateHash other =
-          RepairMessages.hash(CborRecords.read(answer, RepairMessages.HashAnswer.class));
+          RepairMessages.hash(CborRecords.read(response, RepairMessages.HashResponse.class));
       if (other == null) {
         return;
       }

@@ -10,8 +10,8 @@ import dev.converge.pekko.entity.EntityEnvironment;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.journal.DamagedRowException;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
-import dev.converge.pekko.snapshot.CheckpointHeader;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.WireException;
 import java.util.Collection;
 import java.util.List;
@@ -53,7 +53,7 @@ public final class MigrationCheck {
     List<String> keys = parts.rows().keys(type.key(""), "", PAGE);
     while (!keys.isEmpty()) {
       for (String key : keys) {
-        List<StoredCheckpoint> stored = parts.checkpoints().checkpoints(key);
+        List<StoredSnapshot> stored = parts.checkpoints().checkpoints(key);
         if (!stored.isEmpty() && isOlder(stored.get(stored.size() - 1), oldest)) {
           check(parts, type, key);
         }
@@ -70,9 +70,9 @@ public final class MigrationCheck {
     }
   }
 
-  private static boolean isOlder(StoredCheckpoint checkpoint, int revision) {
+  private static boolean isOlder(StoredSnapshot checkpoint, int revision) {
     try {
-      return CheckpointHeader.read(checkpoint.bytes()).stateVersion() < revision;
+      return SnapshotHeader.read(checkpoint.bytes()).stateVersion() < revision;
     } catch (WireException damaged) {
       return false;
     }

@@ -12,43 +12,44 @@ import org.jspecify.annotations.Nullable;
 final class RepairMessages {
   private RepairMessages() {}
 
-  record RowQuestion(String origin, long lsn) {}
+  record RowRequest(String origin, long lsn) {}
 
   @SuppressWarnings("ArrayRecordComponent") // read once
-  record RowAnswer(@Nullable String after, @Nullable String key, byte @Nullable [] event) {}
+  record RowResponse(@Nullable String after, @Nullable String key, byte @Nullable [] event) {}
 
-  record HashQuestion(String key) {}
+  record HashRequest(String key) {}
 
   @SuppressWarnings("ArrayRecordComponent") // read once
-  record HashAnswer(@Nullable String version, byte @Nullable [] hash, int codecVersion) {}
+  record HashResponse(@Nullable String version, byte @Nullable [] hash, int codecVersion) {}
 
-  static RowAnswer of(Optional<LogRow> row) {
+  static RowResponse of(Optional<LogRow> row) {
     return row.isPresent() && row.get().entry() instanceof LogEntry.Event event
-        ? new RowAnswer(CborRecords.vector(row.get().after()), event.key(), event.encoded())
-        : new RowAnswer(null, null, null);
+        ? new RowResponse(CborRecords.vector(row.get().after()), event.key(), event.encoded())
+        : new RowResponse(null, null, null);
   }
 
   /** Returns the row, or null if the peer does not have it. */
-  static @Nullable LogRow row(ReplicaId origin, long lsn, RowAnswer answer) {
-    return answer.key() == null || answer.event() == null || answer.after() == null
+  static @Nullable LogRow row(ReplicaId origin, long lsn, RowResponse response) {
+    return response.key() == null || response.event() == null || response.after() == null
         ? null
         : new LogRow(
             origin,
             lsn,
-            CborRecords.vector(answer.after()),
-            new LogEntry.Event(answer.key(), answer.event()),
+            CborRecords.vector(response.after()),
+            new LogEntry.Event(response.key(), response.event()),
             0);
   }
 
-  static HashAnswer of(@Nullable StateHash hash) {
+  static HashResponse of(@Nullable StateHash hash) {
     return hash == null
-        ? new HashAnswer(null, null, 0)
-        : new HashAnswer(CborRecords.vector(hash.version()), hash.hash(), hash.codecVersion());
+        ? new HashResponse(null, null, 0)
+        : new HashResponse(CborRecords.vector(hash.version()), hash.hash(), hash.codecVersion());
   }
 
-  static @Nullable StateHash hash(HashAnswer answer) {
-    return answer.version() == null || answer.hash() == null
+  static @Nullable StateHash hash(HashResponse response) {
+    return response.version() == null || response.hash() == null
         ? null
-        : new StateHash(CborRecords.vector(answer.version()), answer.hash(), answer.codecVersion());
+        : new StateHash(
+            CborRecords.vector(response.version()), response.hash(), response.codecVersion());
   }
 }

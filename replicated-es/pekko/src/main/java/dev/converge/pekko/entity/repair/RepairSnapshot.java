@@ -15,11 +15,11 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
 import dev.converge.pekko.entity.storage.FoldStart;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.snapshot.CheckpointHeader;
 import dev.converge.pekko.snapshot.CheckpointStore;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.Arrays;
@@ -29,7 +29,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out the one checkpoint from which an entity is folded again, at this node or at a peer.
+ * Works out the one snapshot from which an entity is folded again, at this node or at a peer.
  * Changes nothing; blocks on the database.
  */
 final class RepairSnapshot<S, E> {
@@ -42,11 +42,11 @@ final class RepairSnapshot<S, E> {
    * A new start for the entity.
    *
    * @param checkpoint replaces all others; empty to fold from the first event
-   * @param changesState whether it gives another state than the stored checkpoints do
+   * @param changesState whether it gives another state than the stored snapshots do
    */
-  record Plan(Optional<StoredCheckpoint> checkpoint, boolean changesState) {}
+  record Plan(Optional<StoredSnapshot> checkpoint, boolean changesState) {}
 
-  /** Creates the instance for an entity whose type stores checkpoints. */
+  /** Creates the instance for an entity whose type stores snapshots. */
   RepairSnapshot(String key, EntityKind<?, E, S> kind, EntityEnvironment parts) {
     this.key = key;
     this.kind = kind;
@@ -54,10 +54,10 @@ final class RepairSnapshot<S, E> {
     this.storage = new EntityStorage<>(key, kind, parts.log(), store);
   }
 
-  /** Plans to keep only the checkpoint that stands for compacted events, if there is one. */
+  /** Plans to keep only the snapshot that stands for compacted events, if there is one. */
   Plan fromOwnHistory() {
-    EntityCheckpoint<S, E> earliest = storage.earliest();
-    Optional<StoredCheckpoint> base =
+    EntitySnapshot<S, E> earliest = storage.earliest();
+    Optional<StoredSnapshot> base =
         earliest.fold().size() == 0
             ? Optional.empty()
             : Optional.of(
@@ -68,10 +68,10 @@ final class RepairSnapshot<S, E> {
     return new Plan(base, changesState(storage.load(earliest, FoldLimits.DEFAULT)));
   }
 
-  /** Returns the events that a peer's checkpoint has to cover here; null if that is unknown. */
+  /** Returns the events that a peer's snapshot has to cover here; null if that is unknown. */
   @Nullable VersionVector compacted() {
-    List<StoredCheckpoint> all = store.checkpoints(key);
-    if (FoldStart.isWhole(all, storage.rows(), store::compactedLogs)) {
+    List<StoredSnapshot> all = store.checkpoints(key);
+    if (FoldStart.isComplete(all, storage.rows(), store::compactedLogs)) {
       return VersionVector.empty();
     }
     for (int i = all.size() - 1; i >= 0; i--) {
@@ -84,16 +84,16 @@ final class RepairSnapshot<S, E> {
   }
 
   /**
-   * Folds a checkpoint for a peer, from this node's earliest start. It covers what either node has
+   * Folds a snapshot for a peer, from this node's earliest start. It covers what either node has
    * compacted: both are final, stable prefixes of one order, so the longer one contains the other.
-   * It keeps the events above the floor as rivals, and so serves every event to come.
+   * It keeps the events above the floor as conflicting events, and so serves every event to come.
    *
    * @param compacted the peer's {@link #compacted}; null for all that is final and stable
    * @param frontier read before this call
    * @return null if both nodes have the whole history
    */
   byte @Nullable [] forPeer(@Nullable VersionVector compacted, Frontier frontier) {
-    EntityCheckpoint<S, E> earliest = storage.earliest();
+    EntitySnapshot<S, E> earliest = storage.earliest();
     EntityMemory<S, E> memory = storage.load(earliest, FoldLimits.NONE);
     IndexedFold<S, E> fold = memory.replica().fold();
     VersionVector place =
@@ -107,28 +107,28 @@ final class RepairSnapshot<S, E> {
             .heldBack(compacted == null ? frontier.finalTime() : FoldLimits.END_OF_TIME));
     fold.release(place, List.of(CausalContext.of(floor)), floor);
     memory.places().release(fold.releasedVector());
-    if (!memory.mayStoreCheckpoint()
+    if (!memory.mayStoreSnapshot()
         || (compacted == null ? fold.released() == 0 : !fold.releasedVector().covers(compacted))) {
       throw new EntityUnavailableException(
           "the node does not have all compacted events yet, or its code cannot read them", null);
     }
     return fold.released() == 0
         ? null
-        : Objects.requireNonNull(kind.form()).encode(memory.checkpoint());
+        : Objects.requireNonNull(kind.snapshotCodec()).encode(memory.checkpoint());
   }
 
   /**
-   * Plans to adopt a peer's checkpoint.
+   * Plans to adopt a peer's snapshot.
    *
    * @throws dev.converge.pekko.wire.WireException if the deployed code would not have written it
    * @throws UnreadableException if this journal lacks an event after it, or has one that needs an
-   *     older checkpoint
+   *     older snapshot
    */
   Plan fromPeer(byte[] bytes) {
-    EntityCheckpoint<S, E> theirs = Objects.requireNonNull(kind.form()).decode(bytes);
+    EntitySnapshot<S, E> theirs = Objects.requireNonNull(kind.snapshotCodec()).decode(bytes);
     Iterable<LoggedEvent> rows = storage.rows();
     long position = 0;
-    for (StoredCheckpoint own : store.checkpoints(key)) {
+    for (StoredSnapshot own : store.checkpoints(key)) {
       position = own.position(); // that of the oldest, which may be past all remaining rows
     }
     for (LoggedEvent row : rows) {
@@ -140,18 +140,17 @@ final class RepairSnapshot<S, E> {
     }
     long start = position;
     EntityMemory<S, E> memory =
-        storage.load(
-            new EntityCheckpoint<>(theirs.fold(), theirs.covered(), start), null, List.of());
+        storage.load(new EntitySnapshot<>(theirs.fold(), theirs.covered(), start), null, List.of());
     if (memory == null) {
       throw new UnreadableException(
           "an event of " + Keys.shown(key) + " needs an older snapshot than the peer's", null);
     }
     return new Plan(
-        Optional.of(new StoredCheckpoint(CheckpointHeader.movedTo(start, bytes), start)),
+        Optional.of(new StoredSnapshot(SnapshotHeader.movedTo(start, bytes), start)),
         changesState(memory));
   }
 
-  /** Also proves that the new start can be folded, before the old checkpoints are given up. */
+  /** Also proves that the new start can be folded, before the old snapshots are given up. */
   private boolean changesState(EntityMemory<S, E> refolded) {
     StateCodec<S> codec = Objects.requireNonNull(kind.type().states());
     byte[] after = StoredStates.canonical(codec, refolded.replica().state());

@@ -7,11 +7,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks entities in turn to compare their states between replicas, and keeps what differs. Pure:
- * who asks, and when, is elsewhere. Not thread-safe.
+ * Selects entities in turn to compare their states between replicas, and records the differences.
+ * Pure; the caller sends the requests. Not thread-safe.
  *
- * <p>Equal versions must have equal states. A difference is an alarm: a handler that is no function
- * of its input, code that differs, damaged memory. It stays until the two are found equal again.
+ * <p>Equal versions must have equal states. A difference raises an alarm, because it means a
+ * nondeterministic handler, different code or damaged memory. The alarm lasts until the states are
+ * found equal again.
  */
 final class StateComparison {
   /** The most differences kept. */
@@ -25,16 +26,16 @@ final class StateComparison {
   enum Outcome {
     /** Equal. */
     EQUAL,
-    /** Other events are in the states, or other code wrote them: nothing can be said. */
+    /** The states have different events, or were written by different code. */
     NOT_COMPARABLE,
     /** Known to differ already. */
     STILL_DIFFERENT,
-    /** An alarm. */
+    /** A new difference, which raises an alarm. */
     DIFFERENT
   }
 
   /**
-   * Returns the key to compare next: the first behind the last one.
+   * Returns the key to compare next: the first after the last one.
    *
    * @param page keys behind {@link #after}, sorted; empty to begin again with the next page
    */
@@ -53,10 +54,10 @@ final class StateComparison {
   }
 
   /**
-   * Takes note of two hashes of one entity.
+   * Compares two hashes of one entity.
    *
-   * @param entity as it is shown
-   * @param peer whose the other is
+   * @param entity the entity's display name
+   * @param peer the node that sent {@code other}
    */
   Outcome compared(String entity, StateHash own, String peer, StateHash other) {
     String name = entity + " at " + peer;
@@ -78,7 +79,7 @@ final class StateComparison {
   /**
    * Returns some of the entities that differ, in turn, so that an alarm ends soon after a repair.
    *
-   * @return as they are shown
+   * @return their display names
    */
   List<String> toRecheck(int limit) {
     List<String> names =

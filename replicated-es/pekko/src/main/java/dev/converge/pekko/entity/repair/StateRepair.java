@@ -23,15 +23,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds an entity again under the deployed code, from this node's earliest start or from a peer's
- * checkpoint; and gives peers such checkpoints.
+ * Refolds an entity under the deployed code, from this node's earliest start or from a peer's
+ * snapshot, and serves such snapshots to peers.
  */
 final class StateRepair {
   private static final String TOPIC = "checkpoint";
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int MAX_BYTES = PeerMessageCodec.MAX_BYTES - 1_024;
 
-  private final EntityRuntime hosting;
+  private final EntityRuntime runtime;
 
   /** See {@link RepairSnapshot#forPeer}. */
   record Request(String key, @Nullable String compacted) {}
@@ -39,27 +39,27 @@ final class StateRepair {
   @SuppressWarnings("ArrayRecordComponent") // read once
   record Response(byte @Nullable [] checkpoint) {}
 
-  StateRepair(EntityRuntime hosting) {
-    this.hosting = hosting;
-    hosting
+  StateRepair(EntityRuntime runtime) {
+    this.runtime = runtime;
+    runtime
         .parts()
         .peers()
         .handle(
             TOPIC,
-            request -> CompletableFuture.supplyAsync(() -> respond(request), hosting.blocking()));
+            request -> CompletableFuture.supplyAsync(() -> respond(request), runtime.blocking()));
   }
 
   private byte[] respond(byte[] bytes) {
     Request request = CborRecords.read(bytes, Request.class);
-    EntityType<?, ?, ?> type = hosting.types().get(Keys.typeOf(request.key()));
-    if (type == null || type.states() == null || hosting.isErased(request.key())) {
+    EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(request.key()));
+    if (type == null || type.states() == null || runtime.isErased(request.key())) {
       throw new EntityUnavailableException("the node keeps no snapshots of that entity", null);
     }
     VersionVector compacted =
         request.compacted() == null ? null : CborRecords.vector(request.compacted());
     byte[] response =
         CborRecords.write(
-            new Response(refolding(type, request.key()).forPeer(compacted, hosting.frontier())));
+            new Response(refolding(type, request.key()).forPeer(compacted, runtime.frontier())));
     if (response.length > MAX_BYTES) {
       throw new EntityUnavailableException("the snapshot is too large for one message", null);
     }
@@ -68,31 +68,31 @@ final class StateRepair {
 
   private <C, E, S> RepairSnapshot<S, E> refolding(EntityType<C, E, S> type, String key) {
     return new RepairSnapshot<>(
-        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), hosting.parts());
+        key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), runtime.parts());
   }
 
   /**
-   * Replaces an entity's checkpoints; on failure they are unchanged.
+   * Replaces an entity's snapshots; on failure they are unchanged.
    *
    * @param source the node whose state is adopted, which may be this one
    * @return whether the state changed
    */
   CompletionStage<Boolean> refold(EntityType<?, ?, ?> type, String key, String source) {
-    if (type.states() == null || hosting.isErased(key)) {
+    if (type.states() == null || runtime.isErased(key)) {
       return CompletableFuture.completedFuture(false);
     }
-    Set<String> refolding = hosting.directory().refolding;
+    Set<String> refolding = runtime.directory().refolding;
     if (!refolding.add(key)) {
       return CompletableFuture.failedFuture(
           new EntityUnavailableException(
               "a repair of " + Keys.shown(key) + " is already in progress; retry later", null));
     }
-    // The first eviction ends a checkpoint write in progress. The second ends an actor that loaded
-    // the old checkpoints in between, and which writes none while the key is in the set.
-    return hosting
+    // The first eviction ends a snapshot write in progress. The second ends an actor that loaded
+    // the old snapshots in between, and which writes none while the key is in the set.
+    return runtime
         .repaired(key)
-        .thenApplyAsync(evicted -> replace(type, key, source), hosting.blocking())
-        .thenCompose(changed -> hosting.repaired(key).thenApply(evicted -> changed))
+        .thenApplyAsync(evicted -> replace(type, key, source), runtime.blocking())
+        .thenCompose(changed -> runtime.repaired(key).thenApply(evicted -> changed))
         .whenComplete((changed, error) -> refolding.remove(key));
   }
 
@@ -100,13 +100,13 @@ final class StateRepair {
     RepairSnapshot<?, ?> refolding = refolding(type, key);
     AtomicBoolean changed = new AtomicBoolean();
     try {
-      hosting
+      runtime
           .checkpoints()
           .replaceAll(
               key,
               () -> {
                 Plan plan =
-                    source.equals(hosting.self().name())
+                    source.equals(runtime.self().name())
                         ? refolding.fromOwnHistory()
                         : fromPeer(refolding, key, source);
                 changed.set(plan.changesState());
@@ -123,7 +123,7 @@ final class StateRepair {
     Request request = new Request(key, compacted == null ? null : CborRecords.vector(compacted));
     try {
       byte[] response =
-          hosting
+          runtime
               .parts()
               .peers()
               .ask(peer, TOPIC, CborRecords.write(request), LIMIT)

@@ -94,7 +94,8 @@ final class TypeExchange {
     }
     return peers
         .ask(member, TOPIC, new byte[0], LIMIT)
-        .thenApply(answer -> compare(member, CborRecords.read(answer, Definitions.class).types()))
+        .thenApply(
+            response -> compare(member, CborRecords.read(response, Definitions.class).types()))
         .exceptionally(error -> unknown(member, "it runs an older release, or did not respond"))
         .toCompletableFuture();
   }

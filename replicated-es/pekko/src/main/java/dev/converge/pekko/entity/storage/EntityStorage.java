@@ -9,10 +9,10 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.HistoryMark;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.memory.DecodedSize;
 import dev.converge.pekko.snapshot.CheckpointStore;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Access to one entity's stored checkpoints and rows. Blocks on the database and propagates its
+ * Access to one entity's stored snapshots and rows. Blocks on the database and propagates its
  * errors unchanged.
  */
 public final class EntityStorage<S, E> {
@@ -47,9 +47,9 @@ public final class EntityStorage<S, E> {
    * How to load an entity.
    *
    * @param needs what the memory must provide
-   * @param mayDefer whether it may start from a tentative checkpoint that late events have outdated
+   * @param mayDefer whether it may start from a tentative snapshot that late events have outdated
    * @param maxRows the most rows to fold; more cause a {@link JournalFold.TooLongException}
-   * @param maxBytes the largest event or final checkpoint to decode; a larger one does too
+   * @param maxBytes the largest event or final snapshot to decode; a larger one does too
    * @param isWanted false once the load is to be cancelled
    */
   public record Load(
@@ -65,7 +65,7 @@ public final class EntityStorage<S, E> {
     }
   }
 
-  /** Creates an instance whose folds store no checkpoints. */
+  /** Creates an instance whose folds store no snapshots. */
   public EntityStorage(
       String key, EntityKind<?, E, S> kind, ReplicaLog log, CheckpointStore checkpoints) {
     this(key, kind, log, checkpoints, () -> false);
@@ -74,7 +74,7 @@ public final class EntityStorage<S, E> {
   /**
    * Creates an instance for a live entity.
    *
-   * @param mayWrite false while the entity's checkpoints are being replaced
+   * @param mayWrite false while the entity's snapshots are being replaced
    */
   public EntityStorage(
       String key,
@@ -102,20 +102,20 @@ public final class EntityStorage<S, E> {
   }
 
   /**
-   * Folds the entity from the newest checkpoint of the deployed code that meets the needs and
-   * serves all rows behind it, or else from the {@linkplain #earliest earliest start}.
+   * Folds the entity from the newest snapshot of the deployed code that meets the needs and serves
+   * all rows after it, or else from the {@linkplain #earliest earliest start}.
    *
    * @throws IncompatibleDataException if the deployed code cannot rebuild it
    */
   public JournalFold<S, E> load(Load load) {
-    StoredCheckpoint stored = checkpoints.newest(key).orElse(null);
+    StoredSnapshot stored = checkpoints.newest(key).orElse(null);
     if (stored != null && stored.bytes().length > load.maxBytes()) {
       throw new JournalFold.TooLongException(false);
     }
-    EntityCheckpoint<S, E> newest = stored == null ? nothing() : usable(stored);
+    EntitySnapshot<S, E> newest = stored == null ? nothing() : usable(stored);
     JournalFold<S, E> fold = null;
     if (newest != null && load.needs().isEmpty()) {
-      // With few rows to fold, a tentative checkpoint is not worth a query.
+      // With few rows to fold, a tentative snapshot is not worth a query.
       fold = new JournalFold<>(this, newest, null, List.of(), load.limits());
       int few = Math.min(load.limits().fewEvents(), OrderedRows.FIRST_PAGE - 1);
       if (runIfShort(fold, load, few)) {
@@ -138,20 +138,20 @@ public final class EntityStorage<S, E> {
   }
 
   /** Folds the entity from a start before which there is no other. */
-  public EntityMemory<S, E> load(EntityCheckpoint<S, E> earliest, FoldLimits limits) {
+  public EntityMemory<S, E> load(EntitySnapshot<S, E> earliest, FoldLimits limits) {
     return new FoldSearch<>(this, List.of(), List.of(), List.of())
         .fromEarliest(earliest, attempt(Load.complete(List.of(), limits), null))
         .finish();
   }
 
   /**
-   * Folds from one checkpoint.
+   * Folds from one snapshot.
    *
    * @param upTo the dots of the last events to fold; null for all
-   * @return null if the checkpoint does not serve one of them
+   * @return null if the snapshot does not serve one of them
    */
   public @Nullable EntityMemory<S, E> load(
-      EntityCheckpoint<S, E> start, @Nullable VersionVector upTo, List<RefoldNeed> needs) {
+      EntitySnapshot<S, E> start, @Nullable VersionVector upTo, List<RefoldNeed> needs) {
     JournalFold<S, E> fold =
         new FoldSearch<>(this, List.of(), List.of(), needs)
             .from(start, attempt(Load.complete(needs, FoldLimits.DEFAULT), upTo), false);
@@ -159,12 +159,12 @@ public final class EntityStorage<S, E> {
   }
 
   /**
-   * Folds a prefix of the total order from the newest checkpoint within it. If there is none and
-   * the entity is compacted, the result has more events.
+   * Folds a prefix of the total order from the newest snapshot within it. If there is none and the
+   * entity is compacted, the result has more events.
    *
-   * @param all the entity's checkpoints, newest first
+   * @param all the entity's snapshots, newest first
    */
-  public EntityMemory<S, E> loadUpTo(VersionVector upTo, List<StoredCheckpoint> all) {
+  public EntityMemory<S, E> loadUpTo(VersionVector upTo, List<StoredSnapshot> all) {
     return new FoldSearch<>(this, all, List.of(), List.of())
         .find(
             place -> upTo.covers(place.dots()),
@@ -175,12 +175,12 @@ public final class EntityStorage<S, E> {
   private FoldSearch.Attempt<S, E> attempt(Load load, @Nullable VersionVector upTo) {
     return new FoldSearch.Attempt<>() {
       @Override
-      public JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<RefoldNeed> needs) {
+      public JournalFold<S, E> create(EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
         return new JournalFold<>(EntityStorage.this, start, upTo, needs, load.limits());
       }
 
       @Override
-      public void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start) {
+      public void run(JournalFold<S, E> fold, EntitySnapshot<S, E> start) {
         if (load.mayDefer() && start.omissions() != null) {
           fold.allowDeferral();
         }
@@ -203,32 +203,32 @@ public final class EntityStorage<S, E> {
 
   /**
    * Returns the earliest start of a fold that misses no event: the empty state if the journal has
-   * the whole history, and otherwise the oldest checkpoint that can be read or converted.
+   * the whole history, and otherwise the oldest snapshot that can be read or converted.
    *
    * @throws IncompatibleDataException if there is none
    */
-  public EntityCheckpoint<S, E> earliest() {
+  public EntitySnapshot<S, E> earliest() {
     return earliest(checkpoints.checkpoints(key));
   }
 
-  EntityCheckpoint<S, E> earliest(List<StoredCheckpoint> all) {
-    return FoldStart.isWhole(all, rows(), checkpoints::compactedLogs)
+  EntitySnapshot<S, E> earliest(List<StoredSnapshot> all) {
+    return FoldStart.isComplete(all, rows(), checkpoints::compactedLogs)
         ? nothing()
         : FoldStart.oldest(key, kind, all);
   }
 
-  /** Returns the checkpoint before any event. */
-  public EntityCheckpoint<S, E> nothing() {
+  /** Returns the snapshot before any event. */
+  public EntitySnapshot<S, E> nothing() {
     return EntityMemory.nothing(kind.model());
   }
 
-  /** Returns a checkpoint, or null if the deployed code would not have written it. */
-  public @Nullable EntityCheckpoint<S, E> usable(StoredCheckpoint stored) {
-    if (kind.form() == null) {
+  /** Returns a snapshot, or null if the deployed code would not have written it. */
+  public @Nullable EntitySnapshot<S, E> usable(StoredSnapshot stored) {
+    if (kind.snapshotCodec() == null) {
       return null;
     }
     try {
-      return kind.form().decode(stored.bytes());
+      return kind.snapshotCodec().decode(stored.bytes());
     } catch (WireException e) {
       LOG.debug(
           "skipping a snapshot of {} at position {}: {}", key, stored.position(), e.getMessage());
@@ -236,9 +236,9 @@ public final class EntityStorage<S, E> {
     }
   }
 
-  /** Returns whether a checkpoint of this memory may be stored now. */
+  /** Returns whether a snapshot of this memory may be stored now. */
   boolean mayStore(EntityMemory<S, E> memory) {
-    return memory.mayStoreCheckpoint() && mayWrite.getAsBoolean();
+    return memory.mayStoreSnapshot() && mayWrite.getAsBoolean();
   }
 
   /** Returns all rows in the journal's order; reads them page by page as they are iterated. */
@@ -246,9 +246,9 @@ public final class EntityStorage<S, E> {
     return rows(log, key, 0);
   }
 
-  /** Works like {@link #rows()} for the rows behind a position. */
+  /** Works like {@link #rows()} for the rows after a position. */
   public static Iterable<LoggedEvent> rows(ReplicaLog log, String key, long after) {
-    // A page may be short because of a damaged row behind it, which the next one reports.
+    // A page may be short because of a damaged row after it, which the next one reports.
     return () ->
         new Iterator<>() {
           private final ArrayDeque<LoggedEvent> page = new ArrayDeque<>();

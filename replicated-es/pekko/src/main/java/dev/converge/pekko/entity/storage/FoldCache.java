@@ -12,11 +12,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds of entities, each kept for a while after somebody looked: who reads page by page pays for a
- * fold once, and then for what is new. Beyond a limit in bytes the least recently used are dropped.
- * The latest one stays whatever its size, but only softly reachable. Thread-safe.
+ * A cache of folds by entity, each kept for a while after its last use, so that a paging reader
+ * pays for a fold once and then only for new events. Beyond a limit in bytes, the least recently
+ * used folds are dropped. The latest one stays whatever its size, but is only softly reachable.
+ * Thread-safe.
  *
- * @param <F> what is kept of an entity
+ * @param <F> the type of the cached folds
  */
 final class FoldCache<F> {
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -29,7 +30,7 @@ final class FoldCache<F> {
   /** The cached folds by entity key, least recently used first. Guarded by itself. */
   private final Map<String, Kept<F>> kept = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** One entity. Guarded by itself, but for its time and size. */
+  /** One entity's entry. Guarded by itself, except for its time and size. */
   private static final class Kept<F> {
     @Nullable SoftReference<F> fold;
     volatile long usedAt;
@@ -43,13 +44,13 @@ final class FoldCache<F> {
   }
 
   /**
-   * Asks something of a fold, one at a time of each entity.
+   * Runs a query on a fold, one at a time for each entity.
    *
-   * @param renewed given what is kept, if anything, gives what to ask and to keep; null if there is
-   *     nothing to ask
+   * @param renewed receives the cached fold, if any, and returns the fold to query and to cache;
+   *     null if there is nothing to query
    */
   <A> @Nullable A look(
-      String key, Function<@Nullable F, @Nullable F> renewed, Function<F, A> question) {
+      String key, Function<@Nullable F, @Nullable F> renewed, Function<F, A> query) {
     Kept<F> one;
     synchronized (kept) {
       one = kept.computeIfAbsent(key, k -> new Kept<>());
@@ -58,16 +59,16 @@ final class FoldCache<F> {
     }
     synchronized (one) {
       F before = one.fold == null ? null : one.fold.get();
-      one.fold = null; // if reading fails, what is in memory may be half of it
+      one.fold = null; // a failed read may leave the fold incomplete
       F now = renewed.apply(before);
       if (now == null) {
         return null;
       }
-      A answer = question.apply(now);
+      A response = query.apply(now);
       one.fold = new SoftReference<>(now);
       one.bytes = weigher.applyAsLong(now);
       trim();
-      return answer;
+      return response;
     }
   }
 
@@ -83,7 +84,7 @@ final class FoldCache<F> {
     }
   }
 
-  /** Lets go those that nobody has looked at for a while. */
+  /** Evicts the folds that have not been used for a while. */
   void forgetIdle() {
     long now = nanoTime.getAsLong();
     synchronized (kept) {

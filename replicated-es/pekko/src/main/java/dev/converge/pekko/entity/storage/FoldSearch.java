@@ -7,9 +7,9 @@ import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.HistoryFold.Place;
 import dev.converge.pekko.journal.history.HistoryMark;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.memory.DecodedSize;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.wire.CborRecords;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,24 +24,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the newest checkpoint from which an entity can be folded, by trying them. Checkpoints are
- * not ordered by what they serve, so every failure adds to the needs that the next one must meet.
+ * Finds the newest snapshot from which an entity can be folded, by trying them. Snapshots are not
+ * ordered by what they serve, so every failure adds to the needs that the next one must meet.
  * Single-threaded; blocks on the database.
  */
 final class FoldSearch<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(FoldSearch.class);
 
-  /** A fold from one checkpoint. */
+  /** A fold from one snapshot. */
   interface Attempt<S, E> {
     /** Runs the fold, which the caller has made by {@link #create}, as far as it is needed. */
-    void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start);
+    void run(JournalFold<S, E> fold, EntitySnapshot<S, E> start);
 
     /** Makes the fold. */
-    JournalFold<S, E> create(EntityCheckpoint<S, E> start, Collection<RefoldNeed> needs);
+    JournalFold<S, E> create(EntitySnapshot<S, E> start, Collection<RefoldNeed> needs);
   }
 
   /**
-   * A stored checkpoint that has not been decoded.
+   * A stored snapshot that has not been decoded.
    *
    * @param bytes gives null if it is gone
    * @param isCache whether the journal is still right if it turns out to be useless
@@ -49,7 +49,7 @@ final class FoldSearch<S, E> {
   private record Candidate(Place place, Supplier<byte @Nullable []> bytes, boolean isCache) {}
 
   private final EntityStorage<S, E> storage;
-  private final List<StoredCheckpoint> checkpoints;
+  private final List<StoredSnapshot> checkpoints;
   private final List<Candidate> candidates = new ArrayList<>();
   private final Set<RefoldNeed> needs;
 
@@ -57,17 +57,17 @@ final class FoldSearch<S, E> {
    * Prepares a search.
    *
    * @param checkpoints the entity's final ones, newest first
-   * @param marks the marks and tentative checkpoints to consider
+   * @param marks the marks and tentative snapshots to consider
    */
   FoldSearch(
       EntityStorage<S, E> storage,
-      List<StoredCheckpoint> checkpoints,
+      List<StoredSnapshot> checkpoints,
       List<HistoryMark> marks,
       Collection<RefoldNeed> needs) {
     this.storage = storage;
     this.checkpoints = checkpoints;
     this.needs = new LinkedHashSet<>(needs);
-    for (StoredCheckpoint stored : checkpoints) {
+    for (StoredSnapshot stored : checkpoints) {
       VersionVector dots = FoldStart.dotsOf(stored);
       if (dots != null) {
         candidates.add(new Candidate(Place.of(dots), stored::bytes, false));
@@ -95,8 +95,8 @@ final class FoldSearch<S, E> {
       if (bytes == null) {
         continue;
       }
-      EntityCheckpoint<S, E> start = storage.usable(new StoredCheckpoint(bytes, 0));
-      // A tentative checkpoint may have been replaced since it was listed.
+      EntitySnapshot<S, E> start = storage.usable(new StoredSnapshot(bytes, 0));
+      // A tentative snapshot may have been replaced since it was listed.
       if (start == null
           || !mayStartAt.test(Place.of(start.fold().vector()))
           || !meets(start, needs)) {
@@ -119,7 +119,7 @@ final class FoldSearch<S, E> {
   }
 
   /** Folds from a start before which there is no other, even if it does not serve every event. */
-  JournalFold<S, E> fromEarliest(EntityCheckpoint<S, E> earliest, Attempt<S, E> attempt) {
+  JournalFold<S, E> fromEarliest(EntitySnapshot<S, E> earliest, Attempt<S, E> attempt) {
     JournalFold<S, E> fold = from(earliest, attempt, false);
     if (fold == null) {
       LOG.error(
@@ -136,9 +136,9 @@ final class FoldSearch<S, E> {
     return fold;
   }
 
-  /** Folds from one start, again for as long as retaining more rivals helps. */
+  /** Folds from one start, again for as long as retaining more conflicting events helps. */
   @Nullable JournalFold<S, E> from(
-      EntityCheckpoint<S, E> start, Attempt<S, E> attempt, boolean withoutTail) {
+      EntitySnapshot<S, E> start, Attempt<S, E> attempt, boolean withoutTail) {
     while (true) {
       JournalFold<S, E> fold = attempt.create(start, needs);
       fold.memory().acceptWithoutTail(withoutTail);
@@ -154,7 +154,7 @@ final class FoldSearch<S, E> {
     }
   }
 
-  private static boolean meets(EntityCheckpoint<?, ?> start, Collection<RefoldNeed> needs) {
+  private static boolean meets(EntitySnapshot<?, ?> start, Collection<RefoldNeed> needs) {
     return needs.stream().allMatch(need -> need.isMetBy(start));
   }
 }

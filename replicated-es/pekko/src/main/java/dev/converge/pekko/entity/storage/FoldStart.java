@@ -6,10 +6,10 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.UnreadableException;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
-import dev.converge.pekko.snapshot.CheckpointForm;
-import dev.converge.pekko.snapshot.CheckpointHeader;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.snapshot.SnapshotHeader;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides where a fold may start when the newest checkpoints do not serve. A checkpoint is a cache
+ * Decides where a fold may start when the newest snapshots do not serve. A snapshot is a cache
  * while the journal has the events that it covers, and their only copy after compaction.
  */
 public final class FoldStart {
@@ -35,19 +35,19 @@ public final class FoldStart {
   private FoldStart() {}
 
   /**
-   * Returns whether the journal has every event that a checkpoint of the entity covers.
+   * Returns whether the journal has every event that a snapshot of the entity covers.
    *
    * @param rows all rows of the entity
-   * @param compactedLogs asked only if no checkpoint says what it covers
+   * @param compactedLogs asked only if no snapshot says what it covers
    */
-  public static boolean isWhole(
-      List<StoredCheckpoint> checkpoints,
+  public static boolean isComplete(
+      List<StoredSnapshot> checkpoints,
       Iterable<LoggedEvent> rows,
       Supplier<Set<ReplicaId>> compactedLogs) {
     if (checkpoints.isEmpty()) {
       return true;
     }
-    // Compaction keeps the oldest checkpoint, so each of them covers all that it removed.
+    // Compaction keeps the oldest snapshot, so each of them covers all that it removed.
     VersionVector covered =
         checkpoints.stream()
             .map(FoldStart::dotsOf)
@@ -79,25 +79,25 @@ public final class FoldStart {
     }
   }
 
-  /** Returns the events that a checkpoint covers; null if its header cannot be read. */
-  public static @Nullable VersionVector dotsOf(StoredCheckpoint checkpoint) {
+  /** Returns the events that a snapshot covers; null if its header cannot be read. */
+  public static @Nullable VersionVector dotsOf(StoredSnapshot checkpoint) {
     try {
-      return CheckpointHeader.dotsOf(checkpoint.bytes());
+      return SnapshotHeader.dotsOf(checkpoint.bytes());
     } catch (WireException e) {
       return null;
     }
   }
 
   /**
-   * Returns the oldest checkpoint that the deployed code reads or converts, so that it folds as
-   * many events itself as it can.
+   * Returns the oldest snapshot that the deployed code reads or converts, so that it folds as many
+   * events itself as it can.
    *
    * @param checkpoints newest first; at least one
    * @throws IncompatibleDataException if there is none
    */
-  static <S, E> EntityCheckpoint<S, E> oldest(
-      String key, EntityKind<?, E, S> kind, List<StoredCheckpoint> checkpoints) {
-    CheckpointForm<S, E> converting = kind.convertingForm();
+  static <S, E> EntitySnapshot<S, E> oldest(
+      String key, EntityKind<?, E, S> kind, List<StoredSnapshot> checkpoints) {
+    SnapshotCodec<S, E> converting = kind.convertingCodec();
     if (converting == null) {
       throw incompatible(key, kind, "the type no longer has withStates(); add it again", null);
     }
@@ -105,7 +105,7 @@ public final class FoldStart {
     for (int i = checkpoints.size() - 1; i >= 0; i--) {
       byte[] bytes = checkpoints.get(i).bytes();
       try {
-        EntityCheckpoint<S, E> start = converting.decode(bytes);
+        EntitySnapshot<S, E> start = converting.decode(bytes);
         warnIfConverted(key, kind, bytes);
         return start;
       } catch (WireException e) {
@@ -126,7 +126,7 @@ public final class FoldStart {
     String type = kind.type().name() + " " + kind.type().revision();
     try {
       if (!WARNED.contains(type)) {
-        Objects.requireNonNull(kind.form()).decode(bytes);
+        Objects.requireNonNull(kind.snapshotCodec()).decode(bytes);
       }
     } catch (WireException e) {
       if (WARNED.add(type)) {

@@ -10,20 +10,20 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A fold of an entity's released events, which moves forward from one place of its history towards
- * another as they are asked for.
+ * A fold of an entity's released events, which advances from one position in its history towards
+ * another as events are requested.
  *
  * @param begin where the fold started
- * @param end the place behind its last event
+ * @param end the position after its last event
  * @param nextMark the number of events from which another mark is due
  */
 public record HistoryFold<S, E>(
     JournalFold<S, E> fold, Place begin, Place end, AtomicLong nextMark) {
   /**
-   * A place in a history.
+   * A position in a history.
    *
-   * @param events how many are before it
-   * @param dots their names
+   * @param events the number of events before it
+   * @param dots the dots of those events
    * @param finalTime the time up to which they are final
    */
   public record Place(long events, VersionVector dots, HybridTimestamp finalTime) {

@@ -8,7 +8,7 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.Schema;
 import dev.converge.pekko.entity.memory.Trimmer;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fold of an entity's journal from one checkpoint, in batches and in bounded memory. It ends
- * early if it finds that the checkpoint does not serve an event; {@link #wants} then says why.
+ * One fold of an entity's journal from one snapshot, in batches and in bounded memory. It ends
+ * early if it finds that the snapshot does not serve an event; {@link #wants} then says why.
  * Single-threaded; blocks on the database.
  */
 public final class JournalFold<S, E> {
@@ -43,7 +43,7 @@ public final class JournalFold<S, E> {
   public static final class TooLongException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** False if a row or the checkpoint is too large, and the number of rows is not known. */
+    /** False if a row or the snapshot is too large, and the number of rows is not known. */
     public final boolean hasManyRows;
 
     TooLongException(boolean hasManyRows) {
@@ -69,7 +69,7 @@ public final class JournalFold<S, E> {
    */
   JournalFold(
       EntityStorage<S, E> storage,
-      EntityCheckpoint<S, E> start,
+      EntitySnapshot<S, E> start,
       @Nullable VersionVector upTo,
       Collection<RefoldNeed> needs,
       FoldLimits limits) {
@@ -98,7 +98,7 @@ public final class JournalFold<S, E> {
     rows.limitEvents(maxBytes);
   }
 
-  /** Lets the fold go on without the events that its start does not serve. */
+  /** Lets the fold continue without the events that its start does not serve. */
   void allowDeferral() {
     mayDefer = true;
   }
@@ -129,7 +129,7 @@ public final class JournalFold<S, E> {
     }
   }
 
-  /** Folds the scanned rows, and stores tentative checkpoints on the way. */
+  /** Folds the scanned rows, and stores tentative snapshots on the way. */
   void run(BooleanSupplier isWanted) {
     while (step()) {
       requireWanted(isWanted);
@@ -168,11 +168,11 @@ public final class JournalFold<S, E> {
     return !batch.isEmpty();
   }
 
-  /** Evicts the first events in memory, and omits rivals. */
+  /** Evicts the first events in memory, and omits conflicting events. */
   void trim(int events) {
     try {
       memory.evict(events);
-      memory.trimmer().trimRivalsAhead(limits.maxBytes(), mayDrop);
+      memory.trimmer().trimConflictingEventsAhead(limits.maxBytes(), mayDrop);
     } catch (FoldException e) {
       // The entity reports it. Its events stay, so that its history shows them.
     }

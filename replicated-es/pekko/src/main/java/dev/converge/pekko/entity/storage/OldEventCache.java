@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * reader of consecutive pages folds every event once. Thread-safe; blocks on the database.
  */
 public final class OldEventCache {
-  private final FoldCache<HistoryFold<?, ?>> stretches;
+  private final FoldCache<HistoryFold<?, ?>> folds;
   private final FoldLimits limits;
   private final int spacing;
 
@@ -39,8 +39,8 @@ public final class OldEventCache {
   }
 
   private OldEventCache(
-      FoldCache<HistoryFold<?, ?>> stretches, FoldLimits limits, int spacing, String prefix) {
-    this.stretches = stretches;
+      FoldCache<HistoryFold<?, ?>> folds, FoldLimits limits, int spacing, String prefix) {
+    this.folds = folds;
     this.limits = limits;
     this.spacing = spacing;
     this.prefix = prefix;
@@ -48,41 +48,41 @@ public final class OldEventCache {
 
   /** Returns a cache for one journal, which competes with the other views for the same memory. */
   public OldEventCache viewFor(String owner) {
-    return new OldEventCache(stretches, limits, spacing, owner + "/");
+    return new OldEventCache(folds, limits, spacing, owner + "/");
   }
 
   /**
-   * Asks something of old events.
+   * Runs a query on old events.
    *
    * @param gone the end of what has left memory
-   * @param question asked of a replica that has the wanted events, and maybe more
+   * @param query runs on a replica that has the wanted events, and possibly more
    */
   @SuppressWarnings("unchecked") // an entity is always asked for with its own type
   public <S, E, A> A look(
       EntityStorage<S, E> storage,
       Wanted wanted,
       Place gone,
-      Function<EntityReplica<S, E>, A> question) {
+      Function<EntityReplica<S, E>, A> query) {
     OldEvents<S, E> old = new OldEvents<>(storage, limits, spacing);
     return Objects.requireNonNull(
-        stretches.look(
+        folds.look(
             prefix + storage.key(),
             kept -> old.read((HistoryFold<S, E>) kept, wanted, gone),
-            history -> question.apply(((HistoryFold<S, E>) history).memory().replica())));
+            history -> query.apply(((HistoryFold<S, E>) history).memory().replica())));
   }
 
   /** Evicts the folds that nobody has looked at for a while. */
   public void forgetIdle() {
-    stretches.forgetIdle();
+    folds.forgetIdle();
   }
 
   /** Clears the cache after the journal's contents were replaced. */
   public void forgetAll() {
-    stretches.forgetAll(prefix);
+    folds.forgetAll(prefix);
   }
 
   /** Evicts an entity whose rows were repaired or removed. */
   public void forget(String key) {
-    stretches.forget(prefix + key);
+    folds.forget(prefix + key);
   }
 }

@@ -10,8 +10,8 @@ import dev.converge.pekko.entity.memory.Trimmer;
 import dev.converge.pekko.entity.storage.HistoryFold.Place;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.journal.history.HistoryMark;
-import dev.converge.pekko.snapshot.CheckpointForm;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.CborRecords;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,14 +20,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads events of an entity that have left memory, with their outcomes, in bounded memory.
+ * Reads the events of an entity that have left memory, with their outcomes, in bounded memory.
  *
- * <p>A fold that begins at a checkpoint among those events, and takes in the next ones, says of
- * each what a fold of all says; where an event had not seen enough of what the checkpoint covers,
- * an older one is taken. A fold stores checkpoints of final events as marks on its way, so that the
- * next one is short.
+ * <p>A fold that starts at a snapshot gives the following events the same outcomes as a complete
+ * fold. If an event had not seen enough of what the snapshot covers, an older snapshot is used. A
+ * fold stores snapshots of final events as history marks, so that the next fold is short.
  *
- * <p>Blocks on the database; errors of it come through as they are.
+ * <p>Blocks on the database and propagates its errors unchanged.
  */
 public final class OldEvents<S, E> {
   /** The least number of events between two marks. */
@@ -36,7 +35,9 @@ public final class OldEvents<S, E> {
   /** Larger marks are farther apart, in proportion. */
   private static final int MARK_BYTES = 32_000;
 
-  /** The most heap for events that are not wanted, and stay only as rivals for a mark. */
+  /**
+   * The most heap for events that are not wanted, and stay only as conflicting events for a mark.
+   */
   private static final long MAX_STAYING_BYTES = 4 << 20;
 
   private final EntityStorage<S, E> storage;
@@ -57,7 +58,7 @@ public final class OldEvents<S, E> {
   /**
    * Returns a fold that has all wanted events in memory that the journal still has.
    *
-   * @param kept an earlier result, to go on with if possible
+   * @param kept an earlier result, to continue with if possible
    * @param gone the end of what has left memory
    */
   HistoryFold<S, E> read(@Nullable HistoryFold<S, E> kept, Wanted wanted, Place gone) {
@@ -96,7 +97,7 @@ public final class OldEvents<S, E> {
             new FoldSearch.Attempt<>() {
               @Override
               public JournalFold<S, E> create(
-                  EntityCheckpoint<S, E> start, Collection<RefoldNeed> needs) {
+                  EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
                 Place begin = Place.of(start.fold().vector());
                 Place end =
                     ends.stream()
@@ -114,7 +115,7 @@ public final class OldEvents<S, E> {
               }
 
               @Override
-              public void run(JournalFold<S, E> fold, EntityCheckpoint<S, E> start) {
+              public void run(JournalFold<S, E> fold, EntitySnapshot<S, E> start) {
                 fold.scan(Long.MAX_VALUE, () -> true);
                 advance(tried.get(0), wanted);
               }
@@ -132,7 +133,8 @@ public final class OldEvents<S, E> {
         && !wanted.isBefore(Place.of(replica.vector()), history.begin())
         && history.fold().step()) {
       int unwanted = 0;
-      // The last batch stays, so that a mark retains the rivals of the events that follow it.
+      // The last batch stays, so that a mark retains the conflicting events of the events that
+      // follow it.
       long staying = Math.min(limits.batch(), 1 + MAX_STAYING_BYTES / trimmer.eventBytes());
       while (unwanted < fold.size() - staying
           && !wanted.startsAt(fold.released() + unwanted, fold.eviction().dotAt(unwanted))) {
@@ -145,26 +147,26 @@ public final class OldEvents<S, E> {
   }
 
   private void markIfDue(HistoryFold<S, E> history) {
-    CheckpointForm<S, E> form = storage.kind().form();
+    SnapshotCodec<S, E> snapshotCodec = storage.kind().snapshotCodec();
     JournalFold<S, E> fold = history.fold();
     IndexedFold<S, E> events = fold.memory().replica().fold();
-    if (form == null
+    if (snapshotCodec == null
         || events.released() < history.nextMark().get()
         || events.eviction().time().compareTo(history.end().finalTime()) > 0
         || fold.memory().hasDeferred()
         || !fold.memory().parked().isEmpty()
-        || !fold.memory().mayStoreCheckpoint()) {
+        || !fold.memory().mayStoreSnapshot()) {
       return;
     }
-    EntityCheckpoint<S, E> checkpoint = fold.memory().thinCheckpoint(fold.position());
-    byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
+    EntitySnapshot<S, E> checkpoint = fold.memory().thinSnapshot(fold.position());
+    byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(checkpoint));
     history.nextMark().set(events.released() + spacing(bytes, least));
     // Not awaited: a mark is only a cache.
     storage.checkpoints().saveMark(storage.key(), markOf(checkpoint), bytes);
   }
 
-  /** Returns the place of a checkpoint. */
-  public static HistoryMark markOf(EntityCheckpoint<?, ?> checkpoint) {
+  /** Returns the place of a snapshot. */
+  public static HistoryMark markOf(EntitySnapshot<?, ?> checkpoint) {
     return new HistoryMark(
         checkpoint.fold().size(),
         checkpoint.position(),

@@ -6,7 +6,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.journal.ReplicaLog;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import dev.converge.pekko.wire.LoggedEvent;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an entity's rows behind a checkpoint in the total order, in bounded memory. The journal has
+ * Reads an entity's rows after a snapshot in the total order, in bounded memory. The journal has
  * them in the order of arrival, so a {@link #scan} first finds the origins, and then their rows are
  * merged. Rows that fit the buffers are read only once. Single-threaded; blocks on the database.
  */
@@ -71,7 +71,7 @@ final class OrderedRows {
    * @param upTo the dots of the last events to read; null for all
    */
   OrderedRows(
-      ReplicaLog log, String key, EntityCheckpoint<?, ?> start, @Nullable VersionVector upTo) {
+      ReplicaLog log, String key, EntitySnapshot<?, ?> start, @Nullable VersionVector upTo) {
     this.log = log;
     this.key = key;
     this.covered = start.covered();
@@ -86,7 +86,7 @@ final class OrderedRows {
       if (remaining > most) {
         return false;
       }
-      // A page may be short because of a damaged row behind it, which the next one reports.
+      // A page may be short because of a damaged row after it, which the next one reports.
       List<LogRow> page = read(scanned);
       if (page.isEmpty()) {
         break;

@@ -5,8 +5,8 @@ import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.memory.DecodedSize;
-import dev.converge.pekko.snapshot.CheckpointForm;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.CborRecords;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,21 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the checkpoints of events that are not final. They are only a cache: a late event can make
+ * Writes the snapshots of events that are not final. They are only a cache: a late event can make
  * one useless, which the fold that starts from it finds out.
  *
- * <p>They are stored as marks with the key {@code -1 - slot}. A checkpoint replaces the one in the
+ * <p>They are stored as marks with the key {@code -1 - slot}. A snapshot replaces the one in the
  * slot of the highest bit that has changed in the number of events. So an entity has O(log n) of
  * them, spaced in proportion to their age, as in the Tower of Hanoi backup scheme. Single-threaded.
  */
 public final class TentativeSnapshots<S, E> {
   private static final Logger LOG = LoggerFactory.getLogger(TentativeSnapshots.class);
 
-  /** Large checkpoints are written so rarely that they cost each event at most this many bytes. */
+  /** Large snapshots are written so rarely that they cost each event at most this many bytes. */
   private static final int BYTES_AN_EVENT = 100;
 
   /**
-   * Small checkpoints are written more often than the spacing, as long as they cost each event at
+   * Small snapshots are written more often than the spacing, as long as they cost each event at
    * most this many bytes. A restart would otherwise fold a full spacing for each of many entities.
    */
   private static final int CHEAP_BYTES_AN_EVENT = 4;
@@ -49,19 +49,19 @@ public final class TentativeSnapshots<S, E> {
     this.covered = covered;
   }
 
-  /** Returns whether a mark is a tentative checkpoint. */
+  /** Returns whether a mark is a tentative snapshot. */
   static boolean isTentative(HistoryMark mark) {
     return mark.events() < 0;
   }
 
   /**
-   * Writes a checkpoint if one is due.
+   * Writes a snapshot if one is due.
    *
    * @param position gives a position before every row that the memory has not taken in
    * @param remaining the number of events about to be folded, which would soon outdate it
-   * @return the checkpoint, or null if none was written
+   * @return the snapshot, or null if none was written
    */
-  public @Nullable EntityCheckpoint<S, E> offer(
+  public @Nullable EntitySnapshot<S, E> offer(
       EntityMemory<S, E> memory, LongSupplier position, long remaining) {
     long due = Math.max(spacing(), remaining / 2);
     return fresh(memory) < due ? null : write(memory, position.getAsLong());
@@ -75,7 +75,7 @@ public final class TentativeSnapshots<S, E> {
     return Math.max(1, Math.max(limits.fewEvents(), bySize));
   }
 
-  /** Writes a checkpoint as the entity leaves memory, if enough events are new. */
+  /** Writes a snapshot as the entity leaves memory, if enough events are new. */
   public void leaves(EntityMemory<S, E> memory) {
     if (fresh(memory) >= Math.max(1, limits.fewEvents())) {
       write(memory, Long.MAX_VALUE);
@@ -86,18 +86,18 @@ public final class TentativeSnapshots<S, E> {
     return memory.replica().fold().released() - covered;
   }
 
-  private @Nullable EntityCheckpoint<S, E> write(EntityMemory<S, E> memory, long position) {
-    CheckpointForm<S, E> form = storage.kind().form();
+  private @Nullable EntitySnapshot<S, E> write(EntityMemory<S, E> memory, long position) {
+    SnapshotCodec<S, E> snapshotCodec = storage.kind().snapshotCodec();
     // A deferred event is known to make it useless.
-    if (form == null || memory.hasDeferred() || !storage.mayStore(memory)) {
+    if (snapshotCodec == null || memory.hasDeferred() || !storage.mayStore(memory)) {
       return null;
     }
     long size = memory.replica().fold().released();
     int slot = Long.SIZE - 1 - Long.numberOfLeadingZeros(size ^ covered);
     covered = size;
     try {
-      EntityCheckpoint<S, E> checkpoint = memory.thinCheckpoint(position).tentative();
-      byte[] bytes = UserCode.call("the state codec", () -> form.encode(checkpoint));
+      EntitySnapshot<S, E> checkpoint = memory.thinSnapshot(position).tentative();
+      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(checkpoint));
       lastBytes = bytes.length;
       memory.stateSize().measured(DecodedSize.of(bytes));
       String dots = CborRecords.vector(checkpoint.fold().vector());

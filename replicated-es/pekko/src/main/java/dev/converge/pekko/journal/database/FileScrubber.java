@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Removes what deleted and overwritten rows have left in an SQLite file and its write-ahead log,
  * while the database is in use.
  *
- * <p>{@code secure_delete} does not suffice: SQLite leaves copies of rows behind when it rearranges
+ * <p>{@code secure_delete} does not suffice: SQLite leaves copies of rows after when it rearranges
  * a page, and earlier releases did not set it. {@code VACUUM} would block writers for as long as it
  * takes to copy the file. So this reads the file in chunks, between the writers' transactions, and
  * clears {@link UnusedBytes}. Thread-safe.

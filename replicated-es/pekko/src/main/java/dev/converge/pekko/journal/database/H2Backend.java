@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * H2, in which release 1 stored its data. Only {@link H2Lock} and {@link CarriedRows} refer to H2's
+ * H2, in which release 1 stored its data. Only {@link H2Lock} and {@link H2RowCopier} refer to H2's
  * classes, so that the driver is optional.
  */
 public final class H2Backend implements FileBackend {
@@ -69,7 +69,7 @@ public final class H2Backend implements FileBackend {
   @Override
   public String urlIn(Path folder, String name) throws SetupException {
     Path migrated = SqliteBackend.INSTANCE.path(folder, name);
-    if (Files.exists(migrated) || CarriedFile.isCarried(migrated)) {
+    if (Files.exists(migrated) || H2Migration.isMigrated(migrated)) {
       throw new SetupException(
           "the data is in the SQLite file "
               + migrated

@@ -56,12 +56,11 @@ final class H2Lock implements WriteLock {
 
   /**
    * Commits to an H2 file so that the commit survives a kill. H2 stores a commit as a chunk of its
-   * file, and writes into the header where the last chunk is, but not at each commit and only
-   * afterwards: the next few are found one by the other. If a chunk in between is not needed any
-   * more, a later one takes its place, and a kill before the header is written then loses those
-   * between. So the header is made to follow each commit, by the mark that H2 takes away by writing
-   * it; and space is only used again when the header is right, which it is not when a file was
-   * opened after a kill.
+   * file. It records the last chunk's position in the header only occasionally, and finds later
+   * chunks by following them from there. If an obsolete chunk in that chain is overwritten, a kill
+   * before the next header write loses the commits after it. So this method forces a header write
+   * with each commit, by setting the clean mark, which H2 removes by writing the header. Space is
+   * reused only once the header is current, which it is not when a file is opened after a kill.
    */
   private void commitToFile(Connection connection, boolean forced) throws SQLException {
     MVStore store = store(connection);

@@ -15,15 +15,15 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code event_log} is the journal and all logs in one: a row is found by its position, in
- *       the order of which rows are added, and by its origin and log number.
- *   <li>{@code entity_run} says where an entity's rows stand; see {@code EntityIndex}.
+ *       the order of which rows are added, and by its origin and LSN.
+ *   <li>{@code entity_run} has the positions of each entity's rows; see {@code EntityIndex}.
  *   <li>{@code message_log} has the messages of ordinary persistent actors.
  *   <li>{@code log_head} has one row, which each writing transaction locks: the owner, how many
  *       transactions there were, and where the own log ends. {@code log_held} says where the others
  *       end, also when all of their rows were compacted away. {@code log_compacted} says from where
  *       on a log has no holes.
- *   <li>{@code snapshot} has checkpoints, and snapshots of ordinary actors.
- *   <li>{@code history_mark} has places from which old history can be read; see {@code MarkSql}.
+ *   <li>{@code snapshot} has the snapshots of entities and of ordinary actors.
+ *   <li>{@code history_mark} has positions from which old history can be read; see {@code MarkSql}.
  *   <li>{@code erased_entity} says which entities are erased, and how far that is.
  *   <li>{@code converge_state} has small named values.
  * </ul>

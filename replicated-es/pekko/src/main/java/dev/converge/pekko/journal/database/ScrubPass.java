@@ -65,7 +65,7 @@ final class ScrubPass implements AutoCloseable {
       noteWrittenPages();
     }
     reader.setAutoCommit(true);
-    boolean isCleared = SpaceReturn.endLog(writer, READERS_MILLIS) && clear(writer);
+    boolean isCleared = SpaceReclaimer.endLog(writer, READERS_MILLIS) && clear(writer);
     if (!isDone) {
       reader.setAutoCommit(false);
       try (Statement statement = reader.createStatement()) {

@@ -68,7 +68,7 @@ public final class SqliteBackend implements FileBackend {
 
   @Override
   public void prepare(String url, Schema schema) throws SetupException {
-    CarriedFile.prepare(file(url), schema);
+    H2Migration.prepare(file(url), schema);
   }
 
   @Override
@@ -94,7 +94,7 @@ public final class SqliteBackend implements FileBackend {
   @Override
   public boolean exists(Path folder, String name) {
     Path file = path(folder, name);
-    return Files.exists(file) || CarriedFile.isWaiting(file);
+    return Files.exists(file) || H2Migration.isWaiting(file);
   }
 
   @Override

@@ -17,12 +17,12 @@ final class SqliteLock implements WriteLock {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteLock.class);
 
   /** The longest that writers wait for readers when the log is large. */
-  private static final int LOG_PATIENCE_MILLIS = 1_000;
+  private static final int READER_TIMEOUT_MILLIS = 1_000;
 
   private final boolean flushed;
   private final ReentrantLock lock = new ReentrantLock(true);
 
-  /** The log beside an SQLite file, and from how many bytes on it is to begin anew. */
+  /** The write-ahead log, and the size from which it is truncated. */
   private @Nullable File log;
 
   private long mostLog = SqliteBackend.LOG_BYTES;
@@ -113,9 +113,9 @@ final class SqliteLock implements WriteLock {
   }
 
   /**
-   * Has the log beside an SQLite file begin anew once it is large. SQLite does that by itself when
-   * for a moment nobody reads; with many readers there is no such moment, so new ones are kept out
-   * of the log until the others are done, or a second is over.
+   * Truncates the write-ahead log once it is large. SQLite does that by itself when there is no
+   * reader, which never happens with many readers. So new readers are kept out of the log until the
+   * current ones are done, for at most a second.
    */
   private void boundLog(Connection connection) throws SQLException {
     if (log == null) {
@@ -125,7 +125,7 @@ final class SqliteLock implements WriteLock {
       return;
     }
     try (Statement statement = connection.createStatement()) {
-      boolean unused = SpaceReturn.endLog(statement, LOG_PATIENCE_MILLIS);
+      boolean unused = SpaceReclaimer.endLog(statement, READER_TIMEOUT_MILLIS);
     } catch (SQLException e) {
       LOG.info("cannot reset the database's write-ahead log; will retry: {}", e.getMessage());
     }

@@ -4,17 +4,17 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import org.jspecify.annotations.Nullable;
 
-/** Says what it means that a PostgreSQL server does not take writes, as a standby does not. */
+/** Explains the errors of a PostgreSQL server that does not accept writes, such as a standby. */
 public final class Standby {
   private static final String READ_ONLY = "25006";
 
-  /** The only thing by which the driver's error for "no host takes writes" can be told. */
+  /** The only text that identifies the driver's error for "no host accepts writes". */
   private static final String NO_PRIMARY = "targetServerType";
 
   private Standby() {}
 
   /** Returns the message of an error, and what to do if it comes from a standby. */
-  public static String said(Throwable error) {
+  public static String describe(Throwable error) {
     for (@Nullable Throwable e = error; e != null; e = e.getCause()) {
       boolean isReadOnly = e instanceof SQLException sql && READ_ONLY.equals(sql.getSQLState());
       if (isReadOnly || String.valueOf(e.getMessage()).contains(NO_PRIMARY)) {

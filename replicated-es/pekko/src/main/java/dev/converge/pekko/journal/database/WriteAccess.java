@@ -5,11 +5,11 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 
 /**
- * The way to write to a database: connections of their own, and {@link WriteLock turns}. All that
- * writes goes through here. Thread-safe; blocks on the database.
+ * The write access to a database: dedicated connections and a {@link WriteLock}. All writes use it.
+ * Thread-safe; blocks on the database.
  *
- * @param turns the one of this database
- * @param source connections, without the settings of a transaction
+ * @param turns this database's write lock
+ * @param source connections without transaction settings
  * @param guard the first step of each {@link #transaction}
  */
 public record WriteAccess(WriteLock turns, DataSource source, Guard guard) {

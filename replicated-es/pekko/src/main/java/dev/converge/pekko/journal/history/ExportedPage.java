@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@code ReplicaLog.ExportPage} as it is read, for whoever takes only parts of it. Immutable.
+ * A decoded {@code ReplicaLog.ExportPage}, for callers that use only parts of it. Immutable.
  *
- * @param rows of logs, entity by entity
- * @param checkpoints of entities whose rows begin in this page, or later
- * @param fullFrom {origin → LSN}: from where on its log has no holes
+ * @param rows log rows, entity by entity
+ * @param checkpoints the snapshots of entities whose rows begin in this page or later
+ * @param fullFrom {origin → LSN} from which each log has no holes
  */
 public record ExportedPage(
     List<Row> rows, List<Checkpoint> checkpoints, Map<ReplicaId, Long> fullFrom) {
 
-  /** A checkpoint; see {@code JournalDatabase.saveCheckpoint}. */
+  /** A snapshot; see {@code JournalDatabase.saveCheckpoint}. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Checkpoint(String persistenceId, long position, byte[] bytes) {}
 
@@ -75,9 +75,9 @@ public record ExportedPage(
     }
 
     /**
-     * Looks at the beginning of an event.
+     * Checks the header of an event.
      *
-     * @throws IllegalArgumentException if it is none, or of another time than the row
+     * @throws IllegalArgumentException if it is invalid, or its time differs from the row's
      */
     public void checkEvent() {
       if (!EventHead.of(row.payload()).time().equals(row.time())) {

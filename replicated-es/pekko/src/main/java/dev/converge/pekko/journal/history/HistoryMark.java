@@ -1,11 +1,10 @@
 package dev.converge.pekko.journal.history;
 
 /**
- * A place in an entity's history from which it can be read, without what comes before.
+ * A position in an entity's history from which it can be read without the earlier events.
  *
- * @param events how many events lie before it
- * @param position every row of the entity that is not of one of those is behind this place of the
- *     journal
- * @param dots names those events; as the entity writes it
+ * @param events the number of events before it
+ * @param position a journal position that precedes all other rows of the entity
+ * @param dots the dots of the earlier events, as the entity encodes them
  */
 public record HistoryMark(long events, long position, String dots) {}

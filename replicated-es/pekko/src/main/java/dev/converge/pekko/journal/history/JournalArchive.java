@@ -6,9 +6,9 @@ import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventHead;
@@ -44,19 +44,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that keep what compaction takes out of the journal: {@code journal-2026-05-04-0001.archive}
- * and so on, a new one each day, each time the archive is opened, and when one is large. A file is
- * a series of blocks, one for each {@link #append}, which is on the disk when that returns: length,
- * CRC-32C, and so many bytes of gzip. (Plain gzip members would not do: readers take a damaged
- * header for the end of the file.) No file is appended to after a crash, so what is cut short is
- * always the end of a file.
+ * Files that keep the rows that compaction removes, named like {@code
+ * journal-2026-05-04-0001.archive}. A new file begins each day, each time the archive is opened,
+ * and at a size limit. A file has one block for each {@link #append}, which flushes it: the length,
+ * a CRC-32C, and that many bytes of gzip. Plain gzip members would not do, because readers take a
+ * damaged header for the end of the file. No file is appended to after a crash, so only the end of
+ * a file can be truncated.
  *
- * <p>A crash between archive and journal leaves rows in both; so rows may come twice, and are told
- * apart by origin and log number. Not thread-safe.
+ * <p>A crash between archiving and deleting leaves rows in both places, so the archive can have
+ * duplicates. Origin and LSN identify them. Not thread-safe.
  */
 public final class JournalArchive implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalArchive.class);
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
 
   /** The number of rows per block when a file is rewritten. */
   private static final int BLOCK_ROWS = 500;
@@ -136,7 +136,8 @@ public final class JournalArchive implements AutoCloseable {
   private static byte[] block(List<LogRow> rows) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (GZIPOutputStream packed = new GZIPOutputStream(bytes, 8_192)) {
-      packed.write(new BinaryWriter().writeByte(FORM).writeFixed32(rows.size()).toByteArray());
+      packed.write(
+          new BinaryWriter().writeByte(FORMAT_VERSION).writeFixed32(rows.size()).toByteArray());
       for (LogRow row : rows) {
         packed.write(bytes(row));
       }
@@ -145,7 +146,7 @@ public final class JournalArchive implements AutoCloseable {
   }
 
   private static byte[] bytes(LogRow row) {
-    EntryForm form = EntryForm.of(row.entry());
+    EntryColumns form = EntryColumns.of(row.entry());
     BinaryWriter out = new BinaryWriter();
     out.writeModifiedUtf8(row.origin().toString()).writeLong(row.lsn()).writeLong(row.position());
     ExportCodec.vector(out, row.after());
@@ -154,12 +155,12 @@ public final class JournalArchive implements AutoCloseable {
   }
 
   /**
-   * Takes the contents of entities out: files that have some are written anew, without the contents
-   * of their events, and take the place of the old ones. What cannot be read of such a file,
-   * because it is cut short or damaged, goes with it: it may be theirs. O(bytes of the archive).
+   * Removes the contents of entities, by replacing the files that have their events with copies
+   * without the contents. A truncated or damaged part of such a file is dropped, because it may
+   * belong to these entities. O(bytes of the archive).
    *
    * @return false if the call must be repeated, because another process is rewriting files
-   * @throws UncheckedIOException if a file cannot be read or written; it is as it was then
+   * @throws UncheckedIOException if a file cannot be read or written; it is then unchanged
    */
   public boolean erase(Set<String> keys) {
     close(); // a file that is written anew is not appended to
@@ -249,7 +250,7 @@ public final class JournalArchive implements AutoCloseable {
   private static void append(FileChannel channel, List<LogRow> rows) throws IOException {
     byte[] block = block(rows);
     ByteBuffer framed = ByteBuffer.allocate(2 * Integer.BYTES + block.length);
-    framed.putInt(block.length).putInt(RowCheck.of(block)).put(block).flip();
+    framed.putInt(block.length).putInt(RowChecksum.of(block)).put(block).flip();
     while (framed.hasRemaining()) {
       channel.write(framed);
     }
@@ -271,9 +272,9 @@ public final class JournalArchive implements AutoCloseable {
   }
 
   /**
-   * Reads one file, as far as it is whole. O(bytes).
+   * Reads the intact part of one file. O(bytes).
    *
-   * @return whether it was read to its end; if not, the rest is cut short or damaged
+   * @return whether it was read to its end; if not, the rest is truncated or damaged
    * @throws UncheckedIOException if the file cannot be opened
    */
   public static boolean read(Path file, Consumer<LogRow> consumer) {
@@ -296,7 +297,7 @@ public final class JournalArchive implements AutoCloseable {
       ByteBuffer numbers = ByteBuffer.wrap(header);
       int length = numbers.getInt();
       byte[] block = in.readNBytes(Math.max(0, length));
-      if (block.length != length || RowCheck.of(block) != numbers.getInt()) {
+      if (block.length != length || RowChecksum.of(block) != numbers.getInt()) {
         return false;
       }
       rows(block, consumer);
@@ -307,7 +308,7 @@ public final class JournalArchive implements AutoCloseable {
     try (InputStream packed = new GZIPInputStream(new ByteArrayInputStream(block))) {
       BinaryReader in = new BinaryReader(packed.readAllBytes(), DecodingLimits.INPUT_SIZE);
       int form = in.readByte();
-      if (form != FORM) {
+      if (form != FORMAT_VERSION) {
         throw new IOException(
             "a block has the unsupported format version "
                 + form
@@ -329,7 +330,7 @@ public final class JournalArchive implements AutoCloseable {
     RowKind kind = RowKind.of(in.readByte());
     String key = in.readModifiedUtf8();
     byte[] payload = in.readBytes32();
-    return new LogRow(origin, lsn, after, new EntryForm(key, kind, payload).entry(), position);
+    return new LogRow(origin, lsn, after, new EntryColumns(key, kind, payload).entry(), position);
   }
 
   /** Closes the file in progress; the next {@link #append} begins another. */

@@ -1,7 +1,7 @@
 package dev.converge.pekko.journal.history;
 
 import dev.converge.pekko.journal.database.Statements;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -35,7 +35,7 @@ public final class MarkSql {
         mark.position(),
         mark.dots(),
         content,
-        RowCheck.of(content));
+        RowChecksum.of(content));
   }
 
   /** Returns an entity's marks, ordered by the number of events before them. */
@@ -67,7 +67,7 @@ public final class MarkSql {
       query.setLong(2, events);
       try (ResultSet row = query.executeQuery()) {
         byte[] content = row.next() ? row.getBytes(1) : null;
-        return content == null || row.getInt(2) != RowCheck.of(content) ? null : content;
+        return content == null || row.getInt(2) != RowChecksum.of(content) ? null : content;
       }
     }
   }

@@ -1,7 +1,7 @@
 package dev.converge.pekko.journal.history;
 
 import dev.converge.pekko.journal.database.Statements;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.ConvergeSerializer;
 import java.sql.Connection;
@@ -21,21 +21,24 @@ public final class SnapshotSql {
           + " \"snapshot_ser_id\", \"snapshot_ser_manifest\", \"snapshot_payload\", \"crc\")"
           + " VALUES (?, ?, ?, ?, ?, ?, ?)";
 
-  /** Checkpoints between the oldest and the newest were made so long after each other. */
+  /**
+   * The least time between the creation of the snapshots that are kept between the oldest and the
+   * newest.
+   */
   public static final Duration APART = Duration.ofDays(2);
 
   private SnapshotSql() {}
 
   /**
-   * Stores a snapshot in place of one at the same position. Of checkpoints there stay the newest
-   * two, and the two oldest: one that compaction rests on, and the one that it will rest on next.
-   * Between them stays one for each {@link #APART}, so that the one that compaction rests on is
-   * never much newer than what has left, and a backup can go back to moments before now.
+   * Stores a snapshot, replacing one at the same position. Of an entity's snapshots, the newest two
+   * stay, and the oldest two: the current base of compaction and the next one. Between them one
+   * stays for each {@link #APART}, so that the base is never much newer than the removed rows, and
+   * a backup can be restored to earlier times.
    */
   public static void save(Connection connection, Snapshot snapshot) throws SQLException {
     Map<Long, Long> dates =
         snapshot.isCheckpoint() ? created(connection, snapshot.persistenceId()) : new HashMap<>();
-    // A rewritten checkpoint keeps its date, by which the later ones are thinned.
+    // A rewritten snapshot keeps its date, by which the later ones are thinned.
     long created = dates.computeIfAbsent(snapshot.position(), position -> snapshot.created());
     Statements.update(
         connection,
@@ -51,7 +54,7 @@ public final class SnapshotSql {
         snapshot.serializer(),
         snapshot.manifest(),
         snapshot.payload(),
-        RowCheck.of(snapshot.payload()));
+        RowChecksum.of(snapshot.payload()));
     if (snapshot.isCheckpoint()) {
       thin(connection, snapshot.persistenceId(), dates);
     }
@@ -92,7 +95,7 @@ public final class SnapshotSql {
     }
   }
 
-  /** Deletes the checkpoints before {@code base}, if that is there. */
+  /** Deletes the snapshots before {@code base}, if that is there. */
   public static void prune(Connection connection, String persistenceId, long base)
       throws SQLException {
     List<Long> positions = checkpoints(connection, persistenceId);
@@ -121,7 +124,7 @@ public final class SnapshotSql {
         position);
   }
 
-  /** Returns the positions of an entity's checkpoints, newest first. */
+  /** Returns the positions of an entity's snapshots, newest first. */
   public static List<Long> checkpoints(Connection connection, String persistenceId)
       throws SQLException {
     try (PreparedStatement query =

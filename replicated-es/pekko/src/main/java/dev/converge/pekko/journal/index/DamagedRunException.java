@@ -1,8 +1,8 @@
 package dev.converge.pekko.journal.index;
 
 /**
- * The list of an entity's rows is not what was written. The rows themselves still say whose they
- * are, so they can be found without it.
+ * Thrown when the index of an entity's rows is damaged. Each row still names its entity, so a scan
+ * can find them.
  */
 final class DamagedRunException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * freezing  rows that are being written as runs, some entities with each commit
  * </pre>
  *
- * <p>What is not in a run yet is found again at a start by the positions behind {@code indexed_to}:
+ * <p>What is not in a run yet is found again at a start by the positions after {@code indexed_to}:
  * at most two times {@link #FULL} rows. One thread adds; any may read or remove.
  */
 public final class EntityIndex {
@@ -60,13 +60,13 @@ public final class EntityIndex {
 
   /** The entities of one generation, for look-ups by hash and for listing in order. */
   private static final class Part {
-    final Map<String, Places> byKey = new ConcurrentHashMap<>();
-    final ConcurrentNavigableMap<String, Places> sorted =
+    final Map<String, Positions> byKey = new ConcurrentHashMap<>();
+    final ConcurrentNavigableMap<String, Positions> sorted =
         new ConcurrentSkipListMap<>(IdOrder.BY_CODE_POINT);
   }
 
   /** Ascending positions of one entity. */
-  private static final class Places {
+  private static final class Positions {
     private long[] positions = new long[4];
     private int size;
 
@@ -124,14 +124,14 @@ public final class EntityIndex {
 
   /** Indexes a committed row. */
   public void add(String key, long position) {
-    Places places = fresh.byKey.get(key);
-    if (places == null) {
+    Positions positions = fresh.byKey.get(key);
+    if (positions == null) {
       keys.add(key);
-      places = new Places();
-      fresh.byKey.put(key, places);
-      fresh.sorted.put(key, places);
+      positions = new Positions();
+      fresh.byKey.put(key, positions);
+      fresh.sorted.put(key, positions);
     }
-    places.add(position);
+    positions.add(position);
     freshRows++;
     freshTo = Math.max(freshTo, position);
   }
@@ -167,10 +167,10 @@ public final class EntityIndex {
     int size = Math.max(SLICE, 2 * rows);
     Map<String, long[]> runs = new LinkedHashMap<>();
     boolean first = writtenTo.isEmpty();
-    Iterator<Map.Entry<String, Places>> rest =
+    Iterator<Map.Entry<String, Positions>> rest =
         freezing.sorted.tailMap(writtenTo, first).entrySet().iterator();
     while (rest.hasNext() && runs.size() < size) {
-      Map.Entry<String, Places> entity = rest.next();
+      Map.Entry<String, Positions> entity = rest.next();
       runs.put(entity.getKey(), entity.getValue().all());
     }
     return new Slice(runs, rest.hasNext() ? null : freezingTo);
@@ -204,8 +204,8 @@ public final class EntityIndex {
    * runs are read.
    */
   public long[] positions(String key) {
-    Places newest = fresh.byKey.get(key);
-    Places older = freezing.byKey.get(key);
+    Positions newest = fresh.byKey.get(key);
+    Positions older = freezing.byKey.get(key);
     long[] last = newest == null ? new long[0] : newest.all();
     long[] first = older == null || older == newest ? new long[0] : older.all();
     return merged(first, last);
@@ -226,8 +226,8 @@ public final class EntityIndex {
 
   /** Returns the highest position of an entity that may be in no run yet; 0 if there is none. */
   long highest(String key) {
-    Places newest = fresh.byKey.get(key);
-    Places older = freezing.byKey.get(key);
+    Positions newest = fresh.byKey.get(key);
+    Positions older = freezing.byKey.get(key);
     return Math.max(newest == null ? 0 : newest.last(), older == null ? 0 : older.last());
   }
 
@@ -236,7 +236,7 @@ public final class EntityIndex {
     TreeSet<String> keys = new TreeSet<>(IdOrder.BY_CODE_POINT);
     for (Part part : List.of(fresh, freezing)) {
       int found = 0;
-      for (Map.Entry<String, Places> entity : part.sorted.tailMap(from, true).entrySet()) {
+      for (Map.Entry<String, Positions> entity : part.sorted.tailMap(from, true).entrySet()) {
         if (!entity.getKey().startsWith(prefix)) {
           break;
         }
@@ -258,8 +258,8 @@ public final class EntityIndex {
 
   /** Forgets rows that were removed from the journal. */
   public void remove(String key, Set<Long> gone) {
-    Places newest = fresh.byKey.get(key);
-    Places older = freezing.byKey.get(key);
+    Positions newest = fresh.byKey.get(key);
+    Positions older = freezing.byKey.get(key);
     if (newest != null) {
       newest.remove(gone);
     }

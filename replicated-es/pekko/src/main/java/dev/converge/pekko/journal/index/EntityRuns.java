@@ -5,7 +5,7 @@ import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingException;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.pekko.journal.database.Statements;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.sql.IdOrder;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The table {@code entity_run}: where the rows of each entity stand, in runs of ascending
- * positions. Runs of one entity do not overlap. A run's bytes are the distances from one position
- * to the next, in the variable length of LEB128.
+ * The table {@code entity_run}, which has the positions of each entity's rows in ascending runs.
+ * The runs of one entity do not overlap. A run is encoded as the differences between consecutive
+ * positions, in LEB128.
  */
 public final class EntityRuns {
   /** The number of runs read at a time. */
@@ -81,7 +81,7 @@ public final class EntityRuns {
       throws SQLException {
     byte[] bytes = bytes(positions);
     statement.setBytes(1, bytes);
-    statement.setInt(2, RowCheck.of(key, positions[0], bytes));
+    statement.setInt(2, RowChecksum.of(key, positions[0], bytes));
     statement.setString(3, key);
     statement.setLong(4, positions[0]);
   }
@@ -225,7 +225,7 @@ public final class EntityRuns {
   private static long[] run(String key, ResultSet row) throws SQLException {
     long first = row.getLong(1);
     byte[] bytes = row.getBytes(2);
-    if (bytes == null || row.getInt(3) != RowCheck.of(key, first, bytes)) {
+    if (bytes == null || row.getInt(3) != RowChecksum.of(key, first, bytes)) {
       throw new DamagedRunException(key, first);
     }
     return positions(key, first, bytes);

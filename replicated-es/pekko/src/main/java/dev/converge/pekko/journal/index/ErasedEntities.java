@@ -18,17 +18,17 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of erased entities. The table {@code erased_entity} has their records; memory has a hash
- * of each key, because every write and read asks, and must get an answer while the database is
- * away. Only the commit thread adds; any thread may read.
+ * The set of erased entities. The table {@code erased_entity} has their records. Memory has a hash
+ * of each key, because every write and read checks the set, even while the database is unreachable.
+ * Only the commit thread adds; any thread may read.
  *
- * <p>What an entity's rows say is not handed out from the moment that it stands here, also while
- * they are still being overwritten.
+ * <p>The contents of an entity's rows are hidden as soon as it is in this set, even while they are
+ * still being overwritten.
  */
 public final class ErasedEntities {
   /** The progress of an erasure. The numbers are part of the storage format. */
   public enum Stage {
-    /** Rows and checkpoints may still be there. */
+    /** Rows and snapshots may still be there. */
     DECIDED(0),
     /** The contents are gone from the journal; an archive may still have rows compacted earlier. */
     IN_JOURNAL(1),
@@ -56,11 +56,11 @@ public final class ErasedEntities {
   /** False only if no entity is at {@link Stage#IN_JOURNAL}. */
   private volatile boolean mayBeInArchive;
 
-  private volatile Runnable told = () -> {};
+  private volatile Runnable listener = () -> {};
 
   /** Runs {@code task} whenever there is something to overwrite. */
   public void onDecided(Runnable task) {
-    told = task;
+    listener = task;
   }
 
   public boolean contains(String key) {
@@ -144,7 +144,7 @@ public final class ErasedEntities {
         : EventOrder.OF_RECORDS.compare(a, b) <= 0 ? a : b;
   }
 
-  /** Reads all again; what is overwritten may be there again, if the database has gone back. */
+  /** Reloads the set. Overwritten contents may have reappeared if the database has lost commits. */
   public void read(Connection connection) throws SQLException {
     KeyHashes found = new KeyHashes();
     Set<String> unfinished = new HashSet<>();
@@ -163,7 +163,7 @@ public final class ErasedEntities {
     }
     replace(found, unfinished);
     if (hasDecided()) {
-      told.run();
+      listener.run();
     }
   }
 
@@ -229,7 +229,7 @@ public final class ErasedEntities {
             }
           }
         });
-    told.run();
+    listener.run();
   }
 
   /** Resets the state after all rows were dropped. */

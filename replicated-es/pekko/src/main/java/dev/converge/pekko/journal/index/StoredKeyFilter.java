@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows from memory which entities have nothing stored, so that creating one needs no query. Until
- * the keys of the database are read, every entity may have something. Thread-safe.
+ * An in-memory Bloom filter of the entities with stored data, so that creating an entity needs no
+ * query. Until the keys are loaded from the database, every entity may have data. Thread-safe.
  */
 public final class StoredKeyFilter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoredKeyFilter.class);
@@ -43,13 +43,13 @@ public final class StoredKeyFilter implements AutoCloseable {
     filter.add(key);
   }
 
-  /** Records a key, before its checkpoint or snapshot is stored. */
+  /** Records a key, before its snapshot is stored. */
   public void addSnapshot(String key) {
     filter.add(key);
     withSnapshot.add(key);
   }
 
-  /** Returns false only if an entity has no checkpoint, as is the rule for small ones. */
+  /** Returns false only if an entity has no snapshot, as is the rule for small ones. */
   public boolean mayHaveSnapshot(String key) {
     return !isComplete || withSnapshot.mayContain(key);
   }
@@ -70,7 +70,7 @@ public final class StoredKeyFilter implements AutoCloseable {
   /** Returns false if a table has more pages than {@code maxPages}. */
   private boolean read(DataSource source, int maxPages) {
     try {
-      // In this order: compaction removes an entity's last run only after it has a checkpoint.
+      // In this order: compaction removes an entity's last run only after it has a snapshot.
       for (String table : List.of("entity_run", "snapshot")) {
         if (!read(source, table, maxPages)) {
           return false;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A compact encoding of a row's dependencies: for each replica its number in this database and the
- * log number, both in the variable length of LEB128 (seven bits a byte, low ones first).
+ * LSN, both in the variable length of LEB128 (seven bits a byte, low ones first).
  *
  * <p>Remembers the last vector, because rows of one commit have the same. Not thread-safe.
  */

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The bytes in which one replica gives what it has stored to another that joins: items one after
- * the other, each with a letter in front. Reading takes them as hostile.
+ * The encoding of a journal export for a joining replica: a sequence of items, each tagged with a
+ * letter. Input is untrusted.
  *
  * <pre>
  * C  persistence id, position, checkpoint
@@ -78,7 +78,7 @@ public final class ExportCodec {
   /**
    * Reads a page.
    *
-   * @param now wall milliseconds, for the checkpoints
+   * @param now wall milliseconds, for the snapshots
    * @throws IllegalArgumentException if it is none
    */
   public static Page read(byte[] page, long now) {

@@ -12,17 +12,16 @@ import dev.converge.pekko.wire.LogRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row that has got its place and is to be written in the transaction in progress.
+ * A row that has its position and will be written by the current transaction.
  *
  * @param key the persistence id; empty for a row that belongs to no entity
- * @param position where it stands: the sequence number of an ordinary message, or the node's next
- *     position
- * @param origin whose log it is in; null for an ordinary message
- * @param lsn its place in that log; 0 for an ordinary message
- * @param time of an event; zero for other rows
- * @param after what it comes after in other logs
- * @param plain the rest of an ordinary message, else null
- * @param listed the same for those who are told; null for an ordinary message
+ * @param position the sequence number of an ordinary message, or the node's next journal position
+ * @param origin the replica whose log has the row; null for an ordinary message
+ * @param lsn its position in that log; 0 for an ordinary message
+ * @param time the event's time; zero for other rows
+ * @param after its dependencies in other logs
+ * @param plain the other columns of an ordinary message; otherwise null
+ * @param listed the row as listeners receive it; null for an ordinary message
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record PositionedRow(
@@ -53,16 +52,16 @@ public record PositionedRow(
 
   /** Returns a row of a log, at its {@code row.position()}. */
   public static PositionedRow of(LogRow row, HybridTimestamp time) {
-    EntryForm form = EntryForm.of(row.entry());
+    EntryColumns columns = EntryColumns.of(row.entry());
     return new PositionedRow(
-        form.key(),
+        columns.key(),
         row.position(),
-        form.kind(),
+        columns.kind(),
         row.origin(),
         row.lsn(),
         time,
         row.after(),
-        form.payload(),
+        columns.payload(),
         null,
         row);
   }

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All replica ids a database has heard of, each with a small number that stands for it in the rows
- * of the log. Thread-safe; remembers what is in the table.
+ * All replica ids that a database knows, each with the small number that represents it in log rows.
+ * Thread-safe; caches the table.
  */
 public final class ReplicaTable {
   private static final String INSERT =
@@ -36,8 +36,8 @@ public final class ReplicaTable {
   }
 
   /**
-   * Reads the table again, at another server perhaps, and forgets what that does not have. Waits
-   * for numbers that are being given: not to be called with the turn to write to an H2 file.
+   * Reloads the table, possibly from another server, and drops the ids that it lacks. Waits for
+   * numbers that are being assigned, so do not call it with the write lock of an H2 file.
    */
   public synchronized void reload(Connection connection) throws SQLException {
     Set<ReplicaId> found = refresh(connection);

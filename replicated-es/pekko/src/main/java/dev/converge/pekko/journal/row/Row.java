@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param manifest that serializer's manifest
  * @param payload the bytes
  * @param adapterManifest the event adapter's manifest; mostly empty
- * @param writer Pekko's id of the writing actor's life
+ * @param writer Pekko's id of the writing actor instance
  * @param timestamp wall milliseconds, as Pekko gives them
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared; a copy would cost on the hot path

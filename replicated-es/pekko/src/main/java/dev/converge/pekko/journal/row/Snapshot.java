@@ -3,10 +3,10 @@ package dev.converge.pekko.journal.row;
 import dev.converge.pekko.wire.ConvergeSerializer;
 
 /**
- * A stored state of a persistent actor: what Pekko calls a snapshot, or an entity's checkpoint.
+ * The snapshot of an ordinary persistent actor, or of an entity ({@link #isCheckpoint}).
  *
- * @param persistenceId whose it is
- * @param position replay starts behind it
+ * @param persistenceId the id of the actor or entity
+ * @param position replay starts after it
  * @param created wall milliseconds
  * @param serializer identifier of the serializer that wrote {@code payload}
  * @param manifest that serializer's manifest

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A mark in a journal that is being filled from a backup. It goes with the last of the rows, so a
- * journal that has it is not to be used, and may be filled anew.
+ * A mark in a journal that is being restored from a backup. It is cleared with the last rows, so a
+ * journal that has it must not be used, and may be restored again.
  */
 public final class UnfinishedRestore {
   private static final String STATE = "restore";
@@ -39,15 +39,15 @@ public final class UnfinishedRestore {
   }
 
   /**
-   * Returns whether a backup may be put there: there is no journal and no store, or only what an
-   * earlier attempt has left. Looks without opening, as that would take the database over from a
-   * node that runs.
+   * Returns whether a backup may be restored at an address: it has no journal and no store, or only
+   * the remains of an earlier attempt. It does not open the journal, because that would fence a
+   * running node.
    *
    * @throws JournalException if the database cannot be read
    */
   public static boolean isPossibleAt(DatabaseAddress address) {
     if (address.dialect() == Dialect.SQLITE && !Files.exists(address.file())) {
-      return false; // what is there waits to be carried over
+      return false; // an H2 file there awaits migration
     }
     try (Connection connection = address.connect()) {
       if (address.schema() != null && connection.getSchema() == null) {

@@ -90,7 +90,7 @@ public final class Batch {
     }
   }
 
-  /** Takes in rows of another replica's journal, with the positions that they have there. */
+  /** Adds rows of another replica's journal, with the positions that they have there. */
   void imports(List<PositionedRow> page) {
     for (PositionedRow row : page) {
       imported.add(admitted(row));

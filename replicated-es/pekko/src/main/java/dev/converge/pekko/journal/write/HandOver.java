@@ -32,7 +32,7 @@ public final class HandOver {
         "INSERT INTO \"log_held\" (\"origin\", \"next_lsn\") SELECT "
             + former
             + ", \"next_lsn\" FROM \"log_head\" WHERE \"next_lsn\" > 1");
-    // Without a promise the successor begins at its join record, as any joiner does.
+    // Without a watermark the successor begins at its join record, as any joiner does.
     Statements.update(
         connection,
         "UPDATE \"log_head\" SET \"next_lsn\" = 1, \"promise\" = 0, \"commits\" = \"commits\" + 1");

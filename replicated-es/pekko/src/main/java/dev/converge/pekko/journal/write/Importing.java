@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The steps by which an empty replica takes in what another has stored. Rows and checkpoints keep
- * the positions that they have there; nothing is held before the last step. Used by one thread.
+ * The steps by which an empty replica imports another replica's journal. Rows and snapshots keep
+ * their positions, and no row counts as stored before the last step. Used by one thread.
  */
 public sealed interface Importing extends Job {
   /** Drops what an earlier attempt left. */
@@ -34,7 +34,7 @@ public sealed interface Importing extends Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       requireNew(batch.head());
       batch.also(Begin::clear);
@@ -58,7 +58,7 @@ public sealed interface Importing extends Job {
     }
   }
 
-  /** Takes in a page. */
+  /** Adds a page. */
   record Page(ExportCodec.Page page, ReplicaTable replicas, CompletableFuture<Void> done)
       implements Importing {
     @Override
@@ -92,7 +92,7 @@ public sealed interface Importing extends Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       requireNew(batch.head());
       batch.imports(page.rows());
@@ -139,7 +139,7 @@ public sealed interface Importing extends Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       requireNew(batch.head());
       batch.take(batch.head().imported(held, nextPosition));

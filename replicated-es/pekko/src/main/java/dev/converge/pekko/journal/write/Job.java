@@ -6,7 +6,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.MarkSql;
 import dev.converge.pekko.journal.history.SnapshotSql;
-import dev.converge.pekko.journal.row.EntryForm;
+import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -25,7 +25,7 @@ public interface Job {
 
   /**
    * Returns whether the job must be flushed before it completes, even if events need not be: peers
-   * rely on promises and votes surviving a power loss.
+   * rely on watermarks and votes surviving a power loss.
    */
   default boolean isForced() {
     return false;
@@ -58,13 +58,13 @@ public interface Job {
     public long bytes() {
       long sum = 0;
       for (LogRow row : rows) {
-        sum += EntryForm.of(row.entry()).payload().length;
+        sum += EntryColumns.of(row.entry()).payload().length;
       }
       return sum;
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       batch.take(batch.head().store(rows));
       return () -> done.complete(null);
@@ -98,8 +98,8 @@ public interface Job {
     }
   }
 
-  /** A promise. */
-  record Promising(HybridTimestamp time, CompletableFuture<Promise> done) implements Job {
+  /** A watermark. */
+  record RaiseWatermark(HybridTimestamp time, CompletableFuture<Promise> done) implements Job {
     @Override
     public String what() {
       return "a watermark";
@@ -142,7 +142,7 @@ public interface Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       batch.put(name, value);
       return () -> done.complete(null);
@@ -162,14 +162,14 @@ public interface Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       batch.save(snapshot);
       return () -> done.complete(null);
     }
   }
 
-  /** A place in an entity's history; of an erased one nothing is stored. */
+  /** A history mark. Nothing is stored for an erased entity. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Mark(String persistenceId, HistoryMark mark, byte[] content, CompletableFuture<Void> done)
       implements Job {
@@ -184,7 +184,7 @@ public interface Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       if (!batch.isErased(persistenceId)) {
         batch.also(connection -> MarkSql.save(connection, persistenceId, mark, content));
@@ -193,7 +193,7 @@ public interface Job {
     }
   }
 
-  /** Replaces all checkpoints and marks of an entity; of an erased one nothing is stored. */
+  /** Replaces all snapshots and marks of an entity; of an erased one nothing is stored. */
   record Replace(String persistenceId, Optional<Snapshot> checkpoint, CompletableFuture<Void> done)
       implements Job {
     @Override
@@ -212,7 +212,7 @@ public interface Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       if (!batch.isErased(persistenceId)) {
         batch.also(
@@ -241,14 +241,14 @@ public interface Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       batch.also(connection -> {}); // a batch that is not empty updates the head
       return () -> done.complete(null);
     }
   }
 
-  /** Lets go of the checkpoints before one. */
+  /** The deletion of the snapshots before a position. */
   record Prune(String persistenceId, long base, CompletableFuture<Void> done) implements Job {
     @Override
     public String what() {
@@ -261,7 +261,7 @@ public interface Job {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the one value that Void has
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public Runnable plan(Batch batch) {
       batch.prune(this);
       return () -> done.complete(null);

@@ -15,17 +15,16 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ends of all logs of a node. One row of the database holds the own part, and every transaction
- * that writes locks that row first, so the order of positions and of log numbers is the order of
- * the commits, and there are no gaps.
+ * The ends of all logs of a node. One database row holds the end of the local log, and every write
+ * transaction locks that row first, so positions and LSNs follow the commit order without gaps.
  *
  * <p>Immutable; decides without a database what a commit may do.
  *
  * @param self this replica
- * @param nextPosition the place of the next row in this node's journal, from 1
- * @param nextLsn the number of the next row in the own log, from 1
- * @param others {origin → LSN} that is held of other logs; never has {@code self}
- * @param promise no own event that is as old as this, or older, will be committed any more
+ * @param nextPosition the position of the next row in this node's journal, from 1
+ * @param nextLsn the LSN of the next row in the local log, from 1
+ * @param others {origin → LSN} stored of other logs; never contains {@code self}
+ * @param promise the watermark: no local event at or before this time will be committed any more
  */
 public record LogHead(
     ReplicaId self,
@@ -57,7 +56,7 @@ public record LogHead(
     return new LogHead(self, nextPosition, nextLsn, others.with(origin, lsn), promise);
   }
 
-  /** Returns the promise as it can be given now. */
+  /** Returns the watermark with the current local LSN. */
   public Promise asPromise() {
     return new Promise(nextLsn - 1, promise);
   }
@@ -101,7 +100,7 @@ public record LogHead(
       placed.add(placed(row, position++));
     }
     held = held.with(origin, last);
-    // 'others' without the own log: taken from the old one, so that it stays what it was if it may.
+    // Start from the old vector, so that the instance stays the same if no other log has grown.
     VersionVector rest = others;
     for (PositionedRow stored : placed) {
       ReplicaId of = stored.origin();
@@ -159,7 +158,7 @@ public record LogHead(
     return new LogHead(self, Math.max(nextPosition, next), nextLsn, theirs, promise);
   }
 
-  /** Returns the head once {@code time} is promised too; promises never go back. */
+  /** Returns the head with the watermark raised to {@code time}; a watermark never decreases. */
   public LogHead promising(HybridTimestamp time) {
     return new LogHead(self, nextPosition, nextLsn, others, promise.max(time));
   }

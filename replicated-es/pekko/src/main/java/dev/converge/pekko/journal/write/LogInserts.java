@@ -12,7 +12,7 @@ import dev.converge.pekko.journal.row.DependencyCodec;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.row.ReplicaTable;
 import dev.converge.pekko.journal.row.Row;
-import dev.converge.pekko.journal.row.RowCheck;
+import dev.converge.pekko.journal.row.RowChecksum;
 import dev.converge.pekko.journal.row.RowKind;
 import dev.converge.pekko.journal.row.Snapshot;
 import java.sql.Connection;
@@ -36,21 +36,21 @@ public final class LogInserts {
 
   private final ReplicaTable replicas;
   private final ErasedEntities erased;
-  private final DependencyCodec afterForm = new DependencyCodec();
+  private final DependencyCodec dependencyCodec = new DependencyCodec();
 
   public LogInserts(ReplicaTable replicas, ErasedEntities erased) {
     this.replicas = replicas;
     this.erased = erased;
   }
 
-  /** Writes all that a batch has, beside the own head. */
+  /** Writes the contents of a batch, except for the head row. */
   public void write(Connection connection, LogHead before, Batch batch) throws SQLException {
     rows(connection, batch.rows());
     held(connection, before, batch.head());
     others(connection, batch);
   }
 
-  /** Writes all that a batch has, beside the new rows of logs and their ends. */
+  /** Writes the contents of a batch, except for new log rows and the ends of the logs. */
   public void writeBesideLogs(Connection connection, Batch batch) throws SQLException {
     if (batch.rows().stream().anyMatch(row -> row.plain() != null)) {
       messages(connection, batch.rows());
@@ -132,7 +132,7 @@ public final class LogInserts {
       throws SQLException {
     insert.setString(1, row.key());
     insert.setLong(2, row.position());
-    insert.setInt(3, RowCheck.of(row.key(), RowKind.PLAIN, 0, 0, 0, new byte[0], row.payload()));
+    insert.setInt(3, RowChecksum.of(row.key(), RowKind.PLAIN, 0, 0, 0, new byte[0], row.payload()));
     insert.setBytes(4, row.payload());
     insert.setInt(5, plain.serializer());
     insert.setString(6, plain.manifest());
@@ -147,14 +147,14 @@ public final class LogInserts {
     insert.setInt(3, row.kind().code());
     ReplicaId origin = row.origin();
     int number = origin == null ? 0 : replicas.numberOf(origin);
-    byte[] after = afterForm.bytes(row.after(), replicas::numberOf);
+    byte[] after = dependencyCodec.bytes(row.after(), replicas::numberOf);
     long time = row.time().packed();
     nullable(insert, 4, number);
     nullable(insert, 5, row.lsn());
     nullable(insert, 6, time);
     insert.setBytes(7, after.length == 0 ? null : after);
     insert.setInt(
-        8, RowCheck.of(row.key(), row.kind(), number, row.lsn(), time, after, row.payload()));
+        8, RowChecksum.of(row.key(), row.kind(), number, row.lsn(), time, after, row.payload()));
     insert.setBytes(9, row.payload());
   }
 

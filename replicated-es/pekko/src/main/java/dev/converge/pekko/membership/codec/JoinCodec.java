@@ -15,59 +15,59 @@ public final class JoinCodec {
   public static final String JOIN = "join";
   public static final String EXPORT = "export";
   public static final String FORMER = "former";
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
 
   private JoinCodec() {}
 
   /**
-   * "Let me in".
+   * A join request.
    *
-   * @param former what the sender's former incarnations knew to be decided; perhaps nobody else
-   *     does
-   * @param addresses where the sender is found
+   * @param former the changes that the sender's former incarnations knew to be decided; possibly no
+   *     other node knows them
+   * @param addresses the addresses at which the sender is reached
    */
-  public record Ask(List<EpochChange> former, Map<String, String> addresses) {
+  public record Request(List<EpochChange> former, Map<String, String> addresses) {
     public byte[] encode() {
       return VersionedWriter.write(
-          FORM,
+          FORMAT_VERSION,
           out ->
               out.list(former, MembershipCodec::writeChange)
                   .list(addresses.entrySet(), (o, e) -> o.text(e.getKey()).text(e.getValue())));
     }
 
-    public static Ask decode(byte[] bytes) {
+    public static Request decode(byte[] bytes) {
       return VersionedReader.read(
           "a join request",
-          FORM,
+          FORMAT_VERSION,
           bytes,
-          in -> new Ask(in.list(MembershipCodec::readChange), NodeDescription.addresses(in)));
+          in -> new Request(in.list(MembershipCodec::readChange), NodeDescription.addresses(in)));
     }
   }
 
   /** The reply to a join request. */
-  public sealed interface Answer {
+  public sealed interface Response {
     /**
-     * "Not yet".
+     * The join is not decided yet.
      *
-     * @param held what the answering one has
-     * @param base what it needs before it can decide anything
+     * @param held the responder's log positions
+     * @param base the rows that it needs before it can decide anything
      */
-    record Wait(String reason, VersionVector held, VersionVector base) implements Answer {}
+    record Wait(String reason, VersionVector held, VersionVector base) implements Response {}
 
-    /** "You count from here on; now get what I have". */
+    /** The joiner is admitted, and can copy the responder's data. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record LetIn(JoinRecord record, byte[] membership) implements Answer {}
+    record Admitted(JoinRecord record, byte[] membership) implements Response {}
 
-    /** "You never will: come with a new incarnation". */
-    record TooLate() implements Answer {}
+    /** This incarnation can never be admitted; the node needs a new one. */
+    record TooLate() implements Response {}
 
-    static byte[] encode(Answer answer) {
+    static byte[] encode(Response response) {
       return VersionedWriter.write(
-          FORM,
+          FORMAT_VERSION,
           out -> {
-            if (answer instanceof Wait a) {
+            if (response instanceof Wait a) {
               out.number(1).text(a.reason()).vector(a.held()).vector(a.base());
-            } else if (answer instanceof LetIn a) {
+            } else if (response instanceof Admitted a) {
               MembershipCodec.writeJoin(out.number(2), a.record());
               out.bytes(a.membership());
             } else {
@@ -76,16 +76,16 @@ public final class JoinCodec {
           });
     }
 
-    static Answer decode(byte[] bytes) {
+    static Response decode(byte[] bytes) {
       return VersionedReader.read(
           "a join response",
-          FORM,
+          FORMAT_VERSION,
           bytes,
           in -> {
             int kind = Math.toIntExact(in.number());
             return switch (kind) {
               case 1 -> new Wait(in.text(), in.vector(), in.vector());
-              case 2 -> new LetIn(MembershipCodec.readJoin(in), in.bytes());
+              case 2 -> new Admitted(MembershipCodec.readJoin(in), in.bytes());
               case 3 -> new TooLate();
               default -> throw new WireException("unknown response kind " + kind, null);
             };
@@ -94,30 +94,33 @@ public final class JoinCodec {
   }
 
   public static byte[] cursor(byte[] cursor) {
-    return VersionedWriter.write(FORM, out -> out.bytes(cursor));
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.bytes(cursor));
   }
 
   public static byte[] readCursor(byte[] bytes) {
-    return VersionedReader.read("a page request", FORM, bytes, VersionedReader::bytes);
+    return VersionedReader.read("a page request", FORMAT_VERSION, bytes, VersionedReader::bytes);
   }
 
   public static byte[] page(ExportPage page) {
     return VersionedWriter.write(
-        FORM, out -> out.bytes(page.body()).bytes(page.cursor()).vector(page.held()));
+        FORMAT_VERSION, out -> out.bytes(page.body()).bytes(page.cursor()).vector(page.held()));
   }
 
   public static ExportPage readPage(byte[] bytes) {
     return VersionedReader.read(
-        "a snapshot page", FORM, bytes, in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
+        "a snapshot page",
+        FORMAT_VERSION,
+        bytes,
+        in -> new ExportPage(in.bytes(), in.bytes(), in.vector()));
   }
 
   /** Encodes rows of a former incarnation's database, without their positions. */
   public static byte[] rows(List<LogRow> rows) {
-    return VersionedWriter.write(FORM, out -> out.list(rows, JoinCodec::writeRow));
+    return VersionedWriter.write(FORMAT_VERSION, out -> out.list(rows, JoinCodec::writeRow));
   }
 
   public static List<LogRow> readRows(byte[] bytes) {
-    return VersionedReader.read("rows", FORM, bytes, in -> in.list(JoinCodec::readRow));
+    return VersionedReader.read("rows", FORMAT_VERSION, bytes, in -> in.list(JoinCodec::readRow));
   }
 
   private static void writeRow(VersionedWriter out, LogRow row) {

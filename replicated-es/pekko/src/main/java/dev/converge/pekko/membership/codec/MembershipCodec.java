@@ -19,9 +19,12 @@ import dev.converge.engine.membership.ReplicaSet;
 import dev.converge.pekko.wire.WireException;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of what {@link Membership} stores and sends, and of join records; form 1 of each. */
+/**
+ * The encoding of what {@link Membership} stores and sends, and of join records, in format version
+ * 1.
+ */
 public final class MembershipCodec {
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
 
   private MembershipCodec() {}
 
@@ -29,7 +32,7 @@ public final class MembershipCodec {
 
   public static byte[] durable(Membership.Durable durable) {
     return VersionedWriter.write(
-        FORM,
+        FORMAT_VERSION,
         out -> {
           out.replica(durable.self())
               .replicas(durable.first().members())
@@ -43,7 +46,7 @@ public final class MembershipCodec {
   public static Membership.Durable durable(byte[] bytes) {
     return VersionedReader.read(
         "the replica set state",
-        FORM,
+        FORMAT_VERSION,
         bytes,
         in -> {
           ReplicaId self = in.replica();
@@ -60,11 +63,11 @@ public final class MembershipCodec {
   }
 
   public static byte[] joinRecord(JoinRecord record) {
-    return VersionedWriter.write(FORM, out -> writeJoin(out, record));
+    return VersionedWriter.write(FORMAT_VERSION, out -> writeJoin(out, record));
   }
 
   public static JoinRecord joinRecord(byte[] bytes) {
-    return VersionedReader.read("a join record", FORM, bytes, MembershipCodec::readJoin);
+    return VersionedReader.read("a join record", FORMAT_VERSION, bytes, MembershipCodec::readJoin);
   }
 
   public static void writeJoin(VersionedWriter out, JoinRecord record) {

@@ -9,37 +9,40 @@ import java.util.TreeSet;
 
 /** A membership message between two nodes; it may be lost, duplicated or late. */
 public sealed interface Message {
-  int FORM = 1;
+  int FORMAT_VERSION = 1;
 
   /**
-   * "This is how it stands with me": what has changed since the handshake.
+   * The sender's membership state, which may have changed since the handshake.
    *
-   * @param asks whether the receiver should say the same of itself
+   * @param asks whether the receiver should reply with its own state
    */
   record Hello(NodeDescription greeting, boolean asks) implements Message {}
 
-  /** A founder: "these shall be the first set; follow no other founder of my name before me". */
-  record PledgeAsk(NavigableSet<ReplicaId> members) implements Message {
-    public PledgeAsk {
+  /**
+   * A founder's request to accept this first set, and to follow no earlier incarnation of the
+   * founder.
+   */
+  record PledgeRequest(NavigableSet<ReplicaId> members) implements Message {
+    public PledgeRequest {
       members = Collections.unmodifiableNavigableSet(new TreeSet<>(members));
     }
   }
 
-  /** "I follow that founder", durably. */
+  /** The sender's stored pledge to follow that founder. */
   record Pledge(ReplicaId founder) implements Message {}
 
-  /** About the next epoch; to that incarnation alone. */
+  /** A message about the next epoch, for exactly one incarnation. */
   record EpochMessage(ReplicaId to, MembershipMessage message) implements Message {}
 
   /** Returns the bytes of {@code message}. */
   static byte[] encode(Message message) {
     return VersionedWriter.write(
-        FORM,
+        FORMAT_VERSION,
         out -> {
           if (message instanceof Hello m) {
             m.greeting().write(out.number(1));
             out.flag(m.asks());
-          } else if (message instanceof PledgeAsk m) {
+          } else if (message instanceof PledgeRequest m) {
             out.number(2).replicas(m.members());
           } else if (message instanceof Pledge m) {
             out.number(3).replica(m.founder());
@@ -50,20 +53,20 @@ public sealed interface Message {
   }
 
   /**
-   * Reads it.
+   * Decodes a message.
    *
-   * @throws WireException if it is none
+   * @throws WireException if the bytes are invalid
    */
   static Message decode(byte[] bytes) {
     return VersionedReader.read(
         "a membership message",
-        FORM,
+        FORMAT_VERSION,
         bytes,
         in -> {
           int kind = Math.toIntExact(in.number());
           return switch (kind) {
             case 1 -> new Hello(NodeDescription.read(in), in.flag());
-            case 2 -> new PledgeAsk(in.replicas());
+            case 2 -> new PledgeRequest(in.replicas());
             case 3 -> new Pledge(in.replica());
             case 4 -> new EpochMessage(in.replica(), MembershipCodec.readMessage(in));
             default -> throw new WireException("unknown message kind " + kind, null);

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 /**
  * A node's description of itself in a handshake.
  *
- * @param state whether it belongs to a set of replicas
+ * @param state whether it belongs to a replica set
  * @param first the members of epoch 0 of that set, which is the set's name; empty without one
  * @param configured the names that it is configured with, its own among them
  * @param addresses where others find replicas ({@code host:port} by name), as far as it was told
@@ -21,7 +21,7 @@ public record NodeDescription(
     NavigableSet<ReplicaId> first,
     NavigableSet<String> configured,
     Map<String, String> addresses) {
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
 
   /** A node's membership status. */
   public enum State {
@@ -56,7 +56,7 @@ public record NodeDescription(
   }
 
   public byte[] encode() {
-    return VersionedWriter.write(FORM, this::write);
+    return VersionedWriter.write(FORMAT_VERSION, this::write);
   }
 
   void write(VersionedWriter out) {
@@ -67,7 +67,7 @@ public record NodeDescription(
   }
 
   public static NodeDescription decode(byte[] bytes) {
-    return VersionedReader.read("a handshake", FORM, bytes, NodeDescription::read);
+    return VersionedReader.read("a handshake", FORMAT_VERSION, bytes, NodeDescription::read);
   }
 
   static NodeDescription read(VersionedReader in) {

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link VersionedWriter} wrote, and takes it as hostile: anything unexpected is a
- * {@link WireException}, and nothing is allocated on the word of a count alone.
+ * Reads what {@link VersionedWriter} wrote, as untrusted input: anything unexpected causes a {@link
+ * WireException}, and a count alone never causes an allocation.
  */
 public final class VersionedReader {
   /** More entries than any list has. */
@@ -33,20 +33,21 @@ public final class VersionedReader {
    * Reads one value.
    *
    * @param what names it in errors
-   * @throws WireException if the bytes are anything else, or have more behind it
+   * @throws WireException if the bytes are invalid, or continue after the value
    */
-  public static <T> T read(String what, int form, byte[] bytes, Function<VersionedReader, T> body) {
+  public static <T> T read(
+      String what, int format, byte[] bytes, Function<VersionedReader, T> body) {
     try (JsonParser p = VersionedWriter.FACTORY.createParser(bytes)) {
       VersionedReader in = new VersionedReader(p);
       in.expect(JsonToken.START_ARRAY, what);
       long found = in.number();
-      if (found != form) {
+      if (found != format) {
         throw new WireException(
             what
                 + " has format version "
                 + found
                 + ", but this node reads version "
-                + form
+                + format
                 + "; upgrade this node",
             null);
       }
@@ -137,18 +138,18 @@ public final class VersionedReader {
     return new ReplicaId(text(), number());
   }
 
-  public <T> @Nullable T maybe(Function<VersionedReader, T> form) {
-    return flag() ? form.apply(this) : null;
+  public <T> @Nullable T maybe(Function<VersionedReader, T> format) {
+    return flag() ? format.apply(this) : null;
   }
 
-  public <T> List<T> list(Function<VersionedReader, T> form) {
+  public <T> List<T> list(Function<VersionedReader, T> format) {
     long size = number();
     if (size < 0 || size > MAX_LIST) {
       throw new WireException("invalid list size " + size, null);
     }
     List<T> list = new ArrayList<>();
     for (long i = 0; i < size; i++) {
-      list.add(form.apply(this));
+      list.add(format.apply(this));
     }
     return list;
   }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes small values as one CBOR array that begins with the version of its form. Equal values give
+ * Writes small values as one CBOR array that begins with the format version. Equal values give
  * equal bytes. For one thread; {@link VersionedReader} reads it.
  */
 public final class VersionedWriter {
@@ -33,11 +33,11 @@ public final class VersionedWriter {
   }
 
   /** Returns the bytes of what {@code body} writes. */
-  public static byte[] write(int form, Consumer<VersionedWriter> body) {
+  public static byte[] write(int format, Consumer<VersionedWriter> body) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(128);
     try (CBORGenerator g = FACTORY.createGenerator(out)) {
       g.writeStartArray();
-      g.writeNumber(form);
+      g.writeNumber(format);
       body.accept(new VersionedWriter(g));
       g.writeEndArray();
     } catch (IOException e) {
@@ -80,17 +80,17 @@ public final class VersionedWriter {
   }
 
   /** Writes an optional value. */
-  public <T> VersionedWriter maybe(@Nullable T value, BiConsumer<VersionedWriter, T> form) {
+  public <T> VersionedWriter maybe(@Nullable T value, BiConsumer<VersionedWriter, T> format) {
     flag(value != null);
     if (value != null) {
-      form.accept(this, value);
+      format.accept(this, value);
     }
     return this;
   }
 
-  public <T> VersionedWriter list(Collection<T> values, BiConsumer<VersionedWriter, T> form) {
+  public <T> VersionedWriter list(Collection<T> values, BiConsumer<VersionedWriter, T> format) {
     number(values.size());
-    values.forEach(value -> form.accept(this, value));
+    values.forEach(value -> format.accept(this, value));
     return this;
   }
 

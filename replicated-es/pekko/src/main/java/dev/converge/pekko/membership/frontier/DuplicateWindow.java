@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the time up to which no event can be repeated any more: every replica has held it for
- * {@link #MARGIN}, so none runs its request again, and what they made of the request earlier has
+ * Finds the time up to which no event can get a duplicate any more: every replica has stored it for
+ * {@link #MARGIN}, so none runs its request again, and the events of earlier executions have
  * arrived. Entities then keep only the numbers of such device writes. Single-threaded.
  */
 final class DuplicateWindow {

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * Single-threaded, mutable. Stored now and then, so that a start reads few rows.
  */
 public final class LogSummary {
-  private static final int FORM = 1;
+  private static final int FORMAT_VERSION = 1;
   private static final int PAGE = 1_000;
 
   private long position;
   private final List<JoinRecord> joins = new ArrayList<>();
   private final Map<ReplicaId, VersionVector> floors = new TreeMap<>();
 
-  /** Reads on from where these end; blocks on the database. */
+  /** Reads the rows after {@link #position}; blocks on the database. */
   public void load(ReplicaLog log) {
     List<LogRow> rows;
     do {
@@ -38,7 +38,7 @@ public final class LogSummary {
   }
 
   /**
-   * Takes in a row.
+   * Adds a row.
    *
    * @return the join record in it, if it is one that was not known
    * @throws dev.converge.pekko.wire.WireException if it is damaged
@@ -90,14 +90,14 @@ public final class LogSummary {
         : floor.merge(join.holds().meet(floorOf(admission.sponsor())));
   }
 
-  /** Returns the place in this node's journal up to which rows are in here. */
+  /** Returns the journal position up to which rows are summarized. */
   public long position() {
     return position;
   }
 
   public byte[] encode() {
     return VersionedWriter.write(
-        FORM,
+        FORMAT_VERSION,
         out ->
             out.number(position)
                 .list(joins, MembershipCodec::writeJoin)
@@ -107,7 +107,7 @@ public final class LogSummary {
   public static LogSummary decode(byte[] bytes) {
     return VersionedReader.read(
         "the join and floor records",
-        FORM,
+        FORMAT_VERSION,
         bytes,
         in -> {
           LogSummary summary = new LogSummary();

@@ -8,30 +8,30 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The promises of other replicas that may be passed on: those whose logs are held up to them. Of
- * the others, each replica's oldest and newest wait; so under a steady stream some promise is
- * always passed on. Single-threaded, mutable.
+ * The watermarks of other replicas that may be relayed, because their logs are stored here up to
+ * them. Of the others, each replica's oldest and newest wait, so that some watermark is always
+ * relayed under steady load. Single-threaded, mutable.
  */
 public final class RelayedWatermarks {
-  private final Map<ReplicaId, Promise> vouched = new TreeMap<>();
+  private final Map<ReplicaId, Promise> relayed = new TreeMap<>();
   private final Map<ReplicaId, Promise> oldest = new HashMap<>();
   private final Map<ReplicaId, Promise> newest = new HashMap<>();
 
-  /** Records a promise, whichever peer relayed it. */
+  /** Records a watermark, whichever peer relayed it. */
   public void heard(ReplicaId replica, Promise promise, VersionVector held) {
-    Promise known = vouched.get(replica);
+    Promise known = relayed.get(replica);
     if (known != null && promise.time().compareTo(known.time()) <= 0) {
       return;
     }
     if (promise.lsn() <= held.get(replica)) {
-      vouched.put(replica, promise);
+      relayed.put(replica, promise);
     } else {
       oldest.putIfAbsent(replica, promise);
       newest.merge(replica, promise, (a, b) -> a.time().compareTo(b.time()) >= 0 ? a : b);
     }
   }
 
-  /** Accepts the promises whose logs are now held. */
+  /** Accepts the watermarks whose logs are now held. */
   public void stored(VersionVector held) {
     for (ReplicaId replica : oldest.keySet().toArray(new ReplicaId[0])) {
       Promise first = oldest.get(replica);
@@ -48,17 +48,17 @@ public final class RelayedWatermarks {
     }
   }
 
-  /** Returns each replica's newest promise whose log is held. */
+  /** Returns each replica's newest watermark whose log is held. */
   public Map<ReplicaId, Promise> promises() {
-    return vouched;
+    return relayed;
   }
 
   /**
-   * Returns each replica's newest promise, whether or not its log is held: its latest known clock
+   * Returns each replica's newest watermark, whether or not its log is held: its latest known clock
    * reading.
    */
   public Map<ReplicaId, Promise> newest() {
-    Map<ReplicaId, Promise> all = new TreeMap<>(vouched);
+    Map<ReplicaId, Promise> all = new TreeMap<>(relayed);
     newest.forEach(
         (replica, promise) ->
             all.merge(replica, promise, (a, b) -> a.time().compareTo(b.time()) >= 0 ? a : b));

@@ -164,7 +164,7 @@ class EntityHistoriesTest {
         node.restart(random);
         node.check();
       } else if (what == 18) {
-        tokens.add(node.live.answer().token().positions());
+        tokens.add(node.live.response().token().positions());
       } else {
         List<OpenConflict<Board.Event>> open = node.live.conflicts();
         if (!open.isEmpty() && random.nextBoolean()) {

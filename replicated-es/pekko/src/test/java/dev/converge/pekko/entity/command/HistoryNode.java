@@ -33,8 +33,8 @@ import dev.converge.pekko.entity.storage.OldEventCache;
 import dev.converge.pekko.entity.storage.TentativeSnapshots;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.replication.ReplicaState.Frontier;
-import dev.converge.pekko.snapshot.CheckpointForm;
-import dev.converge.pekko.snapshot.EntityCheckpoint;
+import dev.converge.pekko.snapshot.EntitySnapshot;
+import dev.converge.pekko.snapshot.SnapshotCodec;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
@@ -323,8 +323,8 @@ public final class HistoryNode {
       tentative.leaves(live.memory());
       return;
     }
-    EntityCheckpoint<Board.State, Board.Event> checkpoint = live.memory().checkpoint();
-    CheckpointForm<Board.State, Board.Event> form = Objects.requireNonNull(kind.form());
+    EntitySnapshot<Board.State, Board.Event> checkpoint = live.memory().checkpoint();
+    SnapshotCodec<Board.State, Board.Event> form = Objects.requireNonNull(kind.snapshotCodec());
     byte[] bytes = form.encode(checkpoint);
     assertThat(form.decode(bytes)).isEqualTo(checkpoint);
     log.save(KEY, checkpoint.position(), bytes);

@@ -26,7 +26,7 @@ class LiveEntityTest {
     node.run(new Board.Command("x", List.of("y")), null, new Random(1));
 
     node.live.knows(ALL_FINAL);
-    assertThat(node.live.answer().isFinal()).isTrue();
+    assertThat(node.live.response().isFinal()).isTrue();
     Unsettled waitsFor = Objects.requireNonNull(node.live.unsettled());
     assertThat(waitsFor.isMovedBy(ALL_FINAL)).isTrue();
 

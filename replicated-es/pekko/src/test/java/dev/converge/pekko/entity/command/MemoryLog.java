@@ -7,7 +7,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.RowListener;
 import dev.converge.pekko.journal.history.HistoryMark;
-import dev.converge.pekko.journal.history.StoredCheckpoint;
+import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public class MemoryLog implements ReplicaLog, CheckpointStore {
   final ReplicaId self;
   public final List<LogRow> rows = new ArrayList<>();
-  final TreeMap<Long, StoredCheckpoint> checkpoints = new TreeMap<>();
+  final TreeMap<Long, StoredSnapshot> checkpoints = new TreeMap<>();
   final TreeMap<HistoryMark, byte[]> marks =
       new TreeMap<>(Comparator.comparing(HistoryMark::events));
   VersionVector held = VersionVector.empty();
@@ -73,12 +73,12 @@ public class MemoryLog implements ReplicaLog, CheckpointStore {
 
   @Override
   public CompletionStage<Void> save(String persistenceId, long position, byte[] checkpoint) {
-    checkpoints.put(position, new StoredCheckpoint(checkpoint, position));
+    checkpoints.put(position, new StoredSnapshot(checkpoint, position));
     return CompletableFuture.completedFuture(null);
   }
 
   @Override
-  public List<StoredCheckpoint> checkpoints(String persistenceId) {
+  public List<StoredSnapshot> checkpoints(String persistenceId) {
     return List.copyOf(checkpoints.descendingMap().values());
   }
 
@@ -175,7 +175,7 @@ public class MemoryLog implements ReplicaLog, CheckpointStore {
   }
 
   @Override
-  public void replaceAll(String persistenceId, Supplier<Optional<StoredCheckpoint>> replacement) {
+  public void replaceAll(String persistenceId, Supplier<Optional<StoredSnapshot>> replacement) {
     throw new UnsupportedOperationException();
   }
 }

@@ -31,7 +31,7 @@ class OldEventsTest {
   @BeforeEach
   void begin() {
     write(null);
-    early = node.live.answer().token().positions();
+    early = node.live.response().token().positions();
     for (int i = 0; i < 30; i++) {
       write(null);
     }

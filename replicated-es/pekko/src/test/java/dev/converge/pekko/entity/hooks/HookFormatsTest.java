@@ -40,7 +40,7 @@ class HookFormatsTest {
     HookLedger ledger = new HookLedger(null);
     ledger.deploy(
         List.of(Board.TYPE.withFinalHook(CompletableFuture::completedFuture)),
-        HookLane.UNNAMED,
+        HookGroup.UNNAMED,
         start);
     return ledger;
   }
@@ -80,11 +80,11 @@ class HookFormatsTest {
 
   @Test
   void the_progress_of_reactions_in_a_backup_is_restored_next_to_that_of_unnamed_hooks() {
-    String lane = "6a66696e616c2f6d61696c";
+    String group = "6a66696e616c2f6d61696c";
     String backup =
         LEDGER.substring(0, LEDGER.length() - 2)
             + "697265616374696f6e73bf"
-            + lane
+            + group
             + LEDGER
             + "ffff";
     byte[] bytes = HexFormat.of().parseHex(backup);
@@ -95,7 +95,7 @@ class HookFormatsTest {
     assertThat(states)
         .hasSize(3)
         .containsEntry("final-hooks-of-others", LEDGER)
-        .containsEntry("reactions", "bf6776657273696f6e01656c616e657381" + lane + "ff")
+        .containsEntry("reactions", "bf6776657273696f6e01656c616e657381" + group + "ff")
         .containsEntry("reactions/final/mail", LEDGER);
     assertThat(CborRecords.read(bytes, Released.class).done()).isEqualTo(Map.of("n2~2", 11L));
   }

@@ -1,0 +1,65 @@
+package dev.converge.engine.membership;
+
+import dev.converge.crdt.clock.CausalContext;
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
+import dev.converge.engine.event.ReplicatedEvent;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * Plans the recovery, under a replica's next incarnation, of one entity's events that the replica
+ * acknowledged and no member has. Single-threaded, mutable.
+ *
+ * <p>Each event keeps its origin id, or gets one derived from its dot and content, so it is
+ * deduplicated if a crash repeats the recovery. Its context is what its author had seen, as far as
+ * that still exists, with the new dots of recovered events.
+ */
+public final class EventRecoveryPlan {
+  private final VersionVector valid;
+  private final Map<Dot, Dot> renamed = new HashMap<>();
+
+  /**
+   * Creates the plan for one entity.
+   *
+   * @param valid the entity's dots that the new incarnation holds, from its sponsor
+   */
+  public EventRecoveryPlan(VersionVector valid) {
+    this.valid = valid;
+  }
+
+  /** Returns the name of the request behind an event, under which it comes back. */
+  public static OriginId originOf(ReplicatedEvent<?> event) {
+    OriginId origin = event.originId();
+    return origin != null ? origin : new OriginId("carried:" + event.dot() + ":" + event.hash());
+  }
+
+  /** Returns the event's context, translated to current dots. Costs O(dots beyond what is held). */
+  public CausalContext contextOf(ReplicatedEvent<?> event) {
+    VersionVector vector = event.context().vector().meet(valid);
+    TreeSet<Dot> cloud = new TreeSet<>();
+    event
+        .context()
+        .forEachBeyond(
+            CausalContext.of(valid),
+            dot -> {
+              Dot now = renamed.get(dot);
+              if (now != null) {
+                cloud.add(now);
+              }
+            });
+    for (Dot dot : event.context().cloud()) {
+      if (valid.contains(dot)) {
+        cloud.add(dot);
+      }
+    }
+    return CausalContext.of(vector, cloud);
+  }
+
+  /** Records the new dot of an event rewritten with {@link #originOf} and {@link #contextOf}. */
+  public void cameBack(ReplicatedEvent<?> event, Dot now) {
+    renamed.put(event.dot(), now);
+  }
+}

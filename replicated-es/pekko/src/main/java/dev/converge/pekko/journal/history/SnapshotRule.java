@@ -1,0 +1,27 @@
+package dev.converge.pekko.journal.history;
+
+import dev.converge.engine.frontier.Retention;
+
+/**
+ * Decides which snapshots can be the start of a fold for every future event. Compaction removes
+ * only the rows before such a snapshot.
+ */
+public interface SnapshotRule {
+  /** Returns whether the fold of this entity can start from a snapshot for every event to come. */
+  boolean mayStartFrom(String persistenceId, StoredSnapshot checkpoint);
+
+  /**
+   * Returns whether a snapshot is worth asking {@link #mayStartFrom} about; a cheap test.
+   *
+   * @param retention the entity's {@linkplain #retentionOf bounds}
+   */
+  default boolean isCandidate(
+      String persistenceId, StoredSnapshot checkpoint, Retention retention) {
+    return true;
+  }
+
+  /** Returns the bounds for one entity, given those for all. */
+  default Retention retentionOf(String persistenceId, Retention general) {
+    return general;
+  }
+}

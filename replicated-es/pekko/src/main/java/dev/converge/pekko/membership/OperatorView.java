@@ -1,0 +1,154 @@
+package dev.converge.pekko.membership;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.frontier.Promise;
+import dev.converge.engine.membership.ReplicaSet;
+import dev.converge.pekko.membership.codec.NodeDescription;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Status for operators, and resolution of the replica names that they give. */
+final class OperatorView {
+  private final MembershipContext context;
+  private final Peers peers;
+  private final Confirmations confirmations;
+
+  OperatorView(MembershipContext context, Peers peers, Confirmations confirmations) {
+    this.context = context;
+    this.peers = peers;
+    this.confirmations = confirmations;
+  }
+
+  /**
+   * Resolves names to members.
+   *
+   * @throws MembershipException if one of them is none
+   */
+  static Collection<ReplicaId> resolve(Collection<String> names, ReplicaSet set) {
+    TreeSet<ReplicaId> found = new TreeSet<>();
+    for (String name : names) {
+      ReplicaId member = null;
+      for (ReplicaId candidate : set.members()) {
+        if (candidate.toString().equals(name) || candidate.name().equals(name)) {
+          member = candidate;
+        }
+      }
+      if (member == null) {
+        throw new MembershipException(
+            "member '" + name + "' not found; the members are " + set.members());
+      }
+      found.add(member);
+    }
+    if (found.isEmpty()) {
+      throw new MembershipException("specify at least one of the members " + set.members());
+    }
+    return found;
+  }
+
+  ReplicasStatus status(
+      @Nullable Member member,
+      NodeDescription.State state,
+      @Nullable String refusal,
+      List<String> notes,
+      ReplicasStatus.Forms forms) {
+    if (member == null) {
+      return new ReplicasStatus(
+          context.self(),
+          -1,
+          state.name().toLowerCase(Locale.ROOT),
+          refusal,
+          List.of(),
+          HybridTimestamp.ZERO,
+          0,
+          List.of(),
+          List.of(),
+          List.of(),
+          notes,
+          forms);
+    }
+    List<String> all = new ArrayList<>(notes);
+    all.addAll(member.notes());
+    String refused = member.proposals().lastRefusal();
+    if (!refused.isEmpty()) {
+      all.add("last rejection: " + refused);
+    }
+    for (ReplicaId replica : member.set().members()) {
+      Bootstrap.Peer met = peers.met(replica.name());
+      if (met != null
+          && met.id().equals(replica)
+          && met.greeting().state() == NodeDescription.State.FORMED
+          && !peers.isOfSameSet(replica)) {
+        all.add(
+            replica
+                + " belongs to another replica set, which was formed by "
+                + met.greeting().first());
+      }
+    }
+    member.set().superseded().stream()
+        .map(ReplicaId::name)
+        .distinct()
+        .forEach(
+            name ->
+                all.add(
+                    name
+                        + " continued as a new incarnation after a crash; its former log is closed"
+                        + " when all members are reachable or retired"));
+    HybridTimestamp finalTime = member.frontier().finalTime();
+    boolean isFinal = member.latest().compareTo(finalTime) <= 0;
+    return new ReplicasStatus(
+        context.self(),
+        member.set().epoch(),
+        member.lifecycle().phase().name().toLowerCase(Locale.ROOT),
+        refusal,
+        members(member),
+        finalTime,
+        isFinal ? 0 : Math.max(0, context.clock.now().millis() - finalTime.millis()),
+        isFinal ? List.of() : member.frontiers().heldBackBy(),
+        List.copyOf(member.epochs().membership().fenced()),
+        member.proposals().open(),
+        all,
+        forms);
+  }
+
+  private List<ReplicasStatus.Member> members(Member member) {
+    Map<ReplicaId, VersionVector> rows = new TreeMap<>();
+    VersionVector known = VersionVector.empty();
+    for (ReplicaId replica : member.set().voters()) {
+      VersionVector held =
+          replica.equals(context.self()) ? context.log.held() : confirmations.heldBy(replica);
+      rows.put(replica, held);
+      known = known.merge(held);
+    }
+    long now = context.clock.now().millis();
+    Map<ReplicaId, Promise> promises = member.newestWatermarks();
+    List<ReplicasStatus.Member> members = new ArrayList<>();
+    for (Map.Entry<ReplicaId, VersionVector> row : rows.entrySet()) {
+      ReplicaId replica = row.getKey();
+      Map<ReplicaId, Long> lag = new TreeMap<>();
+      known.forEach(
+          (origin, lsn) -> {
+            long missing = lsn - row.getValue().get(origin);
+            if (missing > 0) {
+              lag.put(origin, missing);
+            }
+          });
+      boolean isSelf = replica.equals(context.self());
+      Promise promise = isSelf ? context.log.promise() : promises.get(replica);
+      members.add(
+          new ReplicasStatus.Member(
+              replica,
+              isSelf || peers.isAlive(replica),
+              lag,
+              promise == null ? -1 : Math.max(0, now - promise.time().millis())));
+    }
+    return members;
+  }
+}
