@@ -11,6 +11,7 @@ import dev.converge.pekko.region.Region;
 import dev.converge.pekko.region.Region.Delivery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,7 @@ class ServiceTest {
 
   @Test
   void a_result_that_cannot_be_encoded_fails_the_call_itself_because_the_handler_has_run() {
-    MAPPED.serve(host, (call, find) -> completedFuture(List.of("\uD800")));
+    MAPPED.serve(host, (call, find) -> completedFuture(Collections.singletonList(null)));
 
     assertThatThrownBy(call(MAPPED, 0)::join).hasRootCauseMessage("find/1 lost");
   }
