@@ -55,7 +55,11 @@ await run(async () => {
   for (const [name, measure] of Object.entries(MEASURES)) {
     const sides = [];
     for (const command of commands) {
-      const [node] = await startNodes({ partitions: 1, command, documents: { note: { resolver: 'last-writer-wins' } } });
+      const [node] = await startNodes({
+        partitions: 1,
+        command,
+        documents: { note: { resolver: 'last-writer-wins' } },
+      });
       sides.push({ node, costs: [] });
     }
     for (let round = 0; round < WARM_UP_ROUNDS + rounds; round++) {
