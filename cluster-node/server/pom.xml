@@ -99,6 +99,7 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence_${scala.binary}</artifactId>
     </dependency>
+    <!-- Converge does not use the routing DSL, but plugins can. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary}</artifactId>

@@ -170,7 +170,7 @@ final class Attachments {
       FileStore.Name name = new FileStore.Name(entity, reference.hash());
       byte[] stored = files.read(name);
       byte[] content =
-          reference.content(stored == null ? download(name, reference.size()) : stored);
+          reference.content(stored == null ? download(name, reference.size()) : stored).orElseThrow(() -> new EdgeException("unreadable", "file " + reference.hash() + " does not match the key in its reference"));
       callbacks.complete(() -> result.complete(content));
     } catch (RuntimeException | OutOfMemoryError e) {
       Throwable failure = loop.isClosed() ? EdgeException.closed() : e;

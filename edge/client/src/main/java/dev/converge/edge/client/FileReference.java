@@ -6,6 +6,7 @@ import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.node.json.Json;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import javax.crypto.SecretKey;
@@ -68,14 +69,8 @@ record FileReference(String hash, int size, @Nullable SecretKey key) {
     return field.startsWith(HASH + ":");
   }
 
-  /** Returns the content of the stored bytes. */
-  byte[] content(byte[] stored) {
-    return key == null
-        ? stored
-        : AesGcm.decrypt(key, stored, List.of())
-            .orElseThrow(
-                () ->
-                    new EdgeException(
-                        "unreadable", "file " + hash + " does not match the key in its reference"));
+  /** Returns the content of the stored bytes; empty if they do not match the key. */
+  Optional<byte[]> content(byte[] stored) {
+    return key == null ? Optional.of(stored) : AesGcm.decrypt(key, stored, List.of());
   }
 }
