@@ -1,7 +1,6 @@
 package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.edge.client.query.Condition;
 import dev.converge.edge.client.query.Index;
 import dev.converge.edge.client.query.JsonOrder;
 import java.util.ArrayList;

@@ -5,7 +5,6 @@ import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.News;
-import dev.converge.edge.client.query.Condition;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.client.threads.Listeners;
 import dev.converge.edge.protocol.CanonicalJson;

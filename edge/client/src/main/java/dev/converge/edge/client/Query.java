@@ -3,7 +3,6 @@ package dev.converge.edge.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.edge.client.core.EntityRange;
-import dev.converge.edge.client.query.Condition;
 import dev.converge.edge.client.query.JsonOrder;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.node.json.Json;

@@ -1,4 +1,4 @@
-/** The order of JSON values, and the conditions and index keys of queries on a device. */
+/** The order of JSON values, and the index keys of queries on a device. */
 @NullMarked
 package dev.converge.edge.client.query;
 

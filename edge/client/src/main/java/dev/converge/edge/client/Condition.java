@@ -1,13 +1,14 @@
-package dev.converge.edge.client.query;
+package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.query.JsonOrder;
 import dev.converge.edge.protocol.CanonicalJson;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /** A condition of a query, in a form from which an index can tell which keys to read. */
-public sealed interface Condition {
+sealed interface Condition {
   boolean matches(JsonNode value);
 
   /**
