@@ -10,6 +10,7 @@ import dev.converge.edge.client.core.SyncError;
 import dev.converge.edge.client.crypto.AesGcm;
 import dev.converge.edge.client.crypto.Sealing;
 import dev.converge.edge.client.shell.FileClient;
+import dev.converge.edge.client.store.FileReference;
 import dev.converge.edge.client.store.FileStore;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.client.threads.Callbacks;
@@ -170,7 +171,13 @@ final class Attachments {
       FileStore.Name name = new FileStore.Name(entity, reference.hash());
       byte[] stored = files.read(name);
       byte[] content =
-          reference.content(stored == null ? download(name, reference.size()) : stored).orElseThrow(() -> new EdgeException("unreadable", "file " + reference.hash() + " does not match the key in its reference"));
+          reference
+              .content(stored == null ? download(name, reference.size()) : stored)
+              .orElseThrow(
+                  () ->
+                      new EdgeException(
+                          "unreadable",
+                          "file " + reference.hash() + " does not match the key in its reference"));
       callbacks.complete(() -> result.complete(content));
     } catch (RuntimeException | OutOfMemoryError e) {
       Throwable failure = loop.isClosed() ? EdgeException.closed() : e;

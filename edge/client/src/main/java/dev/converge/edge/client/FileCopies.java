@@ -2,6 +2,7 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.client.store.FileReference;
 import dev.converge.edge.client.store.FileStore;
 import java.util.ArrayList;
 import java.util.List;

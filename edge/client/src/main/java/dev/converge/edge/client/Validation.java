@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.edge.client.crypto.Sealing;
+import dev.converge.edge.client.store.FileReference;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.edge.protocol.Decision;
 import dev.converge.node.entity.PathEdit;

@@ -30,7 +30,7 @@ public final class JsonOrder {
   }
 
   /** Returns the value at a dotted path, or a missing node. */
-  static JsonNode find(JsonNode value, String path) {
+  public static JsonNode find(JsonNode value, String path) {
     JsonNode found = value;
     int from = 0;
     for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', from)) {

@@ -1,4 +1,4 @@
-package dev.converge.edge.client;
+package dev.converge.edge.client.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param size the number of stored bytes
  * @param key for a file of a sealed field, the key that encrypts the stored bytes; else null
  */
-record FileReference(String hash, int size, @Nullable SecretKey key) {
+public record FileReference(String hash, int size, @Nullable SecretKey key) {
   private static final String HASH = "$file";
 
   /** Reads a reference; throws {@link IllegalArgumentException} if the value is not one. */
-  static FileReference of(JsonNode json) {
+  public static FileReference of(JsonNode json) {
     String hash = json.path(HASH).asText("");
     JsonNode size = json.path("size");
     if (!hash.matches("[0-9a-f]{64}") || !size.canConvertToInt() || size.intValue() < 0) {
@@ -37,7 +37,7 @@ record FileReference(String hash, int size, @Nullable SecretKey key) {
   }
 
   /** Adds the hashes of the references that a command writes, at any depth. */
-  static void collect(JsonNode value, Set<String> hashes) {
+  public static void collect(JsonNode value, Set<String> hashes) {
     if (value.path("op").asText("").equalsIgnoreCase("pull") && value.has("path")) {
       return;
     }
@@ -51,7 +51,7 @@ record FileReference(String hash, int size, @Nullable SecretKey key) {
   }
 
   /** Returns the reference as a new array element. */
-  JsonNode json(String mediaType) {
+  public JsonNode json(String mediaType) {
     ObjectNode json = Json.object().put("id", UUID.randomUUID().toString());
     json.put(HASH, hash).put("size", size).put("type", mediaType);
     if (key != null) {
@@ -61,16 +61,16 @@ record FileReference(String hash, int size, @Nullable SecretKey key) {
   }
 
   /** Returns the name of the field that announces an encrypted reference to nodes. */
-  String marker() {
+  public String marker() {
     return HASH + ":" + hash + ":" + size;
   }
 
-  static boolean isMarker(String field) {
+  public static boolean isMarker(String field) {
     return field.startsWith(HASH + ":");
   }
 
   /** Returns the content of the stored bytes; empty if they do not match the key. */
-  Optional<byte[]> content(byte[] stored) {
+  public Optional<byte[]> content(byte[] stored) {
     return key == null ? Optional.of(stored) : AesGcm.decrypt(key, stored, List.of());
   }
 }
