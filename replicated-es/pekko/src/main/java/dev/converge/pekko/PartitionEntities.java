@@ -194,7 +194,7 @@ final class PartitionEntities implements EntityPlacement {
       @Override
       public CompletionStage<Dot> bring(
           String key, EventRecord former, OriginId origin, CausalContext seen) {
-        return hosting.bring(key, former, origin, seen);
+        return hosting.recover(key, former, origin, seen);
       }
     };
   }

@@ -80,7 +80,7 @@ public final class Replication implements AutoCloseable {
     /** Returns the dots of an entity's locally stored events. */
     CompletionStage<VersionVector> dots(String key);
 
-    /** See {@link ReplicasHost#bring}. */
+    /** See {@link ReplicasHost#recover}. */
     CompletionStage<Dot> bring(String key, EventRecord former, OriginId origin, CausalContext seen);
   }
 
@@ -277,7 +277,7 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
-    public void atticDone(ReplicaId former) {
+    public void formerRecovered(ReplicaId former) {
       blocking.execute(() -> home.done(former));
     }
 
@@ -287,7 +287,7 @@ public final class Replication implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Dot> bring(
+    public CompletionStage<Dot> recover(
         String key, EventRecord former, OriginId origin, CausalContext seen) {
       return entities().bring(key, former, origin, seen);
     }

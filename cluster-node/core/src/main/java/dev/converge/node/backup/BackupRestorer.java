@@ -233,7 +233,7 @@ public final class BackupRestorer {
       newest = newest.max(row.time());
       events += row.isEvent() ? 1 : 0;
     }
-    for (ExportedPage.Checkpoint saved : page.checkpoints()) {
+    for (ExportedPage.Snapshot saved : page.snapshots()) {
       newest = newest.max(SnapshotHeader.timeOf(saved.bytes()));
     }
   }

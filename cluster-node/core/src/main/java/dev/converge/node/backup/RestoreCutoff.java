@@ -114,9 +114,9 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
   ExportedPage of(ExportedPage page) {
     List<ExportedPage.Row> rows = new ArrayList<>(page.rows());
     rows.removeIf(row -> row.lsn() > held.get(row.origin()));
-    List<ExportedPage.Checkpoint> checkpoints = new ArrayList<>(page.checkpoints());
-    checkpoints.removeIf(saved -> !mayStay(saved.bytes(), last, held));
-    return new ExportedPage(rows, checkpoints, page.fullFrom());
+    List<ExportedPage.Snapshot> snapshots = new ArrayList<>(page.snapshots());
+    snapshots.removeIf(saved -> !mayStay(saved.bytes(), last, held));
+    return new ExportedPage(rows, snapshots, page.fullFrom());
   }
 
   private static boolean mayStay(byte[] checkpoint, HybridTimestamp last, VersionVector held) {
@@ -177,7 +177,7 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
                 }
                 return !entry.getValue().isOfThisPage;
               });
-      for (ExportedPage.Checkpoint saved : page.checkpoints()) {
+      for (ExportedPage.Snapshot saved : page.snapshots()) {
         SnapshotHeader header = SnapshotHeader.read(saved.bytes());
         HybridTimestamp time = SnapshotHeader.timeOf(saved.bytes());
         History known = open.get(saved.persistenceId());

@@ -34,34 +34,34 @@ final class RestoredJournal {
    * checkpoint too, which writes from before the newest one need.
    */
   private ExportedPage moved(ExportedPage page) {
-    Map<String, List<ExportedPage.Checkpoint>> byEntity = new LinkedHashMap<>();
-    page.checkpoints()
+    Map<String, List<ExportedPage.Snapshot>> byEntity = new LinkedHashMap<>();
+    page.snapshots()
         .forEach(
             saved ->
                 byEntity
                     .computeIfAbsent(saved.persistenceId(), id -> new ArrayList<>())
                     .add(saved));
-    List<ExportedPage.Checkpoint> checkpoints = new ArrayList<>();
-    for (List<ExportedPage.Checkpoint> oldestFirst : byEntity.values()) {
-      ExportedPage.Checkpoint oldest = oldestFirst.get(0);
-      ExportedPage.Checkpoint latest = oldestFirst.get(oldestFirst.size() - 1);
+    List<ExportedPage.Snapshot> snapshots = new ArrayList<>();
+    for (List<ExportedPage.Snapshot> oldestFirst : byEntity.values()) {
+      ExportedPage.Snapshot oldest = oldestFirst.get(0);
+      ExportedPage.Snapshot latest = oldestFirst.get(oldestFirst.size() - 1);
       // The entity's rows begin in this page or later, so any earlier position is right.
       if (SnapshotHeader.read(oldest.bytes()).size() < SnapshotHeader.read(latest.bytes()).size()) {
         // Two checkpoints need two positions; the rows between them follow this gap.
         next = Math.max(next, 2);
-        checkpoints.add(movedTo(next - 2, oldest));
+        snapshots.add(movedTo(next - 2, oldest));
       }
-      checkpoints.add(movedTo(next - 1, latest));
+      snapshots.add(movedTo(next - 1, latest));
     }
     List<ExportedPage.Row> rows = new ArrayList<>(page.rows().size());
     for (ExportedPage.Row row : page.rows()) {
       rows.add(row.movedTo(next++));
     }
-    return new ExportedPage(rows, checkpoints, page.fullFrom());
+    return new ExportedPage(rows, snapshots, page.fullFrom());
   }
 
-  private static ExportedPage.Checkpoint movedTo(long position, ExportedPage.Checkpoint saved) {
-    return new ExportedPage.Checkpoint(
+  private static ExportedPage.Snapshot movedTo(long position, ExportedPage.Snapshot saved) {
+    return new ExportedPage.Snapshot(
         saved.persistenceId(), position, SnapshotHeader.movedTo(position, saved.bytes()));
   }
 }

@@ -61,8 +61,8 @@ public record Split(PartitionLayout from, PartitionLayout to) {
         partsOf(source).stream()
             .map(part -> new ExportedPage(new ArrayList<>(), new ArrayList<>(), Map.of()))
             .toList();
-    for (ExportedPage.Checkpoint saved : page.checkpoints()) {
-      parts.get(indexOf(source, saved.persistenceId())).checkpoints().add(saved);
+    for (ExportedPage.Snapshot saved : page.snapshots()) {
+      parts.get(indexOf(source, saved.persistenceId())).snapshots().add(saved);
     }
     String entity = "";
     int index = 0;

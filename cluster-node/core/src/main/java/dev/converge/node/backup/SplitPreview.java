@@ -89,7 +89,7 @@ public record SplitPreview(List<Share> partitions, List<Share> largestKeys) {
           public void page(ExportedPage page) {
             // An entity's snapshots are in one page, and its rows begin in the same or the next.
             Set<String> counted = new HashSet<>(Set.of(lastWithSnapshots));
-            for (ExportedPage.Checkpoint saved : page.checkpoints()) {
+            for (ExportedPage.Snapshot saved : page.snapshots()) {
               lastWithSnapshots = saved.persistenceId();
               boolean isNew = counted.add(lastWithSnapshots);
               add(lastWithSnapshots, isNew, 0, saved.bytes().length);

@@ -63,7 +63,7 @@ final class EntityCache {
     private @Nullable Mailbox mailbox;
     private volatile boolean isLeaving;
 
-    /** The entity's size when it was told to leave. */
+    /** The entity's size when its eviction began. */
     private long leavingBytes;
 
     /** Work received since then, for the entity's next actor. */
@@ -73,7 +73,7 @@ final class EntityCache {
       this.unstarted = state;
     }
 
-    /** Returns whether the entity was told to leave memory. Called from any thread. */
+    /** Returns whether the entity is being evicted. Called from any thread. */
     boolean isLeaving() {
       return isLeaving;
     }
@@ -231,7 +231,7 @@ final class EntityCache {
     return victim != null;
   }
 
-  /** Tells an entity to leave memory, unless it has been told. */
+  /** Starts the eviction of an entity, unless it has already begun. */
   void leave(EntityHandle handle) {
     Entry entry = handle.cacheEntry;
     if (entry.isLeaving) {

@@ -14,7 +14,7 @@ import dev.converge.pekko.Erasure;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.entity.storage.EntityStorage;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.entity.storage.OldEventCache;
@@ -322,8 +322,8 @@ public final class EntityRuntime implements EntityHost {
     return conflicts.conflicted();
   }
 
-  /** See {@link dev.converge.pekko.membership.ReplicasHost#bring}. */
-  public CompletionStage<Dot> bring(
+  /** See {@link dev.converge.pekko.membership.ReplicasHost#recover}. */
+  public CompletionStage<Dot> recover(
       String key, EventRecord former, OriginId name, CausalContext seen) {
     if (Erased.isErased(former) || isErased(key)) {
       return CompletableFuture.completedFuture(former.dot()); // erased events are not recovered
@@ -353,7 +353,7 @@ public final class EntityRuntime implements EntityHost {
             })
         .toCompletableFuture()
         .orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(brought -> brought.written().get(0));
+        .thenApply(result -> result.written().get(0));
   }
 
   /** Evicts live entities so that they reload, after an import replaced all stored data. */
@@ -401,7 +401,7 @@ public final class EntityRuntime implements EntityHost {
       EntityType<C, E, S> type,
       String key,
       Wanted wanted,
-      Place gone,
+      Position gone,
       Function<EntityReplica<S, E>, A> query) {
     EntityStorage<S, E> archive = EntityStorage.of(type, key, log(), checkpoints());
     try {

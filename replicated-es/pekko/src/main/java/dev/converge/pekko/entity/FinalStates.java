@@ -58,7 +58,7 @@ public final class FinalStates {
       implements Result {}
 
   /** The events up to a time, and the snapshots from which they can be folded. */
-  private record Prefix(VersionVector dots, List<StoredSnapshot> checkpoints) {}
+  private record Prefix(VersionVector dots, List<StoredSnapshot> snapshots) {}
 
   /**
    * Returns an entity's state after exactly the events up to a time, which must be final here.
@@ -112,23 +112,23 @@ public final class FinalStates {
     }
   }
 
-  private boolean isIntact(String key, List<StoredSnapshot> checkpoints) {
+  private boolean isIntact(String key, List<StoredSnapshot> snapshots) {
     return FoldStart.isComplete(
-        checkpoints,
+        snapshots,
         EntityStorage.rows(runtime.log(), key, 0),
         runtime.checkpoints()::compactedLogs);
   }
 
-  private static boolean reachesBackTo(List<StoredSnapshot> checkpoints, long position) {
-    return checkpoints.stream().anyMatch(checkpoint -> checkpoint.position() <= position);
+  private static boolean reachesBackTo(List<StoredSnapshot> snapshots, long position) {
+    return snapshots.stream().anyMatch(snapshot -> snapshot.position() <= position);
   }
 
   private static @Nullable StoredSnapshot newestUpTo(
       List<StoredSnapshot> newestFirst, HybridTimestamp time) {
-    for (StoredSnapshot checkpoint : newestFirst) {
-      if (FoldStart.dotsOf(checkpoint) != null
-          && SnapshotHeader.timeOf(checkpoint.bytes()).compareTo(time) <= 0) {
-        return checkpoint;
+    for (StoredSnapshot snapshot : newestFirst) {
+      if (FoldStart.dotsOf(snapshot) != null
+          && SnapshotHeader.timeOf(snapshot.bytes()).compareTo(time) <= 0) {
+        return snapshot;
       }
     }
     return null;
@@ -161,7 +161,7 @@ public final class FinalStates {
     try {
       memory =
           EntityStorage.of(type, key, runtime.log(), runtime.checkpoints())
-              .loadUpTo(prefix.dots(), prefix.checkpoints());
+              .loadUpTo(prefix.dots(), prefix.snapshots());
     } catch (JournalException
         | UnreadableException
         | JournalFold.TooLargeException

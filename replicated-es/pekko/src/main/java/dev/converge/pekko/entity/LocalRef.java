@@ -24,7 +24,7 @@ import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.entity.command.LiveEntity;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
@@ -380,7 +380,7 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   }
 
   /** The in-memory part of a page, and the end of the released history. */
-  private record InMemory<E>(HistoryPage<E> page, Place gone) {}
+  private record InMemory<E>(HistoryPage<E> page, Position gone) {}
 
   /** Returns a page that reaches back into released history. */
   private HistoryPage<E> old(int from, int limit, long maxBytes, InMemory<E> live) {

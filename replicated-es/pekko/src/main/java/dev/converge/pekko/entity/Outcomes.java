@@ -10,7 +10,7 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.LiveEntity;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import java.util.Collection;
 import java.util.HashSet;
@@ -92,7 +92,7 @@ public final class Outcomes {
    * @param others the events that must be folded from the journal
    * @param gone the end of that fold
    */
-  private record InMemory<E, S>(WithStates<E, S> known, Set<Dot> others, Place gone) {}
+  private record InMemory<E, S>(WithStates<E, S> known, Set<Dot> others, Position gone) {}
 
   @SuppressWarnings("unchecked") // the entity is of that type
   private static <E, S> InMemory<E, S> inMemory(
@@ -100,13 +100,13 @@ public final class Outcomes {
     EntityReplica<S, E> replica = (EntityReplica<S, E>) live.memory().replica();
     WithStates<E, S> known = empty(live.memory().stateSize().bytes());
     Set<Dot> others = new HashSet<>();
-    Place gone = live.gone();
+    Position gone = live.gone();
     // A commuting type applies a late event on top of evicted ones that follow it. Only a fold of
     // the journal then has the states in their order.
     boolean isUnordered =
         needsStates && live.memory().isTentative() && replica.fold().eviction().late() > 0;
     if (isUnordered) {
-      gone = new Place(Place.of(live.version()).events(), live.version(), gone.finalTime());
+      gone = new Position(Position.of(live.version()).events(), live.version(), gone.finalTime());
     }
     for (Dot dot : dots) {
       boolean isFound = !isUnordered && add(replica, dot, needsStates, known);

@@ -187,7 +187,7 @@ public final class Registry extends AbstractBehavior<Registry.Msg> {
   /**
    * Returns a registry that creates the actors of entities with {@code entities}.
    *
-   * @param unseen is told of an entity that stopped before it had taken in all of its rows
+   * @param unseen is notified of an entity that stopped before it had taken in all of its rows
    */
   static Behavior<Msg> create(
       BiFunction<EntityHandle, ActorState, Mailbox.@Nullable Actor> entities,

@@ -63,7 +63,7 @@ final class SnapshotSchedule<S, E> {
     candidate = null;
     due |= isAgain;
     if (!isAgain) {
-      covered = fold.memory().checkpointed();
+      covered = fold.memory().coveredAtLoad();
       marked = covered;
     }
   }
@@ -73,9 +73,9 @@ final class SnapshotSchedule<S, E> {
     if (tentative == null || !memory.isTentative()) {
       return;
     }
-    EntitySnapshot<S, E> checkpoint = tentative.offer(memory, () -> Long.MAX_VALUE, 0);
-    if (checkpoint != null && (candidate == null || lateBeforeCandidate != memory.lateEvents())) {
-      candidate = checkpoint;
+    EntitySnapshot<S, E> snapshot = tentative.offer(memory, () -> Long.MAX_VALUE, 0);
+    if (snapshot != null && (candidate == null || lateBeforeCandidate != memory.lateEvents())) {
+      candidate = snapshot;
       lateBeforeCandidate = memory.lateEvents();
     }
   }
@@ -124,7 +124,7 @@ final class SnapshotSchedule<S, E> {
   }
 
   private void write(EntityMemory<S, E> memory) {
-    write(memory, memory.replica().fold().released(), memory::checkpoint);
+    write(memory, memory.replica().fold().released(), memory::snapshot);
   }
 
   private void write(EntityMemory<S, E> memory, long size, Supplier<EntitySnapshot<S, E>> make) {
@@ -135,19 +135,19 @@ final class SnapshotSchedule<S, E> {
     if (snapshotCodec == null || !memory.mayStoreSnapshot() || host.isRefolding(key)) {
       return;
     }
-    EntitySnapshot<S, E> checkpoint = make.get();
-    if (checkpoint.position() == 0) {
+    EntitySnapshot<S, E> snapshot = make.get();
+    if (snapshot.position() == 0) {
       return; // it would cover nothing
     }
     try {
-      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(checkpoint));
+      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
       memory.stateSize().measured(DecodedSize.of(bytes));
       if (covered - marked >= OldEvents.spacing(bytes, OldEvents.SPACING)) {
         marked = covered;
-        host.checkpoints().saveMark(key, OldEvents.markOf(checkpoint), bytes);
+        host.checkpoints().saveMark(key, OldEvents.markOf(snapshot), bytes);
       }
       host.checkpoints()
-          .save(key, checkpoint.position(), bytes)
+          .save(key, snapshot.position(), bytes)
           .whenComplete(
               (done, error) -> {
                 if (error != null) {

@@ -123,12 +123,12 @@ final class WorkBatch<C, E, S> {
     } else if (work instanceof EntityMsg.Decide decide) {
       Choice<C> choice = (Choice<C>) decide.choice();
       write(decide, () -> live.decide(decide.conflict(), choice, decide.request()));
-    } else if (work instanceof EntityMsg.Recover bring) {
+    } else if (work instanceof EntityMsg.Recover recover) {
       write(
-          bring,
+          recover,
           () ->
               EventRecovery.recover(
-                  live, bring.former(), bring.name(), bring.seen(), bring.notLater()));
+                  live, recover.former(), recover.name(), recover.seen(), recover.notLater()));
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
     } else {

@@ -66,9 +66,9 @@ final class CommitQueue implements AutoCloseable {
   private final Queue<Job> postponed = new ConcurrentLinkedQueue<>();
 
   private final List<RowListener> listeners = new CopyOnWriteArrayList<>();
-  private final CompletableFuture<Void> wentBack = new CompletableFuture<>();
+  private final CompletableFuture<Void> lostCommits = new CompletableFuture<>();
 
-  /** The head that is committed and announced. Only ever grows, unless the database goes back. */
+  /** The head that is committed and announced. Only ever grows, unless the database loses commits. */
   private volatile LogHead head;
 
   /** The last reported reason why the database refuses writes; null while it accepts them. */
@@ -117,8 +117,8 @@ final class CommitQueue implements AutoCloseable {
   }
 
   /** See {@link JournalDatabase#wentBack}. */
-  CompletionStage<Void> wentBack() {
-    return wentBack;
+  CompletionStage<Void> lostCommits() {
+    return lostCommits;
   }
 
   /** See {@link JournalDatabase#failure}. */
@@ -133,7 +133,7 @@ final class CommitQueue implements AutoCloseable {
         : known;
   }
 
-  /** Queues a job; its future tells the outcome. */
+  /** Queues a job; its future completes with the outcome. */
   void submit(Job job) {
     if (closed) {
       job.fail(new JournalException("the journal is closed", null));
@@ -267,9 +267,9 @@ final class CommitQueue implements AutoCloseable {
       LOG.info("the database accepts writes again");
     }
     head = outcome.head();
-    if (sql.hasGoneBack() && !wentBack.isDone()) {
+    if (sql.hasLostCommits() && !lostCommits.isDone()) {
       LOG.error(LogTransaction.WENT_BACK);
-      wentBack.complete(null);
+      lostCommits.complete(null);
     }
     notifyListeners(outcome.missed());
     notifyListeners(outcome.written());

@@ -89,7 +89,7 @@ final class Compactor {
       String afterId,
       int maxEntities)
       throws SQLException {
-    List<String> ids = withCheckpoint(afterId, maxEntities);
+    List<String> ids = withSnapshot(afterId, maxEntities);
     int compacted = 0;
     long rows = 0;
     int withoutBase = 0;
@@ -115,7 +115,7 @@ final class Compactor {
   }
 
   /** See {@link JournalDatabase#replaceCheckpoints}. */
-  synchronized void replaceCheckpoints(String id, Supplier<Optional<Snapshot>> replacement) {
+  synchronized void replaceSnapshots(String id, Supplier<Optional<Snapshot>> replacement) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     index.keys().addSnapshot(id);
     commits.submit(new Job.Replace(id, replacement.get(), done));
@@ -127,7 +127,7 @@ final class Compactor {
     }
   }
 
-  private List<String> withCheckpoint(String afterId, int limit) throws SQLException {
+  private List<String> withSnapshot(String afterId, int limit) throws SQLException {
     try (Connection connection = source.getConnection();
         PreparedStatement query =
             connection.prepareStatement(
@@ -136,7 +136,7 @@ final class Compactor {
                     + " ORDER BY \"persistence_id\" LIMIT ?")) {
       query.setString(1, afterId);
       query.setInt(2, ConvergeSerializer.IDENTIFIER);
-      query.setString(3, Snapshot.CHECKPOINT);
+      query.setString(3, Snapshot.ENTITY_MANIFEST);
       query.setInt(4, limit);
       try (ResultSet found = query.executeQuery()) {
         List<String> ids = new ArrayList<>();
@@ -216,13 +216,13 @@ final class Compactor {
   private static long base(
       String id, List<StoredSnapshot> candidates, LongSummaryStatistics free, SnapshotRule rule) {
     long base = -1;
-    for (StoredSnapshot checkpoint : candidates) {
+    for (StoredSnapshot snapshot : candidates) {
       // The rule may read the whole entity, so it is asked only where rows would leave.
-      if (checkpoint.position() < (base < 0 ? free.getMin() : free.getMax())) {
+      if (snapshot.position() < (base < 0 ? free.getMin() : free.getMax())) {
         break;
       }
-      if (rule.mayStartFrom(id, checkpoint)) {
-        base = checkpoint.position();
+      if (rule.mayStartFrom(id, snapshot)) {
+        base = snapshot.position();
       }
     }
     return base;
@@ -252,7 +252,7 @@ final class Compactor {
   /** Returns the snapshots from a position on that may replace rows, newest first. */
   private List<StoredSnapshot> candidates(
       String id, long from, Retention retention, SnapshotRule rule) throws SQLException {
-    return snapshots.checkpoints(id).stream()
+    return snapshots.readable(id).stream()
         .filter(one -> one.position() >= from && rule.isCandidate(id, one, retention))
         .toList();
   }

@@ -38,7 +38,7 @@ public record DatabaseAddress(
   public static final int LOG_BYTES = SqliteBackend.LOG_BYTES;
 
   /** Far below the time-outs of Pekko's circuit breakers around the journal. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration CONNECT = Duration.ofSeconds(5);
 
@@ -76,7 +76,7 @@ public record DatabaseAddress(
   }
 
   static DatabaseAddress inFile(Dialect dialect, FileBackend backend, String url) {
-    return new DatabaseAddress(dialect, url, backend.user(), "", PATIENCE);
+    return new DatabaseAddress(dialect, url, backend.user(), "", LOCK_TIMEOUT);
   }
 
   /**
@@ -88,7 +88,7 @@ public record DatabaseAddress(
    */
   public static DatabaseAddress postgresql(String url, String user, String password) {
     return new DatabaseAddress(
-        Dialect.POSTGRESQL, PostgresqlBackend.url(url), user, password, PATIENCE);
+        Dialect.POSTGRESQL, PostgresqlBackend.url(url), user, password, LOCK_TIMEOUT);
   }
 
   /**

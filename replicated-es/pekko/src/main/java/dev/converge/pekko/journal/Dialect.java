@@ -23,7 +23,7 @@ public enum Dialect {
   SQLITE {
     @Override
     public String ddl(String ofH2) {
-      // Only INTEGER makes a key the place of its row; lengths of text are not held by themselves.
+      // Only an INTEGER key becomes the row id; SQLite does not enforce the lengths of strings.
       return ofH2.replace(Tables.BY_KEY, " WITHOUT ROWID")
           .replace(" BIGINT PRIMARY KEY", " INTEGER PRIMARY KEY")
           .replace(" VARBINARY(8000)", " BLOB")

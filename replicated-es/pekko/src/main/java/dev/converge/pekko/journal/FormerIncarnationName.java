@@ -10,7 +10,7 @@ public final class FormerIncarnationName {
 
   private FormerIncarnationName() {}
 
-  /** Returns the incarnation that a name, or the end of one, stands for; empty if it is none. */
+  /** Returns the incarnation number in a name or a suffix; empty if it is not a valid one. */
   public static OptionalLong incarnation(String name) {
     if (!DIGITS.matcher(name).matches()) {
       return OptionalLong.empty();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * database.
  */
 public final class FormerSchemas {
-  static final String ATTIC = "_attic_";
+  static final String FORMER_INFIX = "_attic_";
   private static final String DONE = "_done_";
   static final int LONGEST_NAME = 63;
   private static final String NO_PRIVILEGE = "42501";
@@ -127,19 +127,19 @@ public final class FormerSchemas {
    * Moves the tables of an incarnation away, all or none, so that the next opening makes new ones.
    *
    * @throws FencedException if another process has opened the journal since this one
-   * @throws JournalException if the server does not do it; nothing is changed then
+   * @throws JournalException if the move fails; nothing is changed then
    */
   public void move(ReplicaId former) {
     transaction(
         "move the tables of " + former + " to a separate schema",
         (connection, schema) -> {
-          String attic = schema + ATTIC + former.incarnation();
-          if (attic.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
-            throw new SQLException("the schema name " + attic + " is too long");
+          String formerSchema = schema + FORMER_INFIX + former.incarnation();
+          if (formerSchema.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME) {
+            throw new SQLException("the schema name " + formerSchema + " is too long");
           }
           requireOwner(connection, address, schema);
           try (Statement statement = connection.createStatement()) {
-            statement.execute("CREATE SCHEMA " + quoted(attic));
+            statement.execute("CREATE SCHEMA " + quoted(formerSchema));
             for (String table : JournalSchema.tables(address.backend().types())) {
               statement.execute(
                   "ALTER TABLE "
@@ -147,23 +147,23 @@ public final class FormerSchemas {
                       + "."
                       + quoted(table)
                       + " SET SCHEMA "
-                      + quoted(attic));
+                      + quoted(formerSchema));
             }
           }
-          return attic;
+          return formerSchema;
         });
   }
 
   /**
    * Returns the incarnations that may still have events to recover, oldest first.
    *
-   * @throws JournalException if the server does not say
+   * @throws JournalException if the query fails
    */
   public List<DatabaseAddress> list() {
     return transaction(
         "list the schemas of former incarnations",
         (connection, schema) -> {
-          String prefix = schema + ATTIC;
+          String prefix = schema + FORMER_INFIX;
           TreeMap<Long, DatabaseAddress> found = new TreeMap<>();
           try (PreparedStatement query =
               connection.prepareStatement(
@@ -186,17 +186,17 @@ public final class FormerSchemas {
    * Marks an incarnation as fully recovered; its database must be closed.
    *
    * @return the schema that may be dropped
-   * @throws JournalException if the server does not do it; it is asked again at the next start
+   * @throws JournalException if that fails; it is retried at the next start
    */
   public String done(ReplicaId former) {
     return transaction(
         "rename the schema of " + former,
         (connection, schema) -> {
-          String attic = schema + ATTIC + former.incarnation();
+          String formerSchema = schema + FORMER_INFIX + former.incarnation();
           String name = schema + DONE + former.incarnation();
-          requireOwner(connection, address.inSchema(attic), attic);
+          requireOwner(connection, address.inSchema(formerSchema), formerSchema);
           try (Statement statement = connection.createStatement()) {
-            statement.execute("ALTER SCHEMA " + quoted(attic) + " RENAME TO " + quoted(name));
+            statement.execute("ALTER SCHEMA " + quoted(formerSchema) + " RENAME TO " + quoted(name));
           }
           return name;
         });

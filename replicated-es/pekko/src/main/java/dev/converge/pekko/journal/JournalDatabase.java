@@ -218,7 +218,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
     return self;
   }
 
-  /** Returns all replica ids this database has heard of, its own among them. */
+  /** Returns all replica ids that this database knows, including its own. */
   public TreeSet<ReplicaId> knownReplicas() {
     return new TreeSet<>(replicas.all().keySet());
   }
@@ -228,7 +228,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    *
    * @param states named values to store
    * @param renamed {old name → new name} of named values
-   * @throws JournalException if the database does not take the change
+   * @throws JournalException if the database rejects the change
    */
   public void handOver(
       ReplicaId successor, Map<String, byte[]> states, Map<String, String> renamed) {
@@ -406,7 +406,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   public CompletionStage<Void> saveCheckpoint(String persistenceId, long position, byte[] bytes) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long now = wallMillis.getAsLong();
-    commits.submit(new Job.Save(Snapshot.checkpoint(persistenceId, position, now, bytes), done));
+    commits.submit(new Job.Save(Snapshot.ofEntity(persistenceId, position, now, bytes), done));
     return done;
   }
 
@@ -414,7 +414,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   public List<StoredSnapshot> checkpoints(String persistenceId) {
     return isErased(persistenceId) || !keys.mayHaveSnapshot(persistenceId)
         ? List.of()
-        : read("the snapshots of " + persistenceId, () -> snapshots.checkpoints(persistenceId));
+        : read("the snapshots of " + persistenceId, () -> snapshots.readable(persistenceId));
   }
 
   /**
@@ -442,12 +442,12 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   public void replaceCheckpoints(
       String persistenceId, Supplier<Optional<StoredSnapshot>> replacement) {
     long now = wallMillis.getAsLong();
-    compactor.replaceCheckpoints(
+    compactor.replaceSnapshots(
         persistenceId,
         () ->
             replacement
                 .get()
-                .map(one -> Snapshot.checkpoint(persistenceId, one.position(), now, one.bytes())));
+                .map(one -> Snapshot.ofEntity(persistenceId, one.position(), now, one.bytes())));
   }
 
   /** Returns the replicas of whose logs compaction has removed rows. */
@@ -622,7 +622,7 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
    * thread, so do not block.
    */
   public CompletionStage<Void> wentBack() {
-    return commits.wentBack();
+    return commits.lostCommits();
   }
 
   /** Returns why commits fail at present; null if they succeed. Does not block. */

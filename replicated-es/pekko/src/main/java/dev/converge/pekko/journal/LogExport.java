@@ -153,8 +153,8 @@ final class LogExport {
     long last = start.position();
     if (last < 0) {
       last = 0;
-      for (StoredSnapshot checkpoint : checkpoints(key, start.end())) {
-        page.checkpoint(key, checkpoint.position(), checkpoint.bytes());
+      for (StoredSnapshot snapshot : snapshotsBefore(key, start.end())) {
+        page.snapshot(key, snapshot.position(), snapshot.bytes());
       }
     }
     DependencyCodec dependencyCodec = new DependencyCodec();
@@ -169,9 +169,9 @@ final class LogExport {
   }
 
   /** The oldest serves writes with an old context, and a restore to an earlier time. */
-  private List<StoredSnapshot> checkpoints(String key, long end) throws SQLException {
-    List<StoredSnapshot> all = new ArrayList<>(snapshots.checkpoints(key));
-    all.removeIf(checkpoint -> checkpoint.position() >= end);
+  private List<StoredSnapshot> snapshotsBefore(String key, long end) throws SQLException {
+    List<StoredSnapshot> all = new ArrayList<>(snapshots.readable(key));
+    all.removeIf(snapshot -> snapshot.position() >= end);
     if (all.isEmpty() || reader.isErased(key)) {
       return List.of();
     }

@@ -273,8 +273,8 @@ final class LogReader {
   }
 
   /**
-   * Returns the rows of all logs, from behind one vector up to another, in the order of their
-   * positions. Damaged ones are left out: whoever reads them will be told.
+   * Returns the rows of all logs, after one vector and up to another, in the order of their
+   * positions. Damaged ones are left out: reading them directly reports the damage.
    */
   List<LogRow> between(Connection connection, VersionVector behind, VersionVector to)
       throws SQLException {

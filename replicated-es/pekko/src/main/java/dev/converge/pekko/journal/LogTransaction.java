@@ -83,7 +83,7 @@ final class LogTransaction {
   /** True if a commit failed with an unknown outcome. */
   private boolean doubtful;
 
-  private boolean wentBack;
+  private boolean lostCommits;
 
   /** See {@link ReplicaLog#timeline}. */
   private volatile @Nullable String timeline;
@@ -324,7 +324,7 @@ final class LogTransaction {
         if (ownership.isLost()) {
           throw Ownership.takenOver();
         }
-        if (wentBack && !(job instanceof Job.Put)) {
+        if (lostCommits && !(job instanceof Job.Put)) {
           throw new JournalException(WENT_BACK, null);
         }
         done.add(job.plan(batch));
@@ -335,7 +335,7 @@ final class LogTransaction {
     boolean isChange = !batch.isEmpty(known);
     batch.imported().forEach(imported -> index.keys().add(imported.key()));
     batch.snapshots().forEach(snapshot -> index.keys().addSnapshot(snapshot.persistenceId()));
-    EntityIndex.Slice slice = isChange && !wentBack ? index.next(batch.rows().size()) : null;
+    EntityIndex.Slice slice = isChange && !lostCommits ? index.next(batch.rows().size()) : null;
     return new Plan(this, commits + 1, known, batch, isChange, slice, done, refused);
   }
 
@@ -354,7 +354,7 @@ final class LogTransaction {
       index.runsChanged();
       LogHead now = row.complete(connection, known.self(), replicas);
       if (isOlder) {
-        wentBack = true;
+        lostCommits = true;
       } else {
         List<LogRow> rows = reader.between(connection, known.held(), now.held());
         EntityPositions.behind(connection, known.nextPosition() - 1, index::add);
@@ -438,7 +438,7 @@ final class LogTransaction {
       writesAgain &= slice.end() == null;
     }
     list(batch);
-    // After its rows are in the index: whoever overwrites them finds all.
+    // After its rows are in the index: the eraser then finds all of them.
     erased.written(batch.erasing());
     List<LogRow> written = new ArrayList<>(batch.rows().size());
     for (PositionedRow row : batch.rows()) {
@@ -476,8 +476,8 @@ final class LogTransaction {
    * Returns whether the database has lost acknowledged commits. From then on, only named values are
    * written, because LSNs and positions would be reused.
    */
-  boolean hasGoneBack() {
-    return wentBack;
+  boolean hasLostCommits() {
+    return lostCommits;
   }
 
   /**

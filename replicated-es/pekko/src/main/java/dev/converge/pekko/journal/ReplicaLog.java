@@ -47,7 +47,7 @@ public interface ReplicaLog {
 
   /**
    * Returns the committed end of each log, including the local one: {origin → LSN}. From memory;
-   * never goes back, unless the database does.
+   * never decreases, unless the database loses commits.
    */
   VersionVector held();
 
@@ -105,7 +105,7 @@ public interface ReplicaLog {
    */
   List<LogRow> entityRows(String key, long afterPosition, int maxRows);
 
-  /** Works like the other form, but the page may end with the row that exceeds {@code maxBytes}. */
+  /** Works like the other overload, but the page may end with the row that exceeds {@code maxBytes}. */
   default List<LogRow> entityRows(String key, long afterPosition, int maxRows, long maxBytes) {
     return entityRows(key, afterPosition, maxRows);
   }
@@ -136,7 +136,7 @@ public interface ReplicaLog {
   void addRowListener(RowListener listener);
 
   /**
-   * Returns the rows that are no events (join records, floors), of all origins, in the order of
+   * Returns the rows that are not events (join records, floors), of all origins, in the order of
    * their positions, after {@code afterPosition}. They are never compacted away.
    */
   List<LogRow> marks(long afterPosition, int maxRows);

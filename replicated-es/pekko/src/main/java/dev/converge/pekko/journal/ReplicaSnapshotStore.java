@@ -83,7 +83,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
 
   private SelectedSnapshot selected(Snapshot snapshot) {
     Object state =
-        snapshot.isCheckpoint()
+        snapshot.isOfEntity()
             ? new StoredSnapshot(snapshot.payload(), snapshot.position())
             : serialization
                 .deserialize(snapshot.payload(), snapshot.serializer(), snapshot.manifest())
@@ -109,12 +109,12 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   private Snapshot snapshot(SnapshotMetadata metadata, Object state) {
-    if (state instanceof StoredSnapshot checkpoint) {
-      return Snapshot.checkpoint(
+    if (state instanceof StoredSnapshot stored) {
+      return Snapshot.ofEntity(
           metadata.persistenceId(),
-          checkpoint.position(),
+          stored.position(),
           metadata.timestamp(),
-          checkpoint.bytes());
+          stored.bytes());
     }
     Serializer serializer = serialization.findSerializerFor(state);
     return new Snapshot(

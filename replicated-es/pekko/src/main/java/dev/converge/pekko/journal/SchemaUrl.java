@@ -19,7 +19,7 @@ final class SchemaUrl {
 
   /** What remains of PostgreSQL's 63 bytes beside the longest suffix, that of a former schema. */
   private static final int LONGEST_BASE =
-      FormerSchemas.LONGEST_NAME - ("_p63" + FormerSchemas.ATTIC + Long.MAX_VALUE).length();
+      FormerSchemas.LONGEST_NAME - ("_p63" + FormerSchemas.FORMER_INFIX + Long.MAX_VALUE).length();
 
   private SchemaUrl() {}
 

@@ -48,14 +48,14 @@ final class Snapshots {
   /** Returns the positions of an entity's snapshots, newest first. */
   List<Long> positions(String persistenceId) throws SQLException {
     try (Connection connection = source.getConnection()) {
-      return SnapshotSql.checkpoints(connection, persistenceId);
+      return SnapshotSql.positionsOf(connection, persistenceId);
     }
   }
 
   /** Returns all readable snapshots of an entity, newest first. */
-  List<StoredSnapshot> checkpoints(String persistenceId) throws SQLException {
+  List<StoredSnapshot> readable(String persistenceId) throws SQLException {
     List<StoredSnapshot> found = withDamaged(persistenceId, Integer.MAX_VALUE);
-    found.removeIf(checkpoint -> checkpoint.bytes() == DAMAGED);
+    found.removeIf(snapshot -> snapshot.bytes() == DAMAGED);
     return found;
   }
 
@@ -63,7 +63,7 @@ final class Snapshots {
   List<StoredSnapshot> withDamaged(String persistenceId, int limit) throws SQLException {
     try (Connection connection = source.getConnection()) {
       List<StoredSnapshot> found = new ArrayList<>();
-      List<Long> positions = SnapshotSql.checkpoints(connection, persistenceId);
+      List<Long> positions = SnapshotSql.positionsOf(connection, persistenceId);
       for (long position : positions.subList(0, Math.min(limit, positions.size()))) {
         try {
           Snapshot snapshot =
@@ -113,7 +113,7 @@ final class Snapshots {
                 fromTime,
                 toTime,
                 ConvergeSerializer.IDENTIFIER,
-                Snapshot.CHECKPOINT));
+                Snapshot.ENTITY_MANIFEST));
   }
 
   private static @Nullable Snapshot newest(

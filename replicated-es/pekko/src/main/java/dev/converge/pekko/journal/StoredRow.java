@@ -108,7 +108,7 @@ record StoredRow(
   /**
    * Compares the row with its checksum. O(bytes).
    *
-   * @throws DamagedRowException if it is another
+   * @throws DamagedRowException if they do not match
    */
   public void verify() {
     if (check != null && checksum() != check) {
@@ -125,8 +125,7 @@ record StoredRow(
   }
 
   /**
-   * Returns the row of an erased entity, without its contents. One that is damaged has none at all
-   * then, and stays damaged until a peer's copy takes its place.
+   * Returns the row of an erased entity, without its contents. A damaged row loses its whole payload, and stays damaged until a peer's copy replaces it.
    */
   public StoredRow erased() {
     if (kind != RowKind.EVENT.code()) {

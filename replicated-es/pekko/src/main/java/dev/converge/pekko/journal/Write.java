@@ -59,18 +59,18 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
     long position = head.nextPosition();
     long lsn = head.nextLsn();
     ReplicaId self = head.self();
-    List<PositionedRow> placed = new ArrayList<>(rows.size());
+    List<PositionedRow> positioned = new ArrayList<>(rows.size());
     for (Row row : rows) {
       EventRecord event = row.event();
       if (event == null) {
-        placed.add(PositionedRow.plain(persistenceId, row));
+        positioned.add(PositionedRow.plain(persistenceId, row));
       } else if (!event.dot().replica().equals(self)) {
         throw new IllegalArgumentException(
             "an event of "
                 + event.dot().replica()
                 + " must be replicated through its log, and cannot be written by "
                 + persistenceId);
-      } else if (event.time().compareTo(head.promise()) <= 0) {
+      } else if (event.time().compareTo(head.watermark()) <= 0) {
         throw new FencedException(
             "an event of "
                 + persistenceId
@@ -78,10 +78,10 @@ public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void
       } else {
         LogEntry entry = new LogEntry.Event(persistenceId, row.payload(), event);
         LogRow listed = new LogRow(self, lsn++, head.others(), entry, position++);
-        placed.add(PositionedRow.of(listed, event.time()));
+        positioned.add(PositionedRow.of(listed, event.time()));
       }
     }
     return new LogHead.Step(
-        new LogHead(self, position, lsn, head.others(), head.promise()), placed);
+        new LogHead(self, position, lsn, head.others(), head.watermark()), positioned);
   }
 }

@@ -165,9 +165,9 @@ final class Admissions {
   /**
    * Accepts rows of the current epoch's base, supplied from a retired incarnation's database.
    *
-   * @return what is held afterwards
+   * @return the log positions that are stored afterwards
    */
-  CompletionStage<VersionVector> brought(List<LogRow> rows) {
+  CompletionStage<VersionVector> storeFormerRows(List<LogRow> rows) {
     List<LogRow> next = new ArrayList<>();
     VersionVector held = context.log.held();
     VersionVector base = epochs.base();

@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * <caption>Transitions</caption>
  * <tr><th>is</th><th>on</th><th>becomes</th><th>effects</th></tr>
  * <tr><td>unformed</td><td>Started, no peers are configured</td><td>formed</td><td>Form</td></tr>
- * <tr><td>unformed founder</td><td>Heard or Tick, all peers are there, unformed, configured as this
- *   one</td><td>pledged to itself</td><td>PledgeAsk to those who have not pledged</td></tr>
+ * <tr><td>unformed founder</td><td>Described or Tick, all peers are there, unformed, configured as this
+ *   one</td><td>pledged to itself</td><td>PledgeRequest to those who have not pledged</td></tr>
  * <tr><td>unformed founder</td><td>Pledged, the last</td><td>formed</td><td>Form</td></tr>
- * <tr><td>unformed, pledged to no later incarnation</td><td>PledgeAsked by the founder</td>
+ * <tr><td>unformed, pledged to no later incarnation</td><td>PledgeRequested by the founder</td>
  *   <td>pledged to it</td><td>Pledge</td></tr>
- * <tr><td>unformed</td><td>Heard of a set with this incarnation in it</td><td>formed</td>
+ * <tr><td>unformed</td><td>Described, a set with this incarnation in it</td><td>formed</td>
  *   <td>Form</td></tr>
- * <tr><td>unformed</td><td>Heard of a set without it</td><td>joining</td><td>Join</td></tr>
+ * <tr><td>unformed</td><td>Described, a set without it</td><td>joining</td><td>Join</td></tr>
  * <tr><td>joining, formed</td><td>anything</td><td>as it was</td><td></td></tr>
  * </table>
  *
@@ -84,7 +84,7 @@ record Bootstrap(
   }
 
   /** The replica that was met under a configured name. */
-  record Peer(ReplicaId id, NodeDescription greeting) {}
+  record Peer(ReplicaId id, NodeDescription description) {}
 
   /** An input to the state machine. */
   sealed interface Input {
@@ -92,7 +92,7 @@ record Bootstrap(
     record Started() implements Input {}
 
     /** A peer has described its membership state. */
-    record Heard(ReplicaId peer, NodeDescription greeting) implements Input {}
+    record Described(ReplicaId peer, NodeDescription description) implements Input {}
 
     /** A founder asks for a pledge. */
     record PledgeRequested(ReplicaId founder, NavigableSet<ReplicaId> members) implements Input {}
@@ -139,8 +139,8 @@ record Bootstrap(
     if (!durable.isOpen()) {
       return stay(this);
     }
-    if (input instanceof Input.Heard heard) {
-      return heard(heard.peer(), heard.greeting());
+    if (input instanceof Input.Described described) {
+      return described(described.peer(), described.description());
     }
     if (input instanceof Input.PledgeRequested asked) {
       return pledgeRequested(asked.founder(), asked.members());
@@ -164,14 +164,14 @@ record Bootstrap(
         with(new Durable(durable.pledged(), first, false)), List.of(new Effect.Form(first)));
   }
 
-  private Step<Bootstrap, Effect> heard(ReplicaId peer, NodeDescription greeting) {
+  private Step<Bootstrap, Effect> described(ReplicaId peer, NodeDescription description) {
     TreeMap<String, Peer> more = new TreeMap<>(peers);
-    more.put(peer.name(), new Peer(peer, greeting));
+    more.put(peer.name(), new Peer(peer, description));
     Bootstrap now = new Bootstrap(self, configured, durable, more, pledges);
-    if (greeting.state() != NodeDescription.State.FORMED) {
+    if (description.state() != NodeDescription.State.FORMED) {
       return now.found();
     }
-    ReplicaSet first = ReplicaSet.first(greeting.first());
+    ReplicaSet first = ReplicaSet.first(description.first());
     if (!first.contains(self)) {
       return new Step<>(
           now.with(new Durable(durable.pledged(), null, true)), List.of(new Effect.Join()));
@@ -241,13 +241,13 @@ record Bootstrap(
       if (peer == null) {
         return name + " has not been reached yet";
       }
-      if (peer.greeting().state() == NodeDescription.State.JOINING) {
+      if (peer.description().state() == NodeDescription.State.JOINING) {
         return name + " is about to join another replica set";
       }
-      if (!peer.greeting().configured().equals(configured)) {
+      if (!peer.description().configured().equals(configured)) {
         return name
             + " is configured with the nodes "
-            + peer.greeting().configured()
+            + peer.description().configured()
             + ", but this node with "
             + configured
             + "; configure the same list on all nodes";
@@ -259,7 +259,7 @@ record Bootstrap(
         : "this node follows " + pledged + ", which is no longer configured";
   }
 
-  /** Returns whether every configured peer has said that it belongs to no set. */
+  /** Returns whether every configured peer has reported that it belongs to no set. */
   boolean isKnownToBeFirst() {
     return configured.stream()
         .allMatch(name -> name.equals(self.name()) || peers.containsKey(name));

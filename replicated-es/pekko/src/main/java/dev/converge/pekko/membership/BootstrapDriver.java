@@ -127,8 +127,8 @@ final class BootstrapDriver {
     done();
   }
 
-  void heard(ReplicaId peer, NodeDescription greeting) {
-    take(new Bootstrap.Input.Heard(peer, greeting));
+  void described(ReplicaId peer, NodeDescription description) {
+    take(new Bootstrap.Input.Described(peer, description));
   }
 
   /** Returns the reason why writes are refused; null if they are accepted. */

@@ -15,26 +15,26 @@ import java.util.TreeMap;
  * last member is upgraded, and never decreases, because written data stays. Immutable.
  *
  * @param number the cluster format version
- * @param said the versions that replicas report writing and reading; only the last report for each
+ * @param reports the versions that replicas report writing and reading; only the last report for each
  *     name
  */
-record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
-  /** The version before any peer was heard. */
+record ClusterFormatVersion(int number, Map<ReplicaId, Forms> reports) {
+  /** The version before any peer has reported. */
   static final ClusterFormatVersion FIRST =
       new ClusterFormatVersion(Forms.FIRST.written(), Map.of());
 
   private static final int FORMAT_VERSION = 1;
 
   ClusterFormatVersion {
-    said = Collections.unmodifiableMap(new TreeMap<>(said));
+    reports = Collections.unmodifiableMap(new TreeMap<>(reports));
   }
 
   /** Records the format versions that a replica writes and reads. */
-  ClusterFormatVersion heard(ReplicaId from, Forms forms) {
-    if (forms.equals(said.get(from))) {
+  ClusterFormatVersion withReport(ReplicaId from, Forms forms) {
+    if (forms.equals(reports.get(from))) {
       return this;
     }
-    Map<ReplicaId, Forms> more = new TreeMap<>(said);
+    Map<ReplicaId, Forms> more = new TreeMap<>(reports);
     more.keySet().removeIf(known -> known.name().equals(from.name()));
     more.put(from, forms);
     return new ClusterFormatVersion(number, more);
@@ -48,7 +48,7 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
    */
   Forms own(boolean isHeld, int newest) {
     int written = number;
-    for (Forms forms : said.values()) {
+    for (Forms forms : reports.values()) {
       written = Math.max(written, Math.min(forms.written(), newest));
     }
     return new Forms(number, isHeld ? written : newest);
@@ -70,7 +70,7 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
     int written = number;
     for (ReplicaId member : members) {
       if (!member.equals(self)) {
-        Forms forms = said.getOrDefault(member, Forms.FIRST);
+        Forms forms = reports.getOrDefault(member, Forms.FIRST);
         if (!forms.equals(Forms.FIRST)) {
           theirs.put(member, forms);
         }
@@ -88,7 +88,7 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
         out ->
             out.number(number)
                 .list(
-                    said.entrySet(),
+                    reports.entrySet(),
                     (o, e) ->
                         o.replica(e.getKey())
                             .number(e.getValue().written())
@@ -116,13 +116,13 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> said) {
                     + "; start the newer release again",
                 null);
           }
-          Map<ReplicaId, Forms> said = new TreeMap<>();
+          Map<ReplicaId, Forms> reports = new TreeMap<>();
           in.list(
               i ->
-                  said.put(
+                  reports.put(
                       i.replica(),
                       new Forms(Math.toIntExact(i.number()), Math.toIntExact(i.number()))));
-          return new ClusterFormatVersion(number, said);
+          return new ClusterFormatVersion(number, reports);
         });
   }
 }

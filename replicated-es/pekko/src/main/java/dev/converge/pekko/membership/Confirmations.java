@@ -51,7 +51,7 @@ final class Confirmations {
   }
 
   /** Merges a replica's confirmation. */
-  void told(ReplicaId from, VersionVector vector) {
+  void confirmed(ReplicaId from, VersionVector vector) {
     held.merge(from, vector, VersionVector::merge);
   }
 

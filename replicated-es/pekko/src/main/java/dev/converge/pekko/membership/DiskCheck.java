@@ -86,7 +86,7 @@ final class DiskCheck {
   }
 
   /** Records that the database lost commits, so that the next start detects it on any server. */
-  CompletionStage<Void> wentBack() {
+  CompletionStage<Void> lostCommits() {
     return context.log.putState(STATE, encode(SERVER, false));
   }
 

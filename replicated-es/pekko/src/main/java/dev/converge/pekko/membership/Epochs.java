@@ -194,7 +194,7 @@ final class Epochs {
     }
   }
 
-  /** Returns whether they differ in nothing but what the journal knows. */
+  /** Returns whether two states differ only in what the journal already records. */
   private static boolean isStored(Membership.Durable a, Membership.Durable b) {
     return a.promised().equals(b.promised())
         && Objects.equals(a.vote(), b.vote())

@@ -126,11 +126,11 @@ final class Floors {
 
   private void announce(VersionVector next) {
     busy = true;
-    HybridTimestamp told = context.clock.now();
+    HybridTimestamp time = context.clock.now();
     context.then(
         context
             .log
-            .promise(told)
+            .promise(time)
             .thenCompose(promise -> context.log.append((newest, held) -> new LogEntry.Floor(next))),
         row -> {
           announced = next;

@@ -56,8 +56,8 @@ final class FormatVersionTracker {
   }
 
   /** Records the format versions that a replica writes and reads. */
-  void heard(ReplicaId from, Forms forms) {
-    ClusterFormatVersion next = known.heard(from, forms);
+  void reported(ReplicaId from, Forms forms) {
+    ClusterFormatVersion next = known.withReport(from, forms);
     if (!next.equals(known)) {
       take(next);
     }
@@ -94,7 +94,7 @@ final class FormatVersionTracker {
                     + " nodes of older releases are rejected",
                 next.number(),
                 context.self());
-            take(new ClusterFormatVersion(next.number(), known.said()));
+            take(new ClusterFormatVersion(next.number(), known.reports()));
           }
         },
         error -> {
@@ -107,7 +107,7 @@ final class FormatVersionTracker {
   List<String> notes() {
     List<String> notes = new ArrayList<>();
     known
-        .said()
+        .reports()
         .forEach(
             (replica, forms) -> {
               if (!forms.fits(own)) {
@@ -127,7 +127,7 @@ final class FormatVersionTracker {
   ReplicasStatus.Forms status(Collection<ReplicaId> members) {
     Map<ReplicaId, Integer> read = new TreeMap<>();
     for (ReplicaId member : members) {
-      read.put(member, known.said().getOrDefault(member, Forms.FIRST).read());
+      read.put(member, known.reports().getOrDefault(member, Forms.FIRST).read());
     }
     read.put(context.self(), Forms.NEWEST);
     return new ReplicasStatus.Forms(own.written(), own.read() < Forms.NEWEST, read);

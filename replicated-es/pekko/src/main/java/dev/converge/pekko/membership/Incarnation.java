@@ -44,7 +44,7 @@ final class Incarnation {
   private static final Duration UNTIL_OTHERS_NOTICE = Duration.ofSeconds(8);
 
   private final MembershipContext context;
-  private final List<ReplicaLog> attics;
+  private final List<ReplicaLog> formerLogs;
   private final Peers peers;
   private final Confirmations confirmations;
   private final DiskCheck disk;
@@ -62,9 +62,9 @@ final class Incarnation {
   private Succession.@Nullable Choice choice;
   private boolean over;
 
-  Incarnation(MembershipContext context, List<ReplicaLog> attics) {
+  Incarnation(MembershipContext context, List<ReplicaLog> formerLogs) {
     this.context = context;
-    this.attics = List.copyOf(attics);
+    this.formerLogs = List.copyOf(formerLogs);
     this.peers = new Peers(context, this::state, this::first);
     this.confirmations = new Confirmations(context, new KnownSet());
     this.disk = new DiskCheck(context);
@@ -81,8 +81,8 @@ final class Incarnation {
             .map(Bootstrap.Durable::decode)
             .orElse(Bootstrap.Durable.NONE);
     List<EpochChange> former = new ArrayList<>();
-    for (ReplicaLog attic : attics) {
-      attic
+    for (ReplicaLog formerLog : formerLogs) {
+      formerLog
           .state(Epochs.STATE)
           .map(MembershipCodec::durable)
           .filter(durable -> durable.changes().size() > former.size())
@@ -110,7 +110,7 @@ final class Incarnation {
             comeBack();
           } else if (stored.isPresent()) {
             formed(stored.get(), found);
-          } else if (bootstrap.joining() || !attics.isEmpty()) {
+          } else if (bootstrap.joining() || !formerLogs.isEmpty()) {
             join(former);
           } else {
             form(bootstrap, former);
@@ -132,7 +132,7 @@ final class Incarnation {
     }
     formatVersion.tick(members());
     if (context.random.nextInt(4) == 0) {
-      peers.greet(false);
+      peers.sendDescription(false);
     }
     context.aligned(context.settings.retryInterval(), this::tick);
   }
@@ -195,7 +195,7 @@ final class Incarnation {
     Joining fresh =
         new Joining(
             context,
-            attics,
+            formerLogs,
             former,
             peers::addresses,
             new Joining.Listener() {
@@ -236,7 +236,7 @@ final class Incarnation {
             record,
             choice == null ? null : choice.successor(),
             () -> formatVersion.own().written(),
-            attics,
+            formerLogs,
             new Member.Listener() {
               @Override
               public void changed() {
@@ -305,7 +305,7 @@ final class Incarnation {
    * Restarts the node after the database lost confirmed commits, on which entities in memory may
    * depend. The next start asks the peers what they have of this replica.
    */
-  void wentBack() {
+  void lostCommits() {
     if (over) {
       return;
     }
@@ -314,11 +314,11 @@ final class Incarnation {
       member.stop();
     }
     context.then(
-        disk.wentBack(),
+        disk.lostCommits(),
         stored -> context.later(UNTIL_OTHERS_NOTICE, this::comeBack),
         error -> {
           over = false;
-          context.later(Duration.ofMillis(500), this::wentBack);
+          context.later(Duration.ofMillis(500), this::lostCommits);
         });
   }
 
@@ -386,10 +386,10 @@ final class Incarnation {
 
   // Input from the peer link
 
-  void heard(ReplicaId replica, NodeDescription received) {
-    peers.heard(replica, received);
+  void described(ReplicaId replica, NodeDescription received) {
+    peers.described(replica, received);
     if (unformed != null) {
-      unformed.heard(replica, received);
+      unformed.described(replica, received);
     }
   }
 

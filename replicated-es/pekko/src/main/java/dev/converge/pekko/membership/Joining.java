@@ -42,7 +42,7 @@ final class Joining {
 
   private final MembershipContext context;
   private final Listener listener;
-  private final List<ReplicaLog> attics;
+  private final List<ReplicaLog> formerLogs;
   private final Supplier<Map<String, String>> addresses;
   private final List<EpochChange> former;
   private int turn;
@@ -51,12 +51,12 @@ final class Joining {
 
   Joining(
       MembershipContext context,
-      List<ReplicaLog> attics,
+      List<ReplicaLog> formerLogs,
       List<EpochChange> former,
       Supplier<Map<String, String>> addresses,
       Listener listener) {
     this.context = context;
-    this.attics = attics;
+    this.formerLogs = formerLogs;
     this.former = former;
     this.addresses = addresses;
     this.listener = listener;
@@ -106,7 +106,7 @@ final class Joining {
         admitted(peer, admitted);
       } else if (response instanceof Response.Wait wait) {
         status = peer + " reports: " + wait.reason();
-        bring(peer, wait);
+        sendFormerRows(peer, wait);
         again();
       } else {
         listener.tooLate();
@@ -121,21 +121,21 @@ final class Joining {
    * Sends rows that only a former incarnation has, which the members may need before they can admit
    * this one.
    */
-  private void bring(String peer, Response.Wait wait) {
-    if (attics.isEmpty() || wait.held().covers(wait.base())) {
+  private void sendFormerRows(String peer, Response.Wait wait) {
+    if (formerLogs.isEmpty() || wait.held().covers(wait.base())) {
       return;
     }
     context.blocking(
         () -> {
           List<LogRow> rows = new ArrayList<>();
-          for (ReplicaLog attic : attics) {
+          for (ReplicaLog formerLog : formerLogs) {
             wait.base()
                 .forEach(
                     (origin, lsn) -> {
                       long from = wait.held().get(origin);
-                      if (lsn > from && attic.held().get(origin) > from) {
+                      if (lsn > from && formerLog.held().get(origin) > from) {
                         rows.addAll(
-                            attic.log(origin, from, MAX_ROWS, context.settings.pageBytes()));
+                            formerLog.log(origin, from, MAX_ROWS, context.settings.pageBytes()));
                       }
                     });
           }

@@ -50,12 +50,12 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
   @Override
   public Map<ReplicaId, Promise> promises() {
     Member member = incarnation.member();
-    return member == null ? Map.of() : member.promises();
+    return member == null ? Map.of() : member.relayableWatermarks();
   }
 
   @Override
   public byte[] greeting() {
-    return incarnation.peers().greeting().encode();
+    return incarnation.peers().description().encode();
   }
 
   @Override
@@ -67,12 +67,12 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
       Map<ReplicaId, Promise> promises,
       long ownLsn,
       long sameUpTo,
-      byte[] greeting) {
-    NodeDescription received = Peers.decode(peer, greeting);
+      byte[] description) {
+    NodeDescription received = Peers.decode(peer, description);
     if (received == null || context.isOver()) {
       return;
     }
-    incarnation.heard(replica, received);
+    incarnation.described(replica, received);
     incarnation.confirmations().met(replica, held);
     Member member = incarnation.member();
     if (member != null) {
@@ -87,7 +87,7 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
 
   @Override
   public void heard(ReplicaId peer, Forms forms) {
-    incarnation.level().heard(peer, forms);
+    incarnation.level().reported(peer, forms);
   }
 
   @Override
@@ -100,8 +100,8 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
       ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> promises) {
     Member member = incarnation.member();
     if (!context.isOver() && member != null && incarnation.peers().isOfSameSet(from)) {
-      incarnation.confirmations().told(from, held);
-      member.told(from, epoch, held, promises);
+      incarnation.confirmations().confirmed(from, held);
+      member.progressReported(from, epoch, held, promises);
     }
   }
 
@@ -122,9 +122,9 @@ record LinkAdapter(MembershipContext context, Incarnation incarnation) implement
     BootstrapDriver unformed = incarnation.unformed();
     Member member = incarnation.member();
     if (received instanceof Message.Hello hello) {
-      incarnation.heard(from, hello.greeting());
+      incarnation.described(from, hello.description());
       if (hello.asks()) {
-        peers.send(peer, new Message.Hello(peers.greeting(), false));
+        peers.send(peer, new Message.Hello(peers.description(), false));
       }
     } else if (received instanceof Message.PledgeRequest ask && unformed != null) {
       unformed.take(new Bootstrap.Input.PledgeRequested(from, ask.members()));

@@ -46,15 +46,15 @@ final class LostEventRecovery {
 
   private final MembershipContext context;
   private final Supplier<Membership> membership;
-  private final Deque<ReplicaLog> attics;
-  private final List<ReplicaId> brought = new ArrayList<>();
+  private final Deque<ReplicaLog> formerLogs;
+  private final List<ReplicaId> recovered = new ArrayList<>();
   private final Map<String, EventRecoveryPlan> plans = new HashMap<>();
   private boolean begun;
 
   LostEventRecovery(
-      MembershipContext context, List<ReplicaLog> attics, Supplier<Membership> membership) {
+      MembershipContext context, List<ReplicaLog> formerLogs, Supplier<Membership> membership) {
     this.context = context;
-    this.attics = new ArrayDeque<>(attics);
+    this.formerLogs = new ArrayDeque<>(formerLogs);
     this.membership = membership;
   }
 
@@ -71,40 +71,40 @@ final class LostEventRecovery {
   void start() {
     if (!begun) {
       begun = true;
-      nextAttic();
+      nextFormerLog();
     }
   }
 
   boolean isDone() {
-    return attics.isEmpty();
+    return formerLogs.isEmpty();
   }
 
-  private void nextAttic() {
-    ReplicaLog attic = attics.peek();
-    if (attic == null) {
+  private void nextFormerLog() {
+    ReplicaLog formerLog = formerLogs.peek();
+    if (formerLog == null) {
       return;
     }
     Membership set = membership.get();
     context.blocking(
         () -> {
           try {
-            boolean carried = context.log.state(doneState(attic)).isPresent();
-            long after = carried ? attic.held().get(attic.self()) : after(attic, set);
-            context.run(() -> page(attic, after));
+            boolean isRecovered = context.log.state(doneState(formerLog)).isPresent();
+            long after = isRecovered ? formerLog.held().get(formerLog.self()) : after(formerLog, set);
+            context.run(() -> page(formerLog, after));
           } catch (JournalException | WireException e) {
-            context.run(() -> again(e, this::nextAttic));
+            context.run(() -> again(e, this::nextFormerLog));
           }
         });
   }
 
-  private static String doneState(ReplicaLog attic) {
-    return "carried." + attic.self();
+  private static String doneState(ReplicaLog formerLog) {
+    return "carried." + formerLog.self();
   }
 
-  private static long after(ReplicaLog attic, Membership set) {
-    long over = attic.state(OVER).map(LostEventRecovery::readOver).orElse(AS_RETIRED);
-    EpochChange end = set.retirementOf(attic.self());
-    return over != AS_RETIRED ? over : end == null ? 0 : end.cutOff(attic.self());
+  private static long after(ReplicaLog formerLog, Membership set) {
+    long over = formerLog.state(OVER).map(LostEventRecovery::readOver).orElse(AS_RETIRED);
+    EpochChange end = set.retirementOf(formerLog.self());
+    return over != AS_RETIRED ? over : end == null ? 0 : end.cutOff(formerLog.self());
   }
 
   private void again(Throwable error, Runnable task) {
@@ -113,88 +113,88 @@ final class LostEventRecovery {
     context.later(AFTER_ERROR, task);
   }
 
-  private void page(ReplicaLog attic, long after) {
+  private void page(ReplicaLog formerLog, long after) {
     context.blocking(
         () -> {
           try {
-            List<LogRow> rows = attic.log(attic.self(), after, PAGE, context.settings.pageBytes());
+            List<LogRow> rows = formerLog.log(formerLog.self(), after, PAGE, context.settings.pageBytes());
             context.run(
                 () -> {
                   if (rows.isEmpty()) {
-                    carried(attic);
+                    markRecovered(formerLog);
                   } else {
-                    next(attic, after, new ArrayDeque<>(rows));
+                    next(formerLog, after, new ArrayDeque<>(rows));
                   }
                 });
           } catch (JournalException | WireException e) {
-            context.run(() -> again(e, () -> page(attic, after)));
+            context.run(() -> again(e, () -> page(formerLog, after)));
           }
         });
   }
 
-  private void next(ReplicaLog attic, long after, Deque<LogRow> rows) {
+  private void next(ReplicaLog formerLog, long after, Deque<LogRow> rows) {
     LogRow row = rows.poll();
     if (row == null) {
-      page(attic, after);
+      page(formerLog, after);
     } else if (row.entry() instanceof LogEntry.Event event) {
-      Runnable next = () -> next(attic, row.lsn(), rows);
+      Runnable next = () -> next(formerLog, row.lsn(), rows);
       try {
-        bring(event.key(), event.record(), next);
+        recover(event.key(), event.record(), next);
       } catch (WireException e) {
-        LOG.error("row {} of {} is damaged and cannot be recovered", row.lsn(), attic.self(), e);
+        LOG.error("row {} of {} is damaged and cannot be recovered", row.lsn(), formerLog.self(), e);
         next.run();
       }
     } else {
-      next(attic, row.lsn(), rows);
+      next(formerLog, row.lsn(), rows);
     }
   }
 
-  private void bring(String key, EventRecord record, Runnable next) {
+  private void recover(String key, EventRecord record, Runnable next) {
     EventRecoveryPlan plan = plans.get(key);
     if (plan == null) {
       context.then(
           context.host.dots(key),
           dots -> {
             plans.put(key, new EventRecoveryPlan(dots));
-            bring(key, record, next);
+            recover(key, record, next);
           },
-          error -> again(error, () -> bring(key, record, next)));
+          error -> again(error, () -> recover(key, record, next)));
       return;
     }
     ReplicatedEvent<byte[]> old = record.event(record.payload());
     context.then(
-        context.host.bring(key, record, EventRecoveryPlan.originOf(old), plan.contextOf(old)),
+        context.host.recover(key, record, EventRecoveryPlan.originOf(old), plan.contextOf(old)),
         dot -> {
           plan.cameBack(old, dot);
           next.run();
         },
-        error -> again(error, () -> bring(key, record, next)));
+        error -> again(error, () -> recover(key, record, next)));
   }
 
-  private void carried(ReplicaLog attic) {
+  private void markRecovered(ReplicaLog formerLog) {
     context.then(
-        context.log.putState(doneState(attic), new byte[] {1}),
+        context.log.putState(doneState(formerLog), new byte[] {1}),
         stored -> {
-          LOG.info("all writes that only {} had acknowledged are recovered", attic.self());
-          attics.remove();
-          brought.add(attic.self());
-          nextAttic();
+          LOG.info("all writes that only {} had acknowledged are recovered", formerLog.self());
+          formerLogs.remove();
+          recovered.add(formerLog.self());
+          nextFormerLog();
         },
-        error -> again(error, () -> carried(attic)));
+        error -> again(error, () -> markRecovered(formerLog)));
   }
 
   /**
-   * Releases attics once the peers have the retirement's base, which may exist only there.
+   * Releases former databases once the peers have the retirement's base, which may exist only there.
    *
-   * @param everybodyHas {origin → LSN}
+   * @param everybodyHas the positions that every member has stored: {origin → LSN}
    */
   void settle(VersionVector everybodyHas) {
-    brought.removeIf(
+    recovered.removeIf(
         former -> {
           EpochChange end = membership.get().retirementOf(former);
           boolean isDone = end == null || everybodyHas.covers(end.base());
           if (isDone) {
-            context.host.atticDone(former);
+            context.host.formerRecovered(former);
           }
           return isDone;
         });

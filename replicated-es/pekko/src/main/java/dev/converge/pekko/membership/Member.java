@@ -74,7 +74,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   private VersionVector applied;
 
   private HybridTimestamp latest = HybridTimestamp.ZERO;
-  private Promise promised;
+  private Promise ownWatermark;
   private boolean accepts;
   private boolean over;
   private long agedMillis;
@@ -102,7 +102,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       @Nullable JoinRecord joins,
       @Nullable ReplicaId successor,
       IntSupplier formatVersion,
-      List<ReplicaLog> attics,
+      List<ReplicaLog> formerLogs,
       Listener listener) {
     this.context = context;
     this.peers = peers;
@@ -115,8 +115,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             : null;
     this.epochs = new Epochs(context, stored, this);
     this.applied = context.log.held();
-    this.promised = context.log.promise();
-    this.frontiers = new Frontiers(epochs.membership(), summary, applied, promised);
+    this.ownWatermark = context.log.promise();
+    this.frontiers = new Frontiers(epochs.membership(), summary, applied, ownWatermark);
     TreeSet<ReplicaId> others = new TreeSet<>(epochs.set().members());
     others.removeIf(member -> member.name().equals(context.self().name()));
     this.lifecycle =
@@ -140,9 +140,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     this.succession =
         new Succession(context, epochs, summary, peers::isAlive, formatVersion, successor);
     this.admissions = new Admissions(context, epochs, proposals, summary, peers::isAlive);
-    this.watermarks = new WatermarkPublisher(context, this::promised);
+    this.watermarks = new WatermarkPublisher(context, this::refreshWatermark);
     this.floors = new Floors(context, summary);
-    this.recovery = new LostEventRecovery(context, attics, epochs::membership);
+    this.recovery = new LostEventRecovery(context, formerLogs, epochs::membership);
     this.base = new BaseFetch(context, epochs);
     this.markRows = new MembershipRecords(context, summary, epochs, frontiers);
   }
@@ -160,7 +160,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     // The journal may have events later than the newest watermark; one new watermark covers them.
     watermarks.stored(context.clock.now());
     epochs.offer(new MembershipInput.Restarted());
-    peers.greet(true);
+    peers.sendDescription(true);
     listener.changed();
   }
 
@@ -175,7 +175,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     }
     autoRetirement.tick();
     ageIfDue();
-    promised();
+    refreshWatermark();
     if (isStuck()) {
       LOG.warn(
           "{} may lack data held by {}, whose database is lost; continuing as a new"
@@ -385,12 +385,12 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     watermarks.wanted(time);
   }
 
-  /** Takes up the newest local watermark, whatever it was made for. */
-  private void promised() {
+  /** Applies the newest local watermark, whichever component stored it. */
+  private void refreshWatermark() {
     Promise newest = context.log.promise();
-    if (newest.time().compareTo(promised.time()) > 0) {
-      promised = newest;
-      frontiers.promised(context.self(), newest);
+    if (newest.time().compareTo(ownWatermark.time()) > 0) {
+      ownWatermark = newest;
+      frontiers.addWatermark(context.self(), newest);
       context.link.changed();
       listener.settle();
     }
@@ -401,12 +401,12 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       ReplicaId replica,
       long epoch,
       VersionVector held,
-      Map<ReplicaId, Promise> promised,
+      Map<ReplicaId, Promise> peerWatermarks,
       long ownLsn,
       long sameUpTo,
-      NodeDescription greeting) {
+      NodeDescription description) {
     boolean isOther =
-        greeting.state() == NodeDescription.State.FORMED && !peers.isOfSameSet(replica);
+        description.state() == NodeDescription.State.FORMED && !peers.isOfSameSet(replica);
     if (isOther || over) {
       return;
     }
@@ -416,7 +416,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
             ownLsn,
             sameUpTo,
             held,
-            promised.getOrDefault(context.self(), new Promise(0, HybridTimestamp.ZERO)));
+            peerWatermarks.getOrDefault(context.self(), new Promise(0, HybridTimestamp.ZERO)));
     if (oldCopy == null || lifecycle.isActive()) {
       lifecycle.take(has);
       lifecycle.shareResponses(epochs.set());
@@ -424,22 +424,22 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
       oldCopy.take(has, epochs.set(), epochs.membership().quorum());
     }
     if (!over && peers.isOfSameSet(replica)) {
-      told(replica, epoch, held, promised);
+      progressReported(replica, epoch, held, peerWatermarks);
     }
   }
 
-  void told(ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> promised) {
-    succession.told(held, promised.keySet());
+  void progressReported(ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> peerWatermarks) {
+    succession.progressReported(held, peerWatermarks.keySet());
     epochs.meet(from, epoch);
     if (over) {
       return;
     }
     frontiers.confirmed(from, epoch, held);
-    promised.forEach(
+    peerWatermarks.forEach(
         (replica, promise) -> {
           if (!replica.equals(context.self())) {
-            relayed.heard(replica, promise, applied);
-            frontiers.promised(replica, promise);
+            relayed.add(replica, promise, applied);
+            frontiers.addWatermark(replica, promise);
           }
         });
     base.fetch(from, held);
@@ -454,7 +454,7 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   private void settle() {
-    promised();
+    refreshWatermark();
     listener.settle();
   }
 
@@ -477,8 +477,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     return epochs.tells(peer);
   }
 
-  Map<ReplicaId, Promise> promises() {
-    Map<ReplicaId, Promise> all = new TreeMap<>(relayed.promises());
+  Map<ReplicaId, Promise> relayableWatermarks() {
+    Map<ReplicaId, Promise> all = new TreeMap<>(relayed.relayable());
     all.put(context.self(), context.log.promise());
     return all;
   }

@@ -30,7 +30,7 @@ final class OperatorView {
   /**
    * Resolves names to members.
    *
-   * @throws MembershipException if one of them is none
+   * @throws MembershipException if one of them is not a member
    */
   static Collection<ReplicaId> resolve(Collection<String> names, ReplicaSet set) {
     TreeSet<ReplicaId> found = new TreeSet<>();
@@ -84,12 +84,12 @@ final class OperatorView {
       Bootstrap.Peer met = peers.met(replica.name());
       if (met != null
           && met.id().equals(replica)
-          && met.greeting().state() == NodeDescription.State.FORMED
+          && met.description().state() == NodeDescription.State.FORMED
           && !peers.isOfSameSet(replica)) {
         all.add(
             replica
                 + " belongs to another replica set, which was formed by "
-                + met.greeting().first());
+                + met.description().first());
       }
     }
     member.set().superseded().stream()

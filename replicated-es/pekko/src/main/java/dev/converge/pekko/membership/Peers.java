@@ -78,14 +78,14 @@ final class Peers {
     return addresses;
   }
 
-  NodeDescription greeting() {
+  NodeDescription description() {
     return new NodeDescription(state.get(), first.get(), configured, addresses);
   }
 
   /** Records a peer's description. */
-  void heard(ReplicaId peer, NodeDescription greeting) {
-    met.put(peer.name(), new Bootstrap.Peer(peer, greeting));
-    learn(peer.name(), greeting.addresses());
+  void described(ReplicaId peer, NodeDescription description) {
+    met.put(peer.name(), new Bootstrap.Peer(peer, description));
+    learn(peer.name(), description.addresses());
   }
 
   /** Learns addresses from a peer, which is the authority on its own. */
@@ -106,7 +106,7 @@ final class Peers {
     }
     if (changed) {
       store();
-      greet(true);
+      sendDescription(true);
     }
   }
 
@@ -143,23 +143,23 @@ final class Peers {
     Bootstrap.Peer known = met.get(peer.name());
     return known != null
         && known.id().equals(peer)
-        && known.greeting().state() == NodeDescription.State.FORMED
-        && known.greeting().first().equals(first.get());
+        && known.description().state() == NodeDescription.State.FORMED
+        && known.description().first().equals(first.get());
   }
 
-  /** Returns whether this exact incarnation lives. */
+  /** Returns whether this exact incarnation is reachable. */
   boolean isAlive(ReplicaId replica) {
     return context.link.isReachable(replica.name())
         && context.link.replicaOf(replica.name()).filter(replica::equals).isPresent();
   }
 
   /** Sends this node's membership state to the peers. */
-  void greet(boolean all) {
+  void sendDescription(boolean all) {
     for (String peer : context.link.peers()) {
       if (context.link.isReachable(peer)) {
         boolean isSame = context.link.replicaOf(peer).filter(this::isOfSameSet).isPresent();
         if (all || !isSame) {
-          send(peer, new Message.Hello(greeting(), !isSame));
+          send(peer, new Message.Hello(description(), !isSame));
         }
       }
     }
@@ -170,9 +170,9 @@ final class Peers {
   }
 
   /** Decodes a node description; logs a warning and returns null if it is unreadable. */
-  static @Nullable NodeDescription decode(String peer, byte[] greeting) {
+  static @Nullable NodeDescription decode(String peer, byte[] description) {
     try {
-      return NodeDescription.decode(greeting);
+      return NodeDescription.decode(description);
     } catch (WireException e) {
       LOG.warn("cannot decode the handshake of {}: {}", peer, e.getMessage());
       return null;

@@ -57,7 +57,7 @@ final class Proposals {
       leave.retainAll(epochs.set().members());
       leave.addAll(replaced());
       if (!leave.isEmpty()) {
-        // All who stay must answer, which a superseded member never does.
+        // All remaining members must respond, which a superseded member never does.
         leave.addAll(epochs.set().superseded());
       }
       leave.addAll(stranded(leave));

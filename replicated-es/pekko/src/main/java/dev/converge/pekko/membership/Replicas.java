@@ -49,7 +49,7 @@ public final class Replicas implements ReplicaState {
    *
    * @param loop runs all membership logic
    * @param blocking runs database calls, a few at a time
-   * @param attics the databases of former incarnations that {@link ReplicasHost#atticDone} was not
+   * @param formerLogs the databases of former incarnations that {@link ReplicasHost#formerRecovered} was not
    *     called for, oldest first and open for reading
    * @param random the source of jitter
    */
@@ -60,11 +60,11 @@ public final class Replicas implements ReplicaState {
       LinkSide link,
       HybridClock clock,
       ReplicasHost host,
-      List<ReplicaLog> attics,
+      List<ReplicaLog> formerLogs,
       ReplicasSettings settings,
       Random random) {
     this.context = new MembershipContext(loop, blocking, log, link, clock, host, settings, random);
-    this.incarnation = new Incarnation(context, attics);
+    this.incarnation = new Incarnation(context, formerLogs);
     this.reads = new MajorityReads(context, incarnation::set);
     this.finality = new FinalityRequests(context, incarnation::member);
   }
@@ -374,12 +374,11 @@ public final class Replicas implements ReplicaState {
    * as a new incarnation.
    */
   public void wentBack() {
-    context.run(incarnation::wentBack);
+    context.run(incarnation::lostCommits);
   }
 
   /**
-   * Returns whether this database's incarnation has ended, so that the database must be moved to
-   * the attic and replaced by an empty one. Blocks on the database.
+   * Returns whether this database's incarnation has ended, so that the database must be set aside and replaced by an empty one. Blocks on the database.
    */
   public static boolean isOver(ReplicaLog log) {
     return log.state(LostEventRecovery.OVER).isPresent();

@@ -14,9 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface ReplicasHost {
   /**
-   * Replaces an ended incarnation, for which {@link Replicas} does nothing more. Ends what runs on
-   * the database, moves it to the attic, makes an empty one with a new incarnation, and starts
-   * again with the moved one among the attics. After a crash on the way it is called again. A
+   * Replaces an ended incarnation, for which {@link Replicas} does nothing more. Stops everything that uses the database, sets it aside, creates an empty one with a new incarnation, and restarts with the old one among the former databases. It is called again after a crash in between. A
    * database that has a {@linkplain Replicas#successor successor} is kept, under that id.
    */
   void comeBack();
@@ -28,9 +26,9 @@ public interface ReplicasHost {
   void imported();
 
   /**
-   * Signals that the peers have all of a former incarnation's data, so its attic may be deleted.
+   * Signals that the peers have all of a former incarnation's data, so its database may be deleted.
    */
-  void atticDone(ReplicaId former);
+  void formerRecovered(ReplicaId former);
 
   /** Returns the dots of an entity that are stored here. */
   CompletionStage<VersionVector> dots(String key);
@@ -42,5 +40,5 @@ public interface ReplicasHost {
    * @param seen the context to give it
    * @return its new dot; fails if it could not be stored, and is then retried
    */
-  CompletionStage<Dot> bring(String key, EventRecord former, OriginId origin, CausalContext seen);
+  CompletionStage<Dot> recover(String key, EventRecord former, OriginId origin, CausalContext seen);
 }

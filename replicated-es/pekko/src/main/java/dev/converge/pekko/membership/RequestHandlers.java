@@ -26,7 +26,7 @@ final class RequestHandlers {
   void register() {
     context.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
     context.link.onAsk(Succession.TOPIC, (from, body) -> held());
-    context.link.onAsk(FinalityRequests.TOPIC, (from, body) -> ifActive(now -> promise(now, body)));
+    context.link.onAsk(FinalityRequests.TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body)));
     context.link.onAsk(
         Floors.STATE,
         (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
@@ -40,7 +40,7 @@ final class RequestHandlers {
             ifActive(
                 now ->
                     now.admissions()
-                        .brought(JoinCodec.readRows(body))
+                        .storeFormerRows(JoinCodec.readRows(body))
                         .thenApply(held -> MajorityReads.encode(context.self(), held))));
   }
 
@@ -56,7 +56,7 @@ final class RequestHandlers {
         AutoRetirement.encode(member.autoRetirement().overdue()));
   }
 
-  private static CompletionStage<byte[]> promise(Member member, byte[] request) {
+  private static CompletionStage<byte[]> requestWatermark(Member member, byte[] request) {
     member.watermarkWanted(FinalityRequests.decode(request));
     return CompletableFuture.completedFuture(new byte[0]);
   }

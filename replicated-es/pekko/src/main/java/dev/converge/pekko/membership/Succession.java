@@ -117,9 +117,9 @@ final class Succession {
   }
 
   /** Records whose rows and watermarks a peer has. */
-  void told(VersionVector held, Set<ReplicaId> promisers) {
+  void progressReported(VersionVector held, Set<ReplicaId> withWatermark) {
     hasRunElsewhere |=
-        successor != null && (held.get(successor) > 0 || promisers.contains(successor));
+        successor != null && (held.get(successor) > 0 || withWatermark.contains(successor));
   }
 
   /** Returns the successor once its join record is stored here, with all that the record names. */

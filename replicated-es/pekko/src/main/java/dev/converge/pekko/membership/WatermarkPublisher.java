@@ -14,17 +14,19 @@ final class WatermarkPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(WatermarkPublisher.class);
 
   private final MembershipContext context;
-  private final Runnable promised;
+  private final Runnable onPublished;
   private HybridTimestamp latest = HybridTimestamp.ZERO;
   private boolean planned;
   private boolean active;
 
   /**
-   * @param promised called when there is a newer promise
+   * Creates an inactive publisher.
+   *
+   * @param onPublished called after a newer watermark is stored
    */
-  WatermarkPublisher(MembershipContext context, Runnable promised) {
+  WatermarkPublisher(MembershipContext context, Runnable onPublished) {
     this.context = context;
-    this.promised = promised;
+    this.onPublished = onPublished;
   }
 
   /**
@@ -58,11 +60,11 @@ final class WatermarkPublisher {
   private void plan(Duration delay) {
     if (!planned && isOwed()) {
       planned = true;
-      context.later(delay, this::promise);
+      context.later(delay, this::publish);
     }
   }
 
-  private void promise() {
+  private void publish() {
     planned = false;
     if (!isOwed()) {
       return;
@@ -78,17 +80,17 @@ final class WatermarkPublisher {
         context.log.promise(time),
         promise -> {
           planned = false;
-          promised.run();
+          onPublished.run();
           if (!planned && isOwed()) {
             // Under load, the watermarks of all partitions then share one flushed commit.
             planned = true;
-            context.aligned(context.settings.promiseInterval(), this::promise);
+            context.aligned(context.settings.promiseInterval(), this::publish);
           }
         },
         error -> {
           // The journal logs the cause, once.
           LOG.debug("cannot store a watermark; retrying: {}", error.toString());
-          context.later(AFTER_ERROR, this::promise);
+          context.later(AFTER_ERROR, this::publish);
         });
   }
 }

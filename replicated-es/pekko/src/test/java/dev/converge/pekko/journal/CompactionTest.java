@@ -123,7 +123,7 @@ class CompactionTest {
       long created = i * SnapshotSql.APART.toMillis() / 4;
       database
           .commits()
-          .submit(new Job.Save(Snapshot.checkpoint("k1", i, created, new byte[] {1}), done));
+          .submit(new Job.Save(Snapshot.ofEntity("k1", i, created, new byte[] {1}), done));
       await(done);
     }
     assertThat(checkpoints("k1")).containsExactly(30L, 29L, 26L, 22L, 18L, 14L, 10L, 6L, 2L, 1L);

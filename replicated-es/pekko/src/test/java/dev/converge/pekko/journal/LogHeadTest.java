@@ -61,7 +61,7 @@ class LogHeadTest {
 
   @Test
   void a_write_with_an_own_event_at_the_promise_is_fenced_whole() {
-    LogHead promised = HEAD.promising(time(100));
+    LogHead promised = HEAD.withWatermark(time(100));
     Write late = write("a", message(1, event(SELF, 1, 101)), message(2, event(SELF, 2, 100)));
     assertThatThrownBy(() -> late.appendTo(promised))
         .isInstanceOf(FencedException.class)
@@ -71,7 +71,7 @@ class LogHeadTest {
 
   @Test
   void others_rows_are_never_fenced_however_old() {
-    assertThat(lsns(HEAD.promising(time(99_999)).store(List.of(row(TWO, 5, "a")))))
+    assertThat(lsns(HEAD.withWatermark(time(99_999)).store(List.of(row(TWO, 5, "a")))))
         .containsExactly(5L);
   }
 
@@ -147,7 +147,7 @@ class LogHeadTest {
 
   @Test
   void an_appended_row_is_made_from_the_promise_and_what_is_held() {
-    LogHead promised = HEAD.promising(time(100));
+    LogHead promised = HEAD.withWatermark(time(100));
     LogHead.Step step =
         promised.append(
             (promise, held) -> {
@@ -164,9 +164,9 @@ class LogHeadTest {
 
   @Test
   void promises_never_go_back() {
-    LogHead head = HEAD.promising(time(100));
-    assertThat(head.promising(time(50)).promise()).isEqualTo(time(100));
-    assertThat(head.promising(time(150)).promise()).isEqualTo(time(150));
+    LogHead head = HEAD.withWatermark(time(100));
+    assertThat(head.withWatermark(time(50)).watermark()).isEqualTo(time(100));
+    assertThat(head.withWatermark(time(150)).watermark()).isEqualTo(time(150));
     assertThat(head.asPromise().lsn()).isEqualTo(6);
   }
 

@@ -34,7 +34,7 @@ class PartitionSchemaTest {
   @Test
   void a_name_that_leaves_no_room_for_the_attic_is_refused() {
     String longest = server("?currentSchema=" + "a".repeat(33)).ofPartition(LAST).schema();
-    assertThat(longest + FormerSchemas.ATTIC + Long.MAX_VALUE).hasSize(63);
+    assertThat(longest + FormerSchemas.FORMER_INFIX + Long.MAX_VALUE).hasSize(63);
     assertThatThrownBy(() -> server("?currentSchema=" + "a".repeat(34)).ofPartition(LAST))
         .isInstanceOf(JournalException.class)
         .hasMessageContaining("at most 33 bytes");

@@ -53,10 +53,10 @@ class BootstrapTest {
   @Test
   void theFounderWaitsForEverybodyAndForTheirPledges() {
     Bootstrap founder = start(id("a", 1));
-    founder = founder.step(new Input.Heard(id("b", 1), unformed(NAMES))).state();
+    founder = founder.step(new Input.Described(id("b", 1), unformed(NAMES))).state();
     assertThat(founder.waitsFor()).contains("c has not been reached yet");
 
-    Step<Bootstrap, Effect> all = founder.step(new Input.Heard(id("c", 1), unformed(NAMES)));
+    Step<Bootstrap, Effect> all = founder.step(new Input.Described(id("c", 1), unformed(NAMES)));
     assertThat(all.effects()).hasSize(2);
     assertThat(all.state().durable().pledged()).isEqualTo(id("a", 1));
 
@@ -69,10 +69,10 @@ class BootstrapTest {
   @Test
   void otherListsOfNodesAreNoReasonToGuess() {
     Bootstrap founder = start(id("a", 1));
-    founder = founder.step(new Input.Heard(id("b", 1), unformed(NAMES))).state();
+    founder = founder.step(new Input.Described(id("b", 1), unformed(NAMES))).state();
     founder =
         founder
-            .step(new Input.Heard(id("c", 1), unformed(new TreeSet<>(List.of("a", "c")))))
+            .step(new Input.Described(id("c", 1), unformed(new TreeSet<>(List.of("a", "c")))))
             .state();
 
     assertThat(founder.waitsFor()).contains("configure the same list on all nodes");
@@ -86,7 +86,7 @@ class BootstrapTest {
     assertThat(follower.durable().pledged()).isEqualTo(id("a", 2));
 
     Step<Bootstrap, Effect> told =
-        follower.step(new Input.Heard(id("a", 1), formed(id("a", 1), id("b", 1), id("c", 1))));
+        follower.step(new Input.Described(id("a", 1), formed(id("a", 1), id("b", 1), id("c", 1))));
     assertThat(told.effects()).isEmpty();
     assertThat(told.state().durable().isOpen()).isTrue();
     assertThat(follower.step(new Input.PledgeRequested(id("a", 1), members)).effects()).isEmpty();
@@ -96,7 +96,7 @@ class BootstrapTest {
   void aSetWithAnotherIncarnationOfThisNodeIsJoined() {
     Step<Bootstrap, Effect> told =
         start(id("b", 2))
-            .step(new Input.Heard(id("a", 1), formed(id("a", 1), id("b", 1), id("c", 1))));
+            .step(new Input.Described(id("a", 1), formed(id("a", 1), id("b", 1), id("c", 1))));
 
     assertThat(told.effects()).containsExactly(new Effect.Join());
     assertThat(told.state().durable().joining()).isTrue();
@@ -190,7 +190,7 @@ class BootstrapTest {
         return;
       }
       if (letter.greeting() != null) {
-        take(letter.to(), new Input.Heard(letter.from(), letter.greeting()));
+        take(letter.to(), new Input.Described(letter.from(), letter.greeting()));
       } else if (message instanceof Message.PledgeRequest ask) {
         take(letter.to(), new Input.PledgeRequested(letter.from(), ask.members()));
       } else if (message instanceof Message.Pledge pledge) {

@@ -16,10 +16,10 @@ class ClusterFormatVersionTest {
   private static final ReplicaId B = new ReplicaId("b", 1);
   private static final ReplicaId C = new ReplicaId("c", 1);
 
-  private static ClusterFormatVersion heard(
+  private static ClusterFormatVersion withReport(
       ClusterFormatVersion level, ReplicaId from, String forms) {
     String[] numbers = forms.split("-");
-    return level.heard(from, new Forms(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1])));
+    return level.withReport(from, new Forms(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1])));
   }
 
   /** What b and c said, whether this node holds, and what it writes and says in the end. */
@@ -41,8 +41,8 @@ class ClusterFormatVersionTest {
   void the_level_is_what_all_members_read_and_never_goes_back(
       int before, String b, String c, boolean isHeld, String after) {
     ClusterFormatVersion level = new ClusterFormatVersion(before, Map.of());
-    level = b.equals("never") ? level : heard(level, B, b);
-    level = c.equals("never") ? level : heard(level, C, c);
+    level = b.equals("never") ? level : withReport(level, B, b);
+    level = c.equals("never") ? level : withReport(level, C, c);
     ClusterFormatVersion next = level.among(List.of(A, B, C), A, level.own(isHeld, 2));
     assertThat(next.own(isHeld, 2).toString().replace(" to ", "-")).isEqualTo(after);
     assertThat(ClusterFormatVersion.decode(next.encode())).isEqualTo(next);
@@ -57,14 +57,14 @@ class ClusterFormatVersionTest {
 
   @Test
   void only_members_count_in_their_present_incarnation() {
-    ClusterFormatVersion level = heard(heard(ClusterFormatVersion.FIRST, B, "1-2"), C, "1-1");
+    ClusterFormatVersion level = withReport(withReport(ClusterFormatVersion.FIRST, B, "1-2"), C, "1-1");
     Forms own = level.own(false, 2);
     assertThat(level.among(List.of(A, B, C), A, own).number()).isEqualTo(1);
     assertThat(level.among(List.of(A, B), A, own).number()).as("c was retired").isEqualTo(2);
     assertThat(level.among(List.of(A), A, own).number()).as("alone").isEqualTo(2);
     assertThat(level.among(List.of(), A, own).number()).as("no set yet").isEqualTo(1);
     ReplicaId later = new ReplicaId("b", 2);
-    assertThat(heard(level, later, "1-2").among(List.of(A, B), A, own).number())
+    assertThat(withReport(level, later, "1-2").among(List.of(A, B), A, own).number())
         .as("who answers to b is no member")
         .isEqualTo(1);
   }

@@ -211,7 +211,7 @@ final class SimNode {
     disk = next;
   }
 
-  void atticDone(ReplicaId former) {
+  void formerRecovered(ReplicaId former) {
     attics.removeIf(attic -> attic.id.equals(former));
   }
 

@@ -239,8 +239,8 @@ final class SimProcess implements ReplicasHost, Scheduler {
   }
 
   @Override
-  public void atticDone(ReplicaId former) {
-    node.atticDone(former);
+  public void formerRecovered(ReplicaId former) {
+    node.formerRecovered(former);
   }
 
   @Override
@@ -249,7 +249,7 @@ final class SimProcess implements ReplicasHost, Scheduler {
   }
 
   @Override
-  public CompletionStage<Dot> bring(
+  public CompletionStage<Dot> recover(
       String key, EventRecord former, OriginId origin, CausalContext seen) {
     for (LogRow row : disk.arrivals) {
       if (row.entry() instanceof LogEntry.Event event && event.key().equals(key)) {

@@ -93,7 +93,7 @@ final class AuthorView<S, E> {
 
   /** Returns whether the author had read every event that has left memory. */
   private boolean coversReleased() {
-    return seen.covers(memory.places().covered());
+    return seen.covers(memory.positions().covered());
   }
 
   /**
@@ -101,7 +101,7 @@ final class AuthorView<S, E> {
    * replicas may have compacted that event, so a write cannot be concurrent with it.
    */
   private boolean missedReleased() {
-    for (Map.Entry<ReplicaId, Long> last : memory.places().covered().entries().entrySet()) {
+    for (Map.Entry<ReplicaId, Long> last : memory.positions().covered().entries().entrySet()) {
       if (seen.get(last.getKey()) < last.getValue()
           && last.getValue() <= floor.get(last.getKey())) {
         return true;
@@ -181,7 +181,7 @@ final class AuthorView<S, E> {
     boolean isReleased = memory.replica().fold().releasedVector().contains(event);
     if (lsn > 0
         ? lsn <= upTo
-        : isReleased && upTo >= memory.places().covered().get(event.replica())) {
+        : isReleased && upTo >= memory.positions().covered().get(event.replica())) {
       return Optional.of(true);
     }
     boolean isLater = lsn > 0 || upTo == 0 || !isReleased;

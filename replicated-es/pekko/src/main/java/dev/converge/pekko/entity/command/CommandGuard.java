@@ -37,7 +37,7 @@ public interface CommandGuard<S> {
     void unchanged();
   }
 
-  /** Returns the user that the entity is told; if empty, it is told the command's author. */
+  /** Returns the user that the entity receives; if empty, it receives the command's author. */
   Optional<CommandUser> user();
 
   /**

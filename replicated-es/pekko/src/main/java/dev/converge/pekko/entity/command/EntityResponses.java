@@ -78,7 +78,7 @@ public final class EntityResponses {
       boolean isFinal,
       List<Dot> written,
       @Nullable String lost) {
-    VersionVector seen = live.memory().places().lsnsOf(version);
+    VersionVector seen = live.memory().positions().lsnsOf(version);
     return new EntityAnswer<>(
         live.id(),
         state,
@@ -99,18 +99,18 @@ public final class EntityResponses {
     for (Dot dot : written) {
       dots = dots.with(dot.replica(), dot.sequence());
     }
-    VersionVector places = written.isEmpty() ? dots : live.memory().places().lsnsOf(dots);
+    VersionVector lsns = written.isEmpty() ? dots : live.memory().positions().lsnsOf(dots);
     for (Dot dot : written) {
-      if (places.get(dot.replica()) == 0) {
-        places = places.with(dot.replica(), seen.get(dot.replica()));
+      if (lsns.get(dot.replica()) == 0) {
+        lsns = lsns.with(dot.replica(), seen.get(dot.replica()));
       }
     }
-    return SessionToken.of(places);
+    return SessionToken.of(lsns);
   }
 
   /** Returns the conflicts that wait for a person. */
   static <E> List<OpenConflict<E>> conflicts(LiveEntity<?, E, ?> live) {
-    SessionToken token = SessionToken.of(live.memory().places().lsnsOf(live.replica().vector()));
+    SessionToken token = SessionToken.of(live.memory().positions().lsnsOf(live.replica().vector()));
     List<OpenConflict<E>> open = new ArrayList<>();
     for (Escalation escalation : live.replica().openConflicts()) {
       open.add(

@@ -84,7 +84,7 @@ public final class EventRecovery {
     return dot -> !seen.contains(dot) && !dot.replica().equals(live.self());
   }
 
-  /** Returns the payload with which an event comes back. */
+  /** Returns the payload with which an event is recovered. */
   private static <S, E> E payload(
       LiveEntity<?, E, S> live, ReplicatedEvent<E> former, CausalContext seen, Set<Dot> notLater) {
     RecoveringResolver<S, E> resolver = resolver(live);

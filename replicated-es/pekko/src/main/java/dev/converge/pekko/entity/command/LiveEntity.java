@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * entity, and {@link EventCreator} then creates its events.
  *
  * <p>Own events count as soon as they are created, so that the next command is decided on the state
- * with them; they are stored before anybody is told. If they cannot be stored, or cannot be
+ * with them; they are stored before any response is sent. If they cannot be stored, or cannot be
  * {@linkplain #isSpoiled folded}, this object must be discarded.
  */
 public final class LiveEntity<C, E, S> {
@@ -224,10 +224,10 @@ public final class LiveEntity<C, E, S> {
       EventPositions.Head last = memory.evicted(stable);
       boolean isSettled = last.time().compareTo(settledTime) <= 0;
       return new Unsettled(
-          isSettled ? memory.places().firstAfter(settledTime) : settledTime.next(), last);
+          isSettled ? memory.positions().firstAfter(settledTime) : settledTime.next(), last);
     }
-    EventPositions.Head head = memory.places().head();
-    return head == null ? null : new Unsettled(memory.places().firstAfter(settledTime), head);
+    EventPositions.Head head = memory.positions().head();
+    return head == null ? null : new Unsettled(memory.positions().firstAfter(settledTime), head);
   }
 
   /** Returns whether a conflict waits for a person. */
@@ -250,8 +250,8 @@ public final class LiveEntity<C, E, S> {
   }
 
   /** Returns the end of what has left memory. */
-  public HistoryFold.Place gone() {
-    return new HistoryFold.Place(
+  public HistoryFold.Position gone() {
+    return new HistoryFold.Position(
         released(),
         replica().fold().releasedVector(),
         memory.isTentative() ? finalTime : FoldLimits.END_OF_TIME);

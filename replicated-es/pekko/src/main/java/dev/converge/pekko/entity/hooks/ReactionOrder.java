@@ -111,14 +111,14 @@ final class ReactionOrder {
 
   /** Returns {origin → LSN} of an entity's last events, or an upper bound while one is stored. */
   private static VersionVector lastLsns(LiveEntity<?, ?, ?> live) {
-    VersionVector lsns = live.memory().places().lsnsOf(live.version());
+    VersionVector lsns = live.memory().positions().lsnsOf(live.version());
     for (ReplicaId origin : live.version().entries().keySet()) {
       lsns = lsns.get(origin) > 0 ? lsns : lsns.with(origin, Long.MAX_VALUE);
     }
     return lsns;
   }
 
-  /** The question whether {@code entry} has to wait for the calls of one group in one log. */
+  /** A check of whether {@code entry} has to wait for the calls of one group in one log. */
   private record Check<E>(
       EntityType<?, E, ?> type,
       NamedReaction<E, ?> reaction,

@@ -60,7 +60,7 @@ public final class AuthorPast<S, E> {
   /** Creates the past of an author who has read every released event. O(events in memory). */
   public AuthorPast(EntityMemory<S, E> memory, Author author) {
     this.author = author;
-    VersionVector read = memory.places().dotsUpTo(author.seen()).meet(memory.replica().vector());
+    VersionVector read = memory.positions().dotsUpTo(author.seen()).meet(memory.replica().vector());
     this.context = CausalContext.of(read);
     if (!author.own().isEmpty()) {
       for (ReplicatedEvent<E> event : memory.replica().fold().eventsInMemory()) {
@@ -69,7 +69,7 @@ public final class AuthorPast<S, E> {
         }
       }
     }
-    this.isStale = !context.covers(CausalContext.of(memory.places().dotsUpTo(author.floor())));
+    this.isStale = !context.covers(CausalContext.of(memory.positions().dotsUpTo(author.floor())));
   }
 
   private void addOwn(Dot event) {

@@ -63,7 +63,7 @@ public final class EntityMemory<S, E> {
   private final EntityReplica<S, E> replica;
   private final ParkedEvents parked = new ParkedEvents();
   private final NamedOffsets offsets = new NamedOffsets();
-  private final EventPositions places;
+  private final EventPositions positions;
   private final Trimmer<S, E> trimmer;
 
   /** Returns the events that a state names; null unless the entity decides stale commands. */
@@ -80,7 +80,7 @@ public final class EntityMemory<S, E> {
   private VersionVector finalDots = VersionVector.empty();
 
   /** The number of events that the newest final snapshot covered at load time, or -1. */
-  private long checkpointed;
+  private long coveredAtLoad;
 
   /** The start of this fold, if the journal has no older one. */
   private @Nullable EntitySnapshot<S, E> earliest;
@@ -112,14 +112,14 @@ public final class EntityMemory<S, E> {
             SyncLimits.events(Integer.MAX_VALUE),
             new FoldOptions(entity, false),
             start.fold());
-    this.places = new EventPositions(start.fold().vector(), start.covered(), start.position());
+    this.positions = new EventPositions(start.fold().vector(), start.covered(), start.position());
     this.trimmer = new Trimmer<>(replica.fold(), limits.window());
     this.named = kind.staleCommands() == null ? null : kind.staleCommands()::namedEvents;
     offsets.addAll(start.offsets());
     if (start.omissions() != null) {
       eviction().resume(start.omissions());
     }
-    this.checkpointed = start.omissions() == null ? start.fold().size() : -1;
+    this.coveredAtLoad = start.omissions() == null ? start.fold().size() : -1;
   }
 
   private Eviction<S, E> eviction() {
@@ -127,14 +127,14 @@ public final class EntityMemory<S, E> {
   }
 
   /** Records the entity's newest final snapshot. */
-  public void knowsFinal(FoldCheckpoint<S, E> checkpoint) {
-    finalDots = checkpoint.vector();
-    checkpointed = checkpointed < 0 ? checkpoint.size() : checkpointed;
+  public void knowsFinal(FoldCheckpoint<S, E> snapshot) {
+    finalDots = snapshot.vector();
+    coveredAtLoad = coveredAtLoad < 0 ? snapshot.size() : coveredAtLoad;
   }
 
   /** Returns the number of events that the newest final snapshot covered at load time. */
-  public long checkpointed() {
-    return Math.max(0, checkpointed);
+  public long coveredAtLoad() {
+    return Math.max(0, coveredAtLoad);
   }
 
   /** Records that no fold can start before this one did. */
@@ -159,7 +159,7 @@ public final class EntityMemory<S, E> {
 
   /** Returns the LSN of an event that is in memory or named by the state; 0 if it is not known. */
   public long lsnOf(Dot event) {
-    return Math.max(places.lsnOf(event), offsets.of(event));
+    return Math.max(positions.lsnOf(event), offsets.of(event));
   }
 
   /** Returns the snapshot before any event. */
@@ -176,14 +176,14 @@ public final class EntityMemory<S, E> {
     for (LoggedEvent row : rows) {
       lastPosition = Math.max(lastPosition, row.position());
       // All later events of an origin follow its deferred one, so they are not even decoded.
-      if (places.knows(row.origin(), row.lsn(), row.position(), self)
+      if (positions.knows(row.origin(), row.lsn(), row.position(), self)
           || (row.origin() != null && deferred.hasOf(row.origin()))) {
         continue;
       }
       Schema.Read<E> read = schema.read(entity, row);
       Dot dot = read.record().dot();
       if (replica.vector().contains(dot)) {
-        places.learned(dot, row.lsn(), row.position());
+        positions.learned(dot, row.lsn(), row.position());
         warnIfOther(read);
       } else {
         fresh.add(read);
@@ -254,7 +254,7 @@ public final class EntityMemory<S, E> {
   }
 
   /**
-   * Returns whether a {@link #checkpoint} may be stored. One that covers a partly read event would
+   * Returns whether a {@link #snapshot} may be stored. One that covers a partly read event would
    * keep its wrong effect after the code that reads all of it is deployed.
    */
   public boolean mayStoreSnapshot() {
@@ -281,7 +281,7 @@ public final class EntityMemory<S, E> {
         notePartial(read);
         added(read.record().payload(), events.size() - 1);
       } else {
-        places.passed(read.row().position());
+        positions.passed(read.row().position());
       }
     }
     int taken = replica.takeStored(events);
@@ -289,7 +289,7 @@ public final class EntityMemory<S, E> {
       admit(events.subList(taken, events.size()));
     }
     for (Schema.Read<E> read : fresh) {
-      places.add(
+      positions.add(
           read.record().dot(), read.record().time(), read.row().lsn(), read.row().position());
     }
     return fresh;
@@ -339,7 +339,7 @@ public final class EntityMemory<S, E> {
       added(payloads.get(i), i);
     }
     replica.applied(events);
-    events.forEach(event -> places.add(event.dot(), event.time(), 0, 0));
+    events.forEach(event -> positions.add(event.dot(), event.time(), 0, 0));
   }
 
   /** Returns whether no event is parked, and none was folded without one of its properties. */
@@ -432,7 +432,7 @@ public final class EntityMemory<S, E> {
 
   /** Returns the time from which these events are all final; null if one of them is not here. */
   public @Nullable HybridTimestamp finalFrom(VersionVector dots) {
-    HybridTimestamp time = places.latest(dots);
+    HybridTimestamp time = positions.latest(dots);
     VersionVector evicted = dots.meet(replica.fold().releasedVector());
     return time != null && isTentative() && !finalDots.covers(evicted)
         ? time.max(eviction().time())
@@ -443,7 +443,7 @@ public final class EntityMemory<S, E> {
   public EventPositions.Head evicted(VersionVector stable) {
     HybridTimestamp time = eviction().time();
     EventPositions.Head[] head = {null};
-    places
+    positions
         .covered()
         .forEach(
             (origin, lsn) -> {
@@ -476,7 +476,7 @@ public final class EntityMemory<S, E> {
   public void advance(Frontier frontier, long ownHold) {
     HybridTimestamp finalTime = heldBack(frontier.finalTime());
     evictLate();
-    if (eviction().time().compareTo(finalTime) <= 0 && frontier.stable().covers(places.covered())) {
+    if (eviction().time().compareTo(finalTime) <= 0 && frontier.stable().covers(positions.covered())) {
       eviction().confirm();
     }
     VersionVector stable = capped(frontier.stable(), ownHold);
@@ -484,7 +484,7 @@ public final class EntityMemory<S, E> {
     replica.fold().markFinal(finalTime);
     replica.advance(
         new EntityFrontier(
-            finalTime, places.stableUpTo(stable), places.dotsUpTo(frontier.floor())));
+            finalTime, positions.stableUpTo(stable), positions.dotsUpTo(frontier.floor())));
     if (parked.isEmpty() && deferred.isEmpty()) {
       replica.fold().settleRequests(frontier.unrepeatable());
     }
@@ -495,10 +495,10 @@ public final class EntityMemory<S, E> {
     VersionVector released = replica.fold().releasedVector();
     Function<S, Collection<Dot>> namedByState = named;
     if (namedByState != null) {
-      offsets.addAll(places.leaving(released));
+      offsets.addAll(positions.leaving(released));
       offsets.pruneIfLarge(() -> namedByState.apply(replica.checkpoint().state()));
     }
-    places.release(released);
+    positions.release(released);
   }
 
   private VersionVector capped(VersionVector stable, long ownHold) {
@@ -516,8 +516,8 @@ public final class EntityMemory<S, E> {
    * position. It may be stored as a final one unless this memory {@linkplain #isTentative is
    * tentative}.
    */
-  public EntitySnapshot<S, E> checkpoint() {
-    return checkpoint(replica.fold(), Long.MAX_VALUE).confirmed();
+  public EntitySnapshot<S, E> snapshot() {
+    return snapshot(replica.fold(), Long.MAX_VALUE).confirmed();
   }
 
   /**
@@ -526,16 +526,16 @@ public final class EntityMemory<S, E> {
    * @param unread a position before every row that was not taken in
    */
   public EntitySnapshot<S, E> thinSnapshot(long unread) {
-    return checkpoint(eviction().thinCopy(trimmer.needs()), unread);
+    return snapshot(eviction().thinCopy(trimmer.needs()), unread);
   }
 
-  private EntitySnapshot<S, E> checkpoint(IndexedFold<S, E> of, long unread) {
+  private EntitySnapshot<S, E> snapshot(IndexedFold<S, E> of, long unread) {
     long waiting = Math.min(parked.firstPosition(), deferred.firstPosition());
     FoldCheckpoint<S, E> fold = of.checkpoint();
     return new EntitySnapshot<>(
         fold,
-        places.covered(),
-        Math.min(Math.min(unread, places.startPosition()), Math.max(0, waiting - 1)),
+        positions.covered(),
+        Math.min(Math.min(unread, positions.startPosition()), Math.max(0, waiting - 1)),
         named == null ? Map.of() : offsets.prune(named.apply(fold.state())),
         of.eviction().omitted().isEmpty() ? null : of.eviction().omissions());
   }
@@ -556,8 +556,8 @@ public final class EntityMemory<S, E> {
     return replica;
   }
 
-  public EventPositions places() {
-    return places;
+  public EventPositions positions() {
+    return positions;
   }
 
   public ParkedEvents parked() {

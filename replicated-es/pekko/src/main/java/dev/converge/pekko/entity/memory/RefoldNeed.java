@@ -43,10 +43,10 @@ public record RefoldNeed(
   }
 
   /** Returns whether a snapshot is old enough. */
-  public boolean isMetBy(EntitySnapshot<?, ?> checkpoint) {
-    Omissions omissions = checkpoint.omissions();
-    return (needed == null || needed.isMetBy(checkpoint.fold()))
-        && (author == null || author.seen().merge(author.floor()).covers(checkpoint.covered()))
+  public boolean isMetBy(EntitySnapshot<?, ?> snapshot) {
+    Omissions omissions = snapshot.omissions();
+    return (needed == null || needed.isMetBy(snapshot.fold()))
+        && (author == null || author.seen().merge(author.floor()).covers(snapshot.covered()))
         && (conflictingEvents == null
             || omissions == null
             || conflictingEvents.allows(omissions.upTo()));

@@ -15,13 +15,13 @@ public final class StateSize {
   private long unmeasured;
 
   /** Records the size of the snapshot that the fold started from. */
-  public void loadedFrom(int checkpointBytes) {
-    measured = Math.max(measured, checkpointBytes);
+  public void loadedFrom(int snapshotBytes) {
+    measured = Math.max(measured, snapshotBytes);
   }
 
   /** Records the size of a new snapshot. */
-  public void measured(int checkpointBytes) {
-    measured = checkpointBytes;
+  public void measured(int snapshotBytes) {
+    measured = snapshotBytes;
     unmeasured = 0;
   }
 

@@ -13,7 +13,7 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityStorage;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.snapshot.CheckpointStore;
@@ -37,15 +37,15 @@ final class CompactionBase<S, E> {
   private final String key;
   private final EntityKind<?, E, S> kind;
   private final ReplicaLog log;
-  private final CheckpointStore checkpoints;
+  private final CheckpointStore snapshotStore;
   private final EntityStorage<S, E> storage;
 
   CompactionBase(String key, EntityKind<?, E, S> kind, EntityEnvironment parts) {
     this.key = key;
     this.kind = kind;
     this.log = parts.log();
-    this.checkpoints = parts.checkpoints();
-    this.storage = new EntityStorage<>(key, kind, log, checkpoints);
+    this.snapshotStore = parts.checkpoints();
+    this.storage = new EntityStorage<>(key, kind, log, snapshotStore);
   }
 
   /**
@@ -66,7 +66,7 @@ final class CompactionBase<S, E> {
       return false;
     }
     byte[] bytes = Objects.requireNonNull(kind.snapshotCodec()).encode(wider);
-    checkpoints.save(key, stored.position(), bytes).toCompletableFuture().join();
+    snapshotStore.save(key, stored.position(), bytes).toCompletableFuture().join();
     return true;
   }
 
@@ -99,7 +99,7 @@ final class CompactionBase<S, E> {
 
   /** Folds the snapshot's events again; returns null if no start is old enough for that. */
   private @Nullable EntitySnapshot<S, E> widened(EntitySnapshot<S, E> base, VersionVector mayDrop) {
-    if (base.fold().size() - Place.of(mayDrop).events() > MAX_CONFLICTING_EVENTS) {
+    if (base.fold().size() - Position.of(mayDrop).events() > MAX_CONFLICTING_EVENTS) {
       return null; // a later snapshot will cover the events that need them
     }
     ConflictingEventNeeds conflictingEvents = new ConflictingEventNeeds();
@@ -140,7 +140,7 @@ final class CompactionBase<S, E> {
   /** Returns the starts of a fold that ends at a snapshot, nearest first. */
   private List<EntitySnapshot<S, E>> startsBefore(EntitySnapshot<S, E> base) {
     List<EntitySnapshot<S, E>> starts = new ArrayList<>();
-    List<StoredSnapshot> all = checkpoints.checkpoints(key);
+    List<StoredSnapshot> all = snapshotStore.checkpoints(key);
     for (StoredSnapshot stored : all) {
       EntitySnapshot<S, E> start =
           stored.position() < base.position() ? storage.usable(stored) : null;

@@ -117,16 +117,16 @@ public final class EntityMaintenance {
    * Returns whether compaction may make a snapshot the only copy of the events before it. Runs the
    * type's code, and may {@linkplain CompactionBase rewrite} the snapshot.
    */
-  public boolean mayCompactTo(String key, StoredSnapshot checkpoint) {
+  public boolean mayCompactTo(String key, StoredSnapshot snapshot) {
     EntityType<?, ?, ?> type = runtime.types().get(Keys.typeOf(key));
     if (type == null
         || type.keepsHistory()
         || !exchange.isAgreed(type.name())
-        || waitsForHook(type, key, checkpoint)) {
+        || waitsForHook(type, key, snapshot)) {
       return false;
     }
     try {
-      return baseOf(type, key).prepare(checkpoint);
+      return baseOf(type, key).prepare(snapshot);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       LOG.warn(
@@ -151,11 +151,11 @@ public final class EntityMaintenance {
         key, EntityKind.of(type, type.factory().apply(Keys.idOf(key))), runtime.parts());
   }
 
-  private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredSnapshot checkpoint) {
+  private boolean waitsForHook(EntityType<?, ?, ?> type, String key, StoredSnapshot snapshot) {
     HookRunner hooks = runtime.hooks();
     return hooks != null
         && hooks.covers(type)
-        && hooks.needs(type, key, SnapshotHeader.read(checkpoint.bytes()).covered());
+        && hooks.needs(type, key, SnapshotHeader.read(snapshot.bytes()).covered());
   }
 
   /** Returns the status of this node's entities. */

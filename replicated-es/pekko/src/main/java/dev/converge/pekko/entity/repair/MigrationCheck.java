@@ -70,9 +70,9 @@ public final class MigrationCheck {
     }
   }
 
-  private static boolean isOlder(StoredSnapshot checkpoint, int revision) {
+  private static boolean isOlder(StoredSnapshot snapshot, int revision) {
     try {
-      return SnapshotHeader.read(checkpoint.bytes()).stateVersion() < revision;
+      return SnapshotHeader.read(snapshot.bytes()).stateVersion() < revision;
     } catch (WireException damaged) {
       return false;
     }

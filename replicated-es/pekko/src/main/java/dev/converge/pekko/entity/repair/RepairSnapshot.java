@@ -41,10 +41,10 @@ final class RepairSnapshot<S, E> {
   /**
    * A new start for the entity.
    *
-   * @param checkpoint replaces all others; empty to fold from the first event
+   * @param snapshot replaces all others; empty to fold from the first event
    * @param changesState whether it gives another state than the stored snapshots do
    */
-  record Plan(Optional<StoredSnapshot> checkpoint, boolean changesState) {}
+  record Plan(Optional<StoredSnapshot> snapshot, boolean changesState) {}
 
   /** Creates the instance for an entity whose type stores snapshots. */
   RepairSnapshot(String key, EntityKind<?, E, S> kind, EntityEnvironment parts) {
@@ -54,7 +54,7 @@ final class RepairSnapshot<S, E> {
     this.storage = new EntityStorage<>(key, kind, parts.log(), store);
   }
 
-  /** Plans to keep only the snapshot that stands for compacted events, if there is one. */
+  /** Plans to keep only the snapshot that replaces compacted events, if there is one. */
   Plan fromOwnHistory() {
     EntitySnapshot<S, E> earliest = storage.earliest();
     Optional<StoredSnapshot> base =
@@ -96,17 +96,17 @@ final class RepairSnapshot<S, E> {
     EntitySnapshot<S, E> earliest = storage.earliest();
     EntityMemory<S, E> memory = storage.load(earliest, FoldLimits.NONE);
     IndexedFold<S, E> fold = memory.replica().fold();
-    VersionVector place =
+    VersionVector prefix =
         compacted == null
-            ? memory.places().stableUpTo(frontier.stable())
+            ? memory.positions().stableUpTo(frontier.stable())
             : compacted.merge(earliest.fold().vector());
-    VersionVector floor = memory.places().dotsUpTo(frontier.floor());
+    VersionVector floor = memory.positions().dotsUpTo(frontier.floor());
     fold.markFinal(
         memory
             .parked()
             .heldBack(compacted == null ? frontier.finalTime() : FoldLimits.END_OF_TIME));
-    fold.release(place, List.of(CausalContext.of(floor)), floor);
-    memory.places().release(fold.releasedVector());
+    fold.release(prefix, List.of(CausalContext.of(floor)), floor);
+    memory.positions().release(fold.releasedVector());
     if (!memory.mayStoreSnapshot()
         || (compacted == null ? fold.released() == 0 : !fold.releasedVector().covers(compacted))) {
       throw new EntityUnavailableException(
@@ -114,7 +114,7 @@ final class RepairSnapshot<S, E> {
     }
     return fold.released() == 0
         ? null
-        : Objects.requireNonNull(kind.snapshotCodec()).encode(memory.checkpoint());
+        : Objects.requireNonNull(kind.snapshotCodec()).encode(memory.snapshot());
   }
 
   /**

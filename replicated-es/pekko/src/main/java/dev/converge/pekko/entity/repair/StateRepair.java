@@ -110,7 +110,7 @@ final class StateRepair {
                         ? refolding.fromOwnHistory()
                         : fromPeer(refolding, key, source);
                 changed.set(plan.changesState());
-                return plan.checkpoint();
+                return plan.snapshot();
               });
       return changed.get();
     } catch (JournalException | UnreadableException e) {
@@ -129,8 +129,8 @@ final class StateRepair {
               .ask(peer, TOPIC, CborRecords.write(request), LIMIT)
               .toCompletableFuture()
               .join();
-      byte[] checkpoint = CborRecords.read(response, Response.class).checkpoint();
-      return checkpoint == null ? refolding.fromOwnHistory() : refolding.fromPeer(checkpoint);
+      byte[] snapshot = CborRecords.read(response, Response.class).checkpoint();
+      return snapshot == null ? refolding.fromOwnHistory() : refolding.fromPeer(snapshot);
     } catch (CompletionException | WireException | UnreadableException e) {
       throw new EntityUnavailableException(
           Keys.shown(key)

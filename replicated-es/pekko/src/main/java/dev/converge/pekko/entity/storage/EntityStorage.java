@@ -40,7 +40,7 @@ public final class EntityStorage<S, E> {
   private final String key;
   private final EntityKind<?, E, S> kind;
   private final ReplicaLog log;
-  private final CheckpointStore checkpoints;
+  private final CheckpointStore snapshotStore;
   private final BooleanSupplier mayWrite;
 
   /**
@@ -67,8 +67,8 @@ public final class EntityStorage<S, E> {
 
   /** Creates an instance whose folds store no snapshots. */
   public EntityStorage(
-      String key, EntityKind<?, E, S> kind, ReplicaLog log, CheckpointStore checkpoints) {
-    this(key, kind, log, checkpoints, () -> false);
+      String key, EntityKind<?, E, S> kind, ReplicaLog log, CheckpointStore snapshotStore) {
+    this(key, kind, log, snapshotStore, () -> false);
   }
 
   /**
@@ -80,20 +80,20 @@ public final class EntityStorage<S, E> {
       String key,
       EntityKind<?, E, S> kind,
       ReplicaLog log,
-      CheckpointStore checkpoints,
+      CheckpointStore snapshotStore,
       BooleanSupplier mayWrite) {
     this.key = key;
     this.kind = kind;
     this.log = log;
-    this.checkpoints = checkpoints;
+    this.snapshotStore = snapshotStore;
     this.mayWrite = mayWrite;
   }
 
   /** Returns the storage of an entity that need not be in memory. */
   public static <C, E, S> EntityStorage<S, E> of(
-      EntityType<C, E, S> type, String key, ReplicaLog log, CheckpointStore checkpoints) {
+      EntityType<C, E, S> type, String key, ReplicaLog log, CheckpointStore snapshotStore) {
     EntityKind<C, E, S> kind = EntityKind.of(type, type.factory().apply(Keys.idOf(key)));
-    return new EntityStorage<>(key, kind, log, checkpoints);
+    return new EntityStorage<>(key, kind, log, snapshotStore);
   }
 
   /** Loads the entity with all its events. */
@@ -108,7 +108,7 @@ public final class EntityStorage<S, E> {
    * @throws IncompatibleDataException if the deployed code cannot rebuild it
    */
   public JournalFold<S, E> load(Load load) {
-    StoredSnapshot stored = checkpoints.newest(key).orElse(null);
+    StoredSnapshot stored = snapshotStore.newest(key).orElse(null);
     if (stored != null && stored.bytes().length > load.maxBytes()) {
       throw new JournalFold.TooLongException(false);
     }
@@ -126,10 +126,10 @@ public final class EntityStorage<S, E> {
     }
     if (fold == null || !fold.wants().isEmpty()) {
       List<HistoryMark> tentative =
-          checkpoints.marks(key).stream().filter(TentativeSnapshots::isTentative).toList();
+          snapshotStore.marks(key).stream().filter(TentativeSnapshots::isTentative).toList();
       fold =
-          new FoldSearch<>(this, checkpoints.checkpoints(key), tentative, load.needs())
-              .find(place -> true, attempt(load, null));
+          new FoldSearch<>(this, snapshotStore.checkpoints(key), tentative, load.needs())
+              .find(position -> true, attempt(load, null));
     }
     if (newest != null) {
       fold.memory().knowsFinal(newest.fold());
@@ -167,7 +167,7 @@ public final class EntityStorage<S, E> {
   public EntityMemory<S, E> loadUpTo(VersionVector upTo, List<StoredSnapshot> all) {
     return new FoldSearch<>(this, all, List.of(), List.of())
         .find(
-            place -> upTo.covers(place.dots()),
+            position -> upTo.covers(position.dots()),
             attempt(Load.complete(List.of(), FoldLimits.DEFAULT), upTo))
         .finish();
   }
@@ -208,11 +208,11 @@ public final class EntityStorage<S, E> {
    * @throws IncompatibleDataException if there is none
    */
   public EntitySnapshot<S, E> earliest() {
-    return earliest(checkpoints.checkpoints(key));
+    return earliest(snapshotStore.checkpoints(key));
   }
 
   EntitySnapshot<S, E> earliest(List<StoredSnapshot> all) {
-    return FoldStart.isComplete(all, rows(), checkpoints::compactedLogs)
+    return FoldStart.isComplete(all, rows(), snapshotStore::compactedLogs)
         ? nothing()
         : FoldStart.oldest(key, kind, all);
   }
@@ -290,7 +290,7 @@ public final class EntityStorage<S, E> {
     return log;
   }
 
-  CheckpointStore checkpoints() {
-    return checkpoints;
+  CheckpointStore snapshotStore() {
+    return snapshotStore;
   }
 }

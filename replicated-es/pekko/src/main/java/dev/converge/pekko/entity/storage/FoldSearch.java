@@ -5,7 +5,7 @@ import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.UnreadableException;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.memory.DecodedSize;
@@ -44,61 +44,61 @@ final class FoldSearch<S, E> {
    * A stored snapshot that has not been decoded.
    *
    * @param bytes gives null if it is gone
-   * @param isCache whether the journal is still right if it turns out to be useless
+   * @param isCache whether it is only a cache, which the journal does not depend on
    */
-  private record Candidate(Place place, Supplier<byte @Nullable []> bytes, boolean isCache) {}
+  private record Candidate(Position position, Supplier<byte @Nullable []> bytes, boolean isCache) {}
 
   private final EntityStorage<S, E> storage;
-  private final List<StoredSnapshot> checkpoints;
+  private final List<StoredSnapshot> snapshots;
   private final List<Candidate> candidates = new ArrayList<>();
   private final Set<RefoldNeed> needs;
 
   /**
    * Prepares a search.
    *
-   * @param checkpoints the entity's final ones, newest first
+   * @param snapshots the entity's final ones, newest first
    * @param marks the marks and tentative snapshots to consider
    */
   FoldSearch(
       EntityStorage<S, E> storage,
-      List<StoredSnapshot> checkpoints,
+      List<StoredSnapshot> snapshots,
       List<HistoryMark> marks,
       Collection<RefoldNeed> needs) {
     this.storage = storage;
-    this.checkpoints = checkpoints;
+    this.snapshots = snapshots;
     this.needs = new LinkedHashSet<>(needs);
-    for (StoredSnapshot stored : checkpoints) {
+    for (StoredSnapshot stored : snapshots) {
       VersionVector dots = FoldStart.dotsOf(stored);
       if (dots != null) {
-        candidates.add(new Candidate(Place.of(dots), stored::bytes, false));
+        candidates.add(new Candidate(Position.of(dots), stored::bytes, false));
       }
     }
     for (HistoryMark mark : marks) {
       candidates.add(
           new Candidate(
-              Place.of(CborRecords.vector(mark.dots())),
-              () -> storage.checkpoints().checkpoint(storage.key(), mark).orElse(null),
+              Position.of(CborRecords.vector(mark.dots())),
+              () -> storage.snapshotStore().checkpoint(storage.key(), mark).orElse(null),
               true));
     }
-    candidates.sort(Comparator.comparingLong(candidate -> -candidate.place().events()));
+    candidates.sort(Comparator.comparingLong(candidate -> -candidate.position().events()));
   }
 
   /**
-   * Returns a fold that is right as far as the attempt ran it.
+   * Returns a fold that is correct up to where the attempt stopped.
    *
-   * @param mayStartAt the places to consider; the earliest start always is
+   * @param mayStartAt selects the positions to consider; the earliest start is always considered
    * @throws IncompatibleDataException if the deployed code cannot rebuild the entity
    */
-  JournalFold<S, E> find(Predicate<Place> mayStartAt, Attempt<S, E> attempt) {
+  JournalFold<S, E> find(Predicate<Position> mayStartAt, Attempt<S, E> attempt) {
     for (Candidate candidate : candidates) {
-      byte[] bytes = mayStartAt.test(candidate.place()) ? candidate.bytes().get() : null;
+      byte[] bytes = mayStartAt.test(candidate.position()) ? candidate.bytes().get() : null;
       if (bytes == null) {
         continue;
       }
       EntitySnapshot<S, E> start = storage.usable(new StoredSnapshot(bytes, 0));
       // A tentative snapshot may have been replaced since it was listed.
       if (start == null
-          || !mayStartAt.test(Place.of(start.fold().vector()))
+          || !mayStartAt.test(Position.of(start.fold().vector()))
           || !meets(start, needs)) {
         continue;
       }
@@ -115,7 +115,7 @@ final class FoldSearch<S, E> {
         LOG.debug("skipping a history mark of {}: {}", storage.key(), e.getMessage());
       }
     }
-    return fromEarliest(storage.earliest(checkpoints), attempt);
+    return fromEarliest(storage.earliest(snapshots), attempt);
   }
 
   /** Folds from a start before which there is no other, even if it does not serve every event. */

@@ -41,15 +41,15 @@ public final class FoldStart {
    * @param compactedLogs asked only if no snapshot says what it covers
    */
   public static boolean isComplete(
-      List<StoredSnapshot> checkpoints,
+      List<StoredSnapshot> snapshots,
       Iterable<LoggedEvent> rows,
       Supplier<Set<ReplicaId>> compactedLogs) {
-    if (checkpoints.isEmpty()) {
+    if (snapshots.isEmpty()) {
       return true;
     }
     // Compaction keeps the oldest snapshot, so each of them covers all that it removed.
     VersionVector covered =
-        checkpoints.stream()
+        snapshots.stream()
             .map(FoldStart::dotsOf)
             .filter(Objects::nonNull)
             .findFirst()
@@ -80,9 +80,9 @@ public final class FoldStart {
   }
 
   /** Returns the events that a snapshot covers; null if its header cannot be read. */
-  public static @Nullable VersionVector dotsOf(StoredSnapshot checkpoint) {
+  public static @Nullable VersionVector dotsOf(StoredSnapshot snapshot) {
     try {
-      return SnapshotHeader.dotsOf(checkpoint.bytes());
+      return SnapshotHeader.dotsOf(snapshot.bytes());
     } catch (WireException e) {
       return null;
     }
@@ -92,18 +92,18 @@ public final class FoldStart {
    * Returns the oldest snapshot that the deployed code reads or converts, so that it folds as many
    * events itself as it can.
    *
-   * @param checkpoints newest first; at least one
+   * @param snapshots newest first; at least one
    * @throws IncompatibleDataException if there is none
    */
   static <S, E> EntitySnapshot<S, E> oldest(
-      String key, EntityKind<?, E, S> kind, List<StoredSnapshot> checkpoints) {
+      String key, EntityKind<?, E, S> kind, List<StoredSnapshot> snapshots) {
     SnapshotCodec<S, E> converting = kind.convertingCodec();
     if (converting == null) {
       throw incompatible(key, kind, "the type no longer has withStates(); add it again", null);
     }
     WireException first = null;
-    for (int i = checkpoints.size() - 1; i >= 0; i--) {
-      byte[] bytes = checkpoints.get(i).bytes();
+    for (int i = snapshots.size() - 1; i >= 0; i--) {
+      byte[] bytes = snapshots.get(i).bytes();
       try {
         EntitySnapshot<S, E> start = converting.decode(bytes);
         warnIfConverted(key, kind, bytes);
@@ -116,7 +116,7 @@ public final class FoldStart {
     throw incompatible(
         key,
         kind,
-        checkpoints.stream().allMatch(one -> dotsOf(one) == null)
+        snapshots.stream().allMatch(one -> dotsOf(one) == null)
             ? cause + ". Copy it from another node with 'converge repair --from NODE'"
             : cause + ". Deploy the previous code, or a new revision with migrateState",
         first);

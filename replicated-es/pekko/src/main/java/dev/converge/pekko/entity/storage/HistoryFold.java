@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param nextMark the number of events from which another mark is due
  */
 public record HistoryFold<S, E>(
-    JournalFold<S, E> fold, Place begin, Place end, AtomicLong nextMark) {
+    JournalFold<S, E> fold, Position begin, Position end, AtomicLong nextMark) {
   /**
    * A position in a history.
    *
@@ -26,29 +26,29 @@ public record HistoryFold<S, E>(
    * @param dots the dots of those events
    * @param finalTime the time up to which they are final
    */
-  public record Place(long events, VersionVector dots, HybridTimestamp finalTime) {
-    /** Returns the place behind some events, without regard to finality. */
-    public static Place of(VersionVector dots) {
+  public record Position(long events, VersionVector dots, HybridTimestamp finalTime) {
+    /** Returns the position after some events, without regard to finality. */
+    public static Position of(VersionVector dots) {
       long[] events = {0};
       dots.forEach((replica, sequence) -> events[0] += sequence);
-      return new Place(events[0], dots, FoldLimits.END_OF_TIME);
+      return new Position(events[0], dots, FoldLimits.END_OF_TIME);
     }
   }
 
   /** A selection of events to read. */
   public interface Wanted {
-    /** Returns whether all wanted events come after {@code place}. */
-    boolean isAfter(Place place);
+    /** Returns whether all wanted events come after {@code position}. */
+    boolean isAfter(Position position);
 
     /**
-     * Returns whether all wanted events come before {@code place}.
+     * Returns whether all wanted events come before {@code position}.
      *
-     * @param begin where the history begins; what is wanted of what comes before is lost
+     * @param begin where the history begins; wanted events before it are lost
      */
-    boolean isBefore(Place place, Place begin);
+    boolean isBefore(Position position, Position begin);
 
     /**
-     * Returns whether an event is wanted, or follows one that is, given those before it are not.
+     * Returns whether the selection starts at or before an event, given that no earlier event is wanted.
      */
     boolean startsAt(long index, Dot event);
 
@@ -76,13 +76,13 @@ public record HistoryFold<S, E>(
         }
 
         @Override
-        public boolean isAfter(Place place) {
-          return place.events() <= from;
+        public boolean isAfter(Position position) {
+          return position.events() <= from;
         }
 
         @Override
-        public boolean isBefore(Place place, Place begin) {
-          return place.events() >= Math.max(begin.events(), from) + limit;
+        public boolean isBefore(Position position, Position begin) {
+          return position.events() >= Math.max(begin.events(), from) + limit;
         }
 
         @Override
@@ -97,13 +97,13 @@ public record HistoryFold<S, E>(
       Set<Dot> all = Set.copyOf(dots);
       return new Wanted() {
         @Override
-        public boolean isAfter(Place place) {
-          return all.stream().noneMatch(place.dots()::contains);
+        public boolean isAfter(Position position) {
+          return all.stream().noneMatch(position.dots()::contains);
         }
 
         @Override
-        public boolean isBefore(Place place, Place begin) {
-          return all.stream().allMatch(place.dots()::contains);
+        public boolean isBefore(Position position, Position begin) {
+          return all.stream().allMatch(position.dots()::contains);
         }
 
         @Override
@@ -119,13 +119,13 @@ public record HistoryFold<S, E>(
   }
 
   /** Returns whether all that is wanted lies ahead, or up to the end of what is released. */
-  boolean reaches(Wanted wanted, Place gone) {
-    return wanted.isAfter(Place.of(memory().replica().fold().releasedVector()))
+  boolean reaches(Wanted wanted, Position gone) {
+    return wanted.isAfter(Position.of(memory().replica().fold().releasedVector()))
         && (wanted.isBefore(end, begin) || end.dots().equals(gone.dots()));
   }
 
   /** Returns whether no event that arrived since it was started can precede what it has folded. */
-  boolean isCurrent(Place gone) {
+  boolean isCurrent(Position gone) {
     return end.dots().equals(gone.dots())
         || memory().replica().latestTime().compareTo(end.finalTime()) <= 0;
   }

@@ -3,7 +3,7 @@ package dev.converge.pekko.entity.storage;
 import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.memory.MemoryBudget;
 import java.util.Objects;
@@ -61,7 +61,7 @@ public final class OldEventCache {
   public <S, E, A> A look(
       EntityStorage<S, E> storage,
       Wanted wanted,
-      Place gone,
+      Position gone,
       Function<EntityReplica<S, E>, A> query) {
     OldEvents<S, E> old = new OldEvents<>(storage, limits, spacing);
     return Objects.requireNonNull(

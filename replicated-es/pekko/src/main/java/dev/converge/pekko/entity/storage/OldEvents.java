@@ -7,7 +7,7 @@ import dev.converge.engine.replica.EntityReplica;
 import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.Trimmer;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.journal.history.HistoryMark;
 import dev.converge.pekko.snapshot.EntitySnapshot;
@@ -61,7 +61,7 @@ public final class OldEvents<S, E> {
    * @param kept an earlier result, to continue with if possible
    * @param gone the end of what has left memory
    */
-  HistoryFold<S, E> read(@Nullable HistoryFold<S, E> kept, Wanted wanted, Place gone) {
+  HistoryFold<S, E> read(@Nullable HistoryFold<S, E> kept, Wanted wanted, Position gone) {
     HistoryFold<S, E> found = kept != null && kept.reaches(wanted, gone) ? kept : null;
     if (found != null) {
       advance(found, wanted);
@@ -81,29 +81,29 @@ public final class OldEvents<S, E> {
     return found;
   }
 
-  private HistoryFold<S, E> search(Wanted wanted, Place gone) {
+  private HistoryFold<S, E> search(Wanted wanted, Position gone) {
     String key = storage.key();
-    List<HistoryMark> marks = storage.checkpoints().marks(key);
-    List<Place> ends =
+    List<HistoryMark> marks = storage.snapshotStore().marks(key);
+    List<Position> ends =
         marks.stream()
             .filter(mark -> !TentativeSnapshots.isTentative(mark))
-            .map(mark -> Place.of(CborRecords.vector(mark.dots())))
-            .filter(place -> gone.dots().covers(place.dots()))
+            .map(mark -> Position.of(CborRecords.vector(mark.dots())))
+            .filter(position -> gone.dots().covers(position.dots()))
             .toList();
     List<HistoryFold<S, E>> tried = new ArrayList<>(1);
-    new FoldSearch<>(storage, storage.checkpoints().checkpoints(key), marks, List.of())
+    new FoldSearch<>(storage, storage.snapshotStore().checkpoints(key), marks, List.of())
         .find(
-            place -> gone.dots().covers(place.dots()) && wanted.isAfter(place),
+            position -> gone.dots().covers(position.dots()) && wanted.isAfter(position),
             new FoldSearch.Attempt<>() {
               @Override
               public JournalFold<S, E> create(
                   EntitySnapshot<S, E> start, Collection<RefoldNeed> needs) {
-                Place begin = Place.of(start.fold().vector());
-                Place end =
+                Position begin = Position.of(start.fold().vector());
+                Position end =
                     ends.stream()
                         .filter(
-                            place ->
-                                place.dots().covers(begin.dots()) && wanted.isBefore(place, begin))
+                            position ->
+                                position.dots().covers(begin.dots()) && wanted.isBefore(position, begin))
                         .findFirst()
                         .orElse(gone);
                 JournalFold<S, E> fold =
@@ -130,7 +130,7 @@ public final class OldEvents<S, E> {
     Trimmer<S, E> trimmer = history.memory().trimmer();
     boolean isFull = false;
     while (!isFull
-        && !wanted.isBefore(Place.of(replica.vector()), history.begin())
+        && !wanted.isBefore(Position.of(replica.vector()), history.begin())
         && history.fold().step()) {
       int unwanted = 0;
       // The last batch stays, so that a mark retains the conflicting events of the events that
@@ -158,19 +158,19 @@ public final class OldEvents<S, E> {
         || !fold.memory().mayStoreSnapshot()) {
       return;
     }
-    EntitySnapshot<S, E> checkpoint = fold.memory().thinSnapshot(fold.position());
-    byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(checkpoint));
+    EntitySnapshot<S, E> snapshot = fold.memory().thinSnapshot(fold.position());
+    byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
     history.nextMark().set(events.released() + spacing(bytes, least));
     // Not awaited: a mark is only a cache.
-    storage.checkpoints().saveMark(storage.key(), markOf(checkpoint), bytes);
+    storage.snapshotStore().saveMark(storage.key(), markOf(snapshot), bytes);
   }
 
-  /** Returns the place of a snapshot. */
-  public static HistoryMark markOf(EntitySnapshot<?, ?> checkpoint) {
+  /** Returns the history mark of a snapshot. */
+  public static HistoryMark markOf(EntitySnapshot<?, ?> snapshot) {
     return new HistoryMark(
-        checkpoint.fold().size(),
-        checkpoint.position(),
-        CborRecords.vector(checkpoint.fold().vector()));
+        snapshot.fold().size(),
+        snapshot.position(),
+        CborRecords.vector(snapshot.fold().vector()));
   }
 
   /** Returns the number of events to leave between this mark and its neighbours. */

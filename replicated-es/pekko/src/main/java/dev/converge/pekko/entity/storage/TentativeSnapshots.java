@@ -96,15 +96,15 @@ public final class TentativeSnapshots<S, E> {
     int slot = Long.SIZE - 1 - Long.numberOfLeadingZeros(size ^ covered);
     covered = size;
     try {
-      EntitySnapshot<S, E> checkpoint = memory.thinSnapshot(position).tentative();
-      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(checkpoint));
+      EntitySnapshot<S, E> snapshot = memory.thinSnapshot(position).tentative();
+      byte[] bytes = UserCode.call("the state codec", () -> snapshotCodec.encode(snapshot));
       lastBytes = bytes.length;
       memory.stateSize().measured(DecodedSize.of(bytes));
-      String dots = CborRecords.vector(checkpoint.fold().vector());
+      String dots = CborRecords.vector(snapshot.fold().vector());
       storage
-          .checkpoints()
-          .saveMark(storage.key(), new HistoryMark(-1L - slot, checkpoint.position(), dots), bytes);
-      return checkpoint;
+          .snapshotStore()
+          .saveMark(storage.key(), new HistoryMark(-1L - slot, snapshot.position(), dots), bytes);
+      return snapshot;
     } catch (RuntimeException e) {
       LOG.warn("cannot create a snapshot of {}: {}", storage.key(), e.getMessage());
       return null;

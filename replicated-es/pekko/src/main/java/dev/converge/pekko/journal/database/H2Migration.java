@@ -205,15 +205,15 @@ final class H2Migration {
   }
 
   private boolean isWaitingToo(Path found) {
-    Path place = folderOf(found);
+    Path location = folderOf(found);
     return found.equals(old)
         || (H2_FILE.matcher(found.getFileName().toString()).matches()
-            && (place.equals(folder) || folder.resolve("attic").equals(place.getParent())));
+            && (location.equals(folder) || folder.resolve("attic").equals(location.getParent())));
   }
 
   /** Flushes a file's contents or a folder's entries to disk. */
-  private static void sync(Path place) throws IOException {
-    try (FileChannel channel = FileChannel.open(place, StandardOpenOption.READ)) {
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }

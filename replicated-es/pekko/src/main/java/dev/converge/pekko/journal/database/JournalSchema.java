@@ -149,7 +149,7 @@ public final class JournalSchema {
   /**
    * Creates what is missing.
    *
-   * @throws SQLException if the database says no
+   * @throws SQLException if the database rejects a statement
    * @throws IllegalStateException if the tables are of a version that this program does not read,
    *     or of another program
    */

@@ -25,7 +25,7 @@ public final class Standby {
             + ")";
       }
     }
-    // The pool says no more than how long it has waited.
+    // The pool's own message reports only how long it has waited.
     Throwable cause = error instanceof SQLTransientConnectionException ? error.getCause() : null;
     return error.getMessage() + (cause == null ? "" : ": " + cause.getMessage());
   }

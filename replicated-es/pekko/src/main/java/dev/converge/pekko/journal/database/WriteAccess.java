@@ -15,7 +15,7 @@ import javax.sql.DataSource;
 public record WriteAccess(WriteLock turns, DataSource source, Guard guard) {
   /** A check that this process may write. It holds until the transaction ends. */
   public interface Guard {
-    /** Throws if the transaction must not take place. */
+    /** Throws if the transaction must not run. */
     void check(Connection connection) throws SQLException;
   }
 
@@ -34,9 +34,9 @@ public record WriteAccess(WriteLock turns, DataSource source, Guard guard) {
   }
 
   /**
-   * Runs a transaction, in turn.
+   * Runs a transaction under the write lock.
    *
-   * @throws SQLException if it did not take place
+   * @throws SQLException if it was not committed
    */
   public <T> T transaction(Work<T> work) throws SQLException {
     try (WriteLock.Turn turn = turns.take();

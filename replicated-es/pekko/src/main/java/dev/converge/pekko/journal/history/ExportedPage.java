@@ -14,15 +14,15 @@ import java.util.Map;
  * A decoded {@code ReplicaLog.ExportPage}, for callers that use only parts of it. Immutable.
  *
  * @param rows log rows, entity by entity
- * @param checkpoints the snapshots of entities whose rows begin in this page or later
+ * @param snapshots the snapshots of entities whose rows begin in this page or later
  * @param fullFrom {origin → LSN} from which each log has no holes
  */
 public record ExportedPage(
-    List<Row> rows, List<Checkpoint> checkpoints, Map<ReplicaId, Long> fullFrom) {
+    List<Row> rows, List<Snapshot> snapshots, Map<ReplicaId, Long> fullFrom) {
 
   /** A snapshot; see {@code JournalDatabase.saveCheckpoint}. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Checkpoint(String persistenceId, long position, byte[] bytes) {}
+  public record Snapshot(String persistenceId, long position, byte[] bytes) {}
 
   /** A row of a log. */
   public static final class Row {
@@ -95,14 +95,14 @@ public record ExportedPage(
   /**
    * Reads a page.
    *
-   * @throws IllegalArgumentException if the bytes are none
+   * @throws IllegalArgumentException if the bytes are not a valid page
    */
   public static ExportedPage read(byte[] body) {
     ExportCodec.Page page = ExportCodec.read(body, 0);
     return new ExportedPage(
         page.rows().stream().map(Row::new).toList(),
-        page.checkpoints().stream()
-            .map(one -> new Checkpoint(one.persistenceId(), one.position(), one.payload()))
+        page.snapshots().stream()
+            .map(one -> new Snapshot(one.persistenceId(), one.position(), one.payload()))
             .toList(),
         page.fullFrom());
   }
@@ -115,10 +115,10 @@ public record ExportedPage(
   public ExportCodec.Page form(long now) {
     return new ExportCodec.Page(
         rows.stream().map(one -> one.row).toList(),
-        checkpoints.stream()
+        snapshots.stream()
             .map(
                 one ->
-                    dev.converge.pekko.journal.row.Snapshot.checkpoint(
+                    dev.converge.pekko.journal.row.Snapshot.ofEntity(
                         one.persistenceId(), one.position(), now, one.bytes()))
             .toList(),
         fullFrom);

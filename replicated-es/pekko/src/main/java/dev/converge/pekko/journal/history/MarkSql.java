@@ -18,7 +18,7 @@ public final class MarkSql {
 
   private MarkSql() {}
 
-  /** Stores a mark, in place of one after as many events. */
+  /** Stores a mark, replacing one with the same number of events. */
   public static void save(
       Connection connection, String persistenceId, HistoryMark mark, byte[] content)
       throws SQLException {

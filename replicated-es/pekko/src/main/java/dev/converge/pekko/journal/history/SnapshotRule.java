@@ -8,7 +8,7 @@ import dev.converge.engine.frontier.Retention;
  */
 public interface SnapshotRule {
   /** Returns whether the fold of this entity can start from a snapshot for every event to come. */
-  boolean mayStartFrom(String persistenceId, StoredSnapshot checkpoint);
+  boolean mayStartFrom(String persistenceId, StoredSnapshot snapshot);
 
   /**
    * Returns whether a snapshot is worth asking {@link #mayStartFrom} about; a cheap test.
@@ -16,7 +16,7 @@ public interface SnapshotRule {
    * @param retention the entity's {@linkplain #retentionOf bounds}
    */
   default boolean isCandidate(
-      String persistenceId, StoredSnapshot checkpoint, Retention retention) {
+      String persistenceId, StoredSnapshot snapshot, Retention retention) {
     return true;
   }
 

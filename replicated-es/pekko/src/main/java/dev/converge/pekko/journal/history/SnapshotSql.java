@@ -37,7 +37,7 @@ public final class SnapshotSql {
    */
   public static void save(Connection connection, Snapshot snapshot) throws SQLException {
     Map<Long, Long> dates =
-        snapshot.isCheckpoint() ? created(connection, snapshot.persistenceId()) : new HashMap<>();
+        snapshot.isOfEntity() ? created(connection, snapshot.persistenceId()) : new HashMap<>();
     // A rewritten snapshot keeps its date, by which the later ones are thinned.
     long created = dates.computeIfAbsent(snapshot.position(), position -> snapshot.created());
     Statements.update(
@@ -55,14 +55,14 @@ public final class SnapshotSql {
         snapshot.manifest(),
         snapshot.payload(),
         RowChecksum.of(snapshot.payload()));
-    if (snapshot.isCheckpoint()) {
+    if (snapshot.isOfEntity()) {
       thin(connection, snapshot.persistenceId(), dates);
     }
   }
 
   private static void thin(Connection connection, String persistenceId, Map<Long, Long> created)
       throws SQLException {
-    List<Long> positions = checkpoints(connection, persistenceId);
+    List<Long> positions = positionsOf(connection, persistenceId);
     if (positions.size() <= 4) {
       return;
     }
@@ -98,7 +98,7 @@ public final class SnapshotSql {
   /** Deletes the snapshots before {@code base}, if that is there. */
   public static void prune(Connection connection, String persistenceId, long base)
       throws SQLException {
-    List<Long> positions = checkpoints(connection, persistenceId);
+    List<Long> positions = positionsOf(connection, persistenceId);
     if (positions.contains(base)) {
       for (long position : positions) {
         if (position < base) {
@@ -108,9 +108,9 @@ public final class SnapshotSql {
     }
   }
 
-  public static void deleteCheckpoints(Connection connection, String persistenceId)
+  public static void deleteOfEntity(Connection connection, String persistenceId)
       throws SQLException {
-    for (long position : checkpoints(connection, persistenceId)) {
+    for (long position : positionsOf(connection, persistenceId)) {
       delete(connection, persistenceId, position);
     }
   }
@@ -125,7 +125,7 @@ public final class SnapshotSql {
   }
 
   /** Returns the positions of an entity's snapshots, newest first. */
-  public static List<Long> checkpoints(Connection connection, String persistenceId)
+  public static List<Long> positionsOf(Connection connection, String persistenceId)
       throws SQLException {
     try (PreparedStatement query =
         connection.prepareStatement(
@@ -134,7 +134,7 @@ public final class SnapshotSql {
                 + " ORDER BY \"sequence_number\" DESC")) {
       query.setString(1, persistenceId);
       query.setInt(2, ConvergeSerializer.IDENTIFIER);
-      query.setString(3, Snapshot.CHECKPOINT);
+      query.setString(3, Snapshot.ENTITY_MANIFEST);
       try (ResultSet rows = query.executeQuery()) {
         List<Long> positions = new ArrayList<>();
         while (rows.next()) {

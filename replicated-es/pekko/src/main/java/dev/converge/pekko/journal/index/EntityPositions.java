@@ -91,7 +91,7 @@ public final class EntityPositions {
   }
 
   /**
-   * Hands on the keys and positions of the rows after a position, in ascending order, page by page.
+   * Visits the keys and positions of the rows after a position, in ascending order, page by page.
    */
   public static void behind(Connection connection, long position, ObjLongConsumer<String> consumer)
       throws SQLException {

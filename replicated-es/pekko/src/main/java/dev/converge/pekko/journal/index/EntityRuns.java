@@ -243,7 +243,7 @@ public final class EntityRuns {
   /**
    * Returns the positions of a run.
    *
-   * @throws DamagedRunException if the bytes are no run
+   * @throws DamagedRunException if the bytes are not a valid run
    */
   static long[] positions(String key, long first, byte[] bytes) {
     long[] positions = new long[bytes.length + 1];

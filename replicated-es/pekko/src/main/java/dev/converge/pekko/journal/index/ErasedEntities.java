@@ -237,7 +237,7 @@ public final class ErasedEntities {
     replace(new KeyHashes(), Set.of());
   }
 
-  /** Writes that an entity has come to a stage. */
+  /** Writes the stage that an entity has reached. */
   public static void write(Connection connection, String key, Stage stage) throws SQLException {
     Statements.update(
         connection,

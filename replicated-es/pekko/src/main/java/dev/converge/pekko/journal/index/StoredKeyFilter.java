@@ -38,7 +38,7 @@ public final class StoredKeyFilter implements AutoCloseable {
     withSnapshot.limit(bytes / 10);
   }
 
-  /** Records a key, before readers are told of its row. */
+  /** Records a key, before readers are notified of its row. */
   public void add(String key) {
     filter.add(key);
   }

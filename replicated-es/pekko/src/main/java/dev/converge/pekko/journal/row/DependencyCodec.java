@@ -38,7 +38,7 @@ public final class DependencyCodec {
   /**
    * Returns the vector of {@code bytes}.
    *
-   * @throws IllegalArgumentException if they are none, or name a replica that is not known
+   * @throws IllegalArgumentException if they are malformed, or name a replica that is not known
    */
   public VersionVector vector(byte[] bytes, IntFunction<@Nullable ReplicaId> replicaOf) {
     if (Arrays.equals(bytes, lastBytes)) {

@@ -39,7 +39,7 @@ public record EntryColumns(String key, RowKind kind, byte[] payload) {
   /**
    * Decodes the entry.
    *
-   * @throws IllegalArgumentException if the bytes stand for none
+   * @throws IllegalArgumentException if the bytes are not a valid entry
    */
   public LogEntry entry() {
     return switch (kind) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * letter. Input is untrusted.
  *
  * <pre>
- * C  persistence id, position, checkpoint
+ * C  persistence id, position, snapshot
  * R  key, position, kind, origin, LSN (0: not known), packed time, after, payload
  * F  origin, LSN from which on its log has no holes
  * </pre>
@@ -31,13 +31,13 @@ public final class ExportCodec {
 
   /** The contents of a page. */
   public record Page(
-      List<PositionedRow> rows, List<Snapshot> checkpoints, Map<ReplicaId, Long> fullFrom) {}
+      List<PositionedRow> rows, List<Snapshot> snapshots, Map<ReplicaId, Long> fullFrom) {}
 
-  public void checkpoint(String persistenceId, long position, byte[] checkpoint) {
+  public void snapshot(String persistenceId, long position, byte[] snapshot) {
     out.writeByte('C');
     out.writeModifiedUtf8(persistenceId);
     out.writeLong(position);
-    out.writeBytes32(checkpoint);
+    out.writeBytes32(snapshot);
   }
 
   /** Writes a row in its stored form, with replica ids for {@code origin} and {@code after}. */
@@ -79,11 +79,11 @@ public final class ExportCodec {
    * Reads a page.
    *
    * @param now wall milliseconds, for the snapshots
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the bytes are not a valid page
    */
   public static Page read(byte[] page, long now) {
     List<PositionedRow> rows = new ArrayList<>();
-    List<Snapshot> checkpoints = new ArrayList<>();
+    List<Snapshot> snapshots = new ArrayList<>();
     Map<ReplicaId, Long> fullFrom = new TreeMap<>();
     BinaryReader in = new BinaryReader(page, DecodingLimits.INPUT_SIZE);
     try {
@@ -91,8 +91,8 @@ public final class ExportCodec {
         int item = in.readByte();
         switch (item) {
           case 'C' ->
-              checkpoints.add(
-                  Snapshot.checkpoint(in.readModifiedUtf8(), in.readLong(), now, in.readBytes32()));
+              snapshots.add(
+                  Snapshot.ofEntity(in.readModifiedUtf8(), in.readLong(), now, in.readBytes32()));
           case 'R' -> rows.add(row(in));
           case 'F' -> fullFrom.put(ReplicaId.parse(in.readModifiedUtf8()), in.readLong());
           default -> throw new IllegalArgumentException("unknown item tag " + item);
@@ -101,7 +101,7 @@ public final class ExportCodec {
     } catch (DecodingException e) {
       throw new IllegalArgumentException("a page of a state transfer is truncated", e);
     }
-    return new Page(rows, checkpoints, fullFrom);
+    return new Page(rows, snapshots, fullFrom);
   }
 
   private static PositionedRow row(BinaryReader in) {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One message of a persistent actor, to be written.
  *
- * @param sequence Pekko's sequence number of it, from 1; where it stands if it is not replicated
- * @param event the replicated event; null for what is not one, which has no place in any log
+ * @param sequence its Pekko sequence number, from 1; also its position if it is not replicated
+ * @param event the replicated event; null for an ordinary message, which belongs to no log
  * @param serializer identifier of the serializer that wrote {@code payload}
  * @param manifest that serializer's manifest
  * @param payload the bytes

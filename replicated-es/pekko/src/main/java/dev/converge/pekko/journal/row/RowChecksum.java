@@ -33,7 +33,7 @@ public final class RowChecksum {
     return (int) crc.getValue();
   }
 
-  /** Returns the checksum of bytes that stand for themselves. */
+  /** Returns the checksum of a byte array alone. */
   public static int of(byte[] payload) {
     CRC32C crc = new CRC32C();
     crc.update(payload);

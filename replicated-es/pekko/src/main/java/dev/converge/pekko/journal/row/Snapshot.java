@@ -3,7 +3,7 @@ package dev.converge.pekko.journal.row;
 import dev.converge.pekko.wire.ConvergeSerializer;
 
 /**
- * The snapshot of an ordinary persistent actor, or of an entity ({@link #isCheckpoint}).
+ * The snapshot of an ordinary persistent actor, or of an entity ({@link #isOfEntity}).
  *
  * @param persistenceId the id of the actor or entity
  * @param position replay starts after it
@@ -20,15 +20,15 @@ public record Snapshot(
     int serializer,
     String manifest,
     byte[] payload) {
-  public static final String CHECKPOINT = "checkpoint";
+  public static final String ENTITY_MANIFEST = "checkpoint";
 
-  public static Snapshot checkpoint(
+  public static Snapshot ofEntity(
       String persistenceId, long position, long created, byte[] bytes) {
     return new Snapshot(
-        persistenceId, position, created, ConvergeSerializer.IDENTIFIER, CHECKPOINT, bytes);
+        persistenceId, position, created, ConvergeSerializer.IDENTIFIER, ENTITY_MANIFEST, bytes);
   }
 
-  public boolean isCheckpoint() {
-    return serializer == ConvergeSerializer.IDENTIFIER && manifest.equals(CHECKPOINT);
+  public boolean isOfEntity() {
+    return serializer == ConvergeSerializer.IDENTIFIER && manifest.equals(ENTITY_MANIFEST);
   }
 }

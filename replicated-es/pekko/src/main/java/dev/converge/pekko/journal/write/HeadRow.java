@@ -10,7 +10,7 @@ import java.sql.SQLException;
 
 /** The one row of the table {@code log_head}. */
 public record HeadRow(
-    long owner, long commits, long nextPosition, long nextLsn, long promise, long indexedTo) {
+    long owner, long commits, long nextPosition, long nextLsn, long watermark, long indexedTo) {
   public static final String SET_INDEXED =
       "UPDATE \"log_head\" SET \"indexed_to\" = ? WHERE \"id\" = 1";
 
@@ -52,7 +52,7 @@ public record HeadRow(
 
   /** Returns the parameters of {@link #UPDATE}. */
   public static Object[] values(long commits, LogHead head) {
-    return new Object[] {commits, head.nextPosition(), head.nextLsn(), head.promise().packed()};
+    return new Object[] {commits, head.nextPosition(), head.nextLsn(), head.watermark().packed()};
   }
 
   /** Reads the ends of the other logs, and returns the complete head. */
@@ -64,7 +64,7 @@ public record HeadRow(
             nextPosition,
             nextLsn,
             LogHead.start(self).others(),
-            HybridTimestamp.ofPacked(promise));
+            HybridTimestamp.ofPacked(watermark));
     try (PreparedStatement query =
             connection.prepareStatement("SELECT \"origin\", \"next_lsn\" FROM \"log_held\"");
         ResultSet rows = query.executeQuery()) {

@@ -51,7 +51,7 @@ public sealed interface Importing extends Job {
       Statements.update(
           connection,
           "DELETE FROM \"snapshot\" WHERE \"snapshot_ser_manifest\" = ?",
-          Snapshot.CHECKPOINT);
+          Snapshot.ENTITY_MANIFEST);
       Statements.update(connection, "DELETE FROM \"history_mark\"");
       Statements.update(connection, "DELETE FROM \"log_compacted\"");
       Statements.update(connection, "DELETE FROM \"erased_entity\"");
@@ -72,8 +72,8 @@ public sealed interface Importing extends Job {
       for (PositionedRow row : page.rows()) {
         sum += row.payload().length;
       }
-      for (Snapshot checkpoint : page.checkpoints()) {
-        sum += checkpoint.payload().length;
+      for (Snapshot snapshot : page.snapshots()) {
+        sum += snapshot.payload().length;
       }
       return sum;
     }
@@ -96,7 +96,7 @@ public sealed interface Importing extends Job {
     public Runnable plan(Batch batch) {
       requireNew(batch.head());
       batch.imports(page.rows());
-      page.checkpoints().forEach(batch::save);
+      page.snapshots().forEach(batch::save);
       batch.also(this::fullFrom);
       return () -> done.complete(null);
     }
@@ -115,7 +115,7 @@ public sealed interface Importing extends Job {
   /**
    * The end of an import, after which its rows count as held.
    *
-   * @param nextPosition behind all that came
+   * @param nextPosition the position after all imported rows
    */
   record End(
       VersionVector held,

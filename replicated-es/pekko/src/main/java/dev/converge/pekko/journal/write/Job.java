@@ -32,7 +32,7 @@ public interface Job {
   }
 
   /**
-   * Adds to a batch what is to be written, or nothing of it.
+   * Adds all of the job's writes to a batch, or none of them.
    *
    * @return to be run after the commit
    * @throws RuntimeException if it is refused
@@ -71,7 +71,7 @@ public interface Job {
     }
   }
 
-  /** An own row that is no event. */
+  /** A local row that is not an event. */
   record Append(BiFunction<Promise, VersionVector, LogEntry> make, CompletableFuture<LogRow> done)
       implements Job {
     @Override
@@ -117,7 +117,7 @@ public interface Job {
 
     @Override
     public Runnable plan(Batch batch) {
-      batch.take(batch.head().promising(time));
+      batch.take(batch.head().withWatermark(time));
       Promise promise = batch.head().asPromise();
       return () -> done.complete(promise);
     }
@@ -194,7 +194,7 @@ public interface Job {
   }
 
   /** Replaces all snapshots and marks of an entity; of an erased one nothing is stored. */
-  record Replace(String persistenceId, Optional<Snapshot> checkpoint, CompletableFuture<Void> done)
+  record Replace(String persistenceId, Optional<Snapshot> snapshot, CompletableFuture<Void> done)
       implements Job {
     @Override
     public String what() {
@@ -208,7 +208,7 @@ public interface Job {
 
     @Override
     public long bytes() {
-      return checkpoint.map(one -> one.payload().length).orElse(16);
+      return snapshot.map(one -> one.payload().length).orElse(16);
     }
 
     @Override
@@ -217,10 +217,10 @@ public interface Job {
       if (!batch.isErased(persistenceId)) {
         batch.also(
             connection -> {
-              SnapshotSql.deleteCheckpoints(connection, persistenceId);
+              SnapshotSql.deleteOfEntity(connection, persistenceId);
               MarkSql.erase(connection, persistenceId);
-              if (checkpoint.isPresent()) {
-                SnapshotSql.save(connection, checkpoint.get());
+              if (snapshot.isPresent()) {
+                SnapshotSql.save(connection, snapshot.get());
               }
             });
       }

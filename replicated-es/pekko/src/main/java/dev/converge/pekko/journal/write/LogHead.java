@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param nextPosition the position of the next row in this node's journal, from 1
  * @param nextLsn the LSN of the next row in the local log, from 1
  * @param others {origin → LSN} stored of other logs; never contains {@code self}
- * @param promise the watermark: no local event at or before this time will be committed any more
+ * @param watermark no local event at or before this time will be committed any more
  */
 public record LogHead(
     ReplicaId self,
     long nextPosition,
     long nextLsn,
     VersionVector others,
-    HybridTimestamp promise) {
+    HybridTimestamp watermark) {
 
   /**
    * The result of one step: the new head and the rows to write.
@@ -53,12 +53,12 @@ public record LogHead(
 
   /** Returns a copy in which another replica's log reaches {@code lsn}. */
   LogHead holding(ReplicaId origin, long lsn) {
-    return new LogHead(self, nextPosition, nextLsn, others.with(origin, lsn), promise);
+    return new LogHead(self, nextPosition, nextLsn, others.with(origin, lsn), watermark);
   }
 
   /** Returns the watermark with the current local LSN. */
   public Promise asPromise() {
-    return new Promise(nextLsn - 1, promise);
+    return new Promise(nextLsn - 1, watermark);
   }
 
   /**
@@ -73,7 +73,7 @@ public record LogHead(
     VersionVector fits = VersionVector.empty();
     ReplicaId origin = self;
     long last = nextLsn - 1;
-    List<PositionedRow> placed = new ArrayList<>(rows.size());
+    List<PositionedRow> positioned = new ArrayList<>(rows.size());
     for (LogRow row : rows) {
       if (!row.origin().equals(origin)) {
         held = held.with(origin, last);
@@ -97,21 +97,21 @@ public record LogHead(
         fits = row.after();
       }
       last = row.lsn();
-      placed.add(placed(row, position++));
+      positioned.add(positioned(row, position++));
     }
     held = held.with(origin, last);
     // Start from the old vector, so that the instance stays the same if no other log has grown.
     VersionVector rest = others;
-    for (PositionedRow stored : placed) {
+    for (PositionedRow stored : positioned) {
       ReplicaId of = stored.origin();
       if (of != null && !of.equals(self)) {
         rest = rest.with(of, held.get(of));
       }
     }
-    return new Step(new LogHead(self, position, held.get(self) + 1, rest, promise), placed);
+    return new Step(new LogHead(self, position, held.get(self) + 1, rest, watermark), positioned);
   }
 
-  private static PositionedRow placed(LogRow row, long position) {
+  private static PositionedRow positioned(LogRow row, long position) {
     if (!(row.entry() instanceof LogEntry.Event event)) {
       return PositionedRow.of(row.at(position), HybridTimestamp.ZERO);
     }
@@ -145,7 +145,7 @@ public record LogHead(
     }
     LogRow row = new LogRow(self, nextLsn, others, entry, nextPosition);
     return new Step(
-        new LogHead(self, nextPosition + 1, nextLsn + 1, others, promise),
+        new LogHead(self, nextPosition + 1, nextLsn + 1, others, watermark),
         List.of(PositionedRow.of(row, HybridTimestamp.ZERO)));
   }
 
@@ -155,11 +155,11 @@ public record LogHead(
       throw new IllegalArgumentException(
           "cannot initialize " + self + " from a replica that already holds its rows: " + theirs);
     }
-    return new LogHead(self, Math.max(nextPosition, next), nextLsn, theirs, promise);
+    return new LogHead(self, Math.max(nextPosition, next), nextLsn, theirs, watermark);
   }
 
   /** Returns the head with the watermark raised to {@code time}; a watermark never decreases. */
-  public LogHead promising(HybridTimestamp time) {
-    return new LogHead(self, nextPosition, nextLsn, others, promise.max(time));
+  public LogHead withWatermark(HybridTimestamp time) {
+    return new LogHead(self, nextPosition, nextLsn, others, watermark.max(time));
   }
 }

@@ -16,7 +16,7 @@ public sealed interface Message {
    *
    * @param asks whether the receiver should reply with its own state
    */
-  record Hello(NodeDescription greeting, boolean asks) implements Message {}
+  record Hello(NodeDescription description, boolean asks) implements Message {}
 
   /**
    * A founder's request to accept this first set, and to follow no earlier incarnation of the
@@ -40,7 +40,7 @@ public sealed interface Message {
         FORMAT_VERSION,
         out -> {
           if (message instanceof Hello m) {
-            m.greeting().write(out.number(1));
+            m.description().write(out.number(1));
             out.flag(m.asks());
           } else if (message instanceof PledgeRequest m) {
             out.number(2).replicas(m.members());

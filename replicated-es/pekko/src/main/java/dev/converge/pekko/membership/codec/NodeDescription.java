@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * @param state whether it belongs to a replica set
  * @param first the members of epoch 0 of that set, which is the set's name; empty without one
  * @param configured the names that it is configured with, its own among them
- * @param addresses where others find replicas ({@code host:port} by name), as far as it was told
+ * @param addresses where others find replicas ({@code host:port} by name), as far as it knows
  */
 public record NodeDescription(
     State state,

@@ -44,7 +44,7 @@ public final class Frontiers {
     summary.joins().forEach(this::joined);
     summary.floors().forEach(floors::confirmed);
     received(held);
-    promised(durable.self(), own);
+    addWatermark(durable.self(), own);
     members.fence(membership.fenced());
   }
 
@@ -78,7 +78,7 @@ public final class Frontiers {
         });
   }
 
-  public void promised(ReplicaId replica, Promise promise) {
+  public void addWatermark(ReplicaId replica, Promise promise) {
     try {
       members.promised(replica, promise);
     } catch (IllegalArgumentException e) {

@@ -57,7 +57,7 @@ public final class LogSummary {
     return null;
   }
 
-  /** Returns the record that lets a replica in; null if it has not come. O(joins). */
+  /** Returns the record that admits a replica; null if it has not arrived. O(joins). */
   public @Nullable JoinRecord recordOf(ReplicaId joiner) {
     for (JoinRecord join : joins) {
       if (join.joiner().equals(joiner)) {

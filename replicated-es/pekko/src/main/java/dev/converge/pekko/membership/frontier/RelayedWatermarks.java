@@ -18,7 +18,7 @@ public final class RelayedWatermarks {
   private final Map<ReplicaId, Promise> newest = new HashMap<>();
 
   /** Records a watermark, whichever peer relayed it. */
-  public void heard(ReplicaId replica, Promise promise, VersionVector held) {
+  public void add(ReplicaId replica, Promise promise, VersionVector held) {
     Promise known = relayed.get(replica);
     if (known != null && promise.time().compareTo(known.time()) <= 0) {
       return;
@@ -40,16 +40,16 @@ public final class RelayedWatermarks {
         continue;
       }
       oldest.remove(replica);
-      heard(replica, first, held);
+      add(replica, first, held);
       if (last != null) {
         newest.remove(replica);
-        heard(replica, last, held);
+        add(replica, last, held);
       }
     }
   }
 
   /** Returns each replica's newest watermark whose log is held. */
-  public Map<ReplicaId, Promise> promises() {
+  public Map<ReplicaId, Promise> relayable() {
     return relayed;
   }
 

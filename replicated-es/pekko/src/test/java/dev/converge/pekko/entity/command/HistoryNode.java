@@ -323,7 +323,7 @@ public final class HistoryNode {
       tentative.leaves(live.memory());
       return;
     }
-    EntitySnapshot<Board.State, Board.Event> checkpoint = live.memory().checkpoint();
+    EntitySnapshot<Board.State, Board.Event> checkpoint = live.memory().snapshot();
     SnapshotCodec<Board.State, Board.Event> form = Objects.requireNonNull(kind.snapshotCodec());
     byte[] bytes = form.encode(checkpoint);
     assertThat(form.decode(bytes)).isEqualTo(checkpoint);
@@ -365,7 +365,7 @@ public final class HistoryNode {
 
   /** Checks the history of released events against the naive fold. */
   private void checkOld(List<Folded<Board.Event>> naive) {
-    HistoryFold.Place gone = live.gone();
+    HistoryFold.Position gone = live.gone();
     int from = 0;
     while (from < gone.events()) {
       int first = from;

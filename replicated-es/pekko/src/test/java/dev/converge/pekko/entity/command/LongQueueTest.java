@@ -71,7 +71,7 @@ class LongQueueTest {
 
   private EventRecord run(CommandRequest request) {
     EventRecord event = live.run(new Step(0), request).events().get(0);
-    live.memory().places().learned(event.dot(), ++lsn, lsn);
+    live.memory().positions().learned(event.dot(), ++lsn, lsn);
     return event;
   }
 

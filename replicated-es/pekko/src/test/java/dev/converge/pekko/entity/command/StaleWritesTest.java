@@ -91,7 +91,7 @@ class StaleWritesTest {
   @BeforeEach
   void writeAnEventThatIsBelowTheFloor() {
     live.run(new Entry("key"), CommandRequest.PLAIN);
-    live.memory().places().learned(FIRST, 7, 1);
+    live.memory().positions().learned(FIRST, 7, 1);
   }
 
   private CommandResult<List<String>> run(String entry, long seen) {

@@ -13,7 +13,7 @@ import dev.converge.pekko.entity.command.HistoryNode;
 import dev.converge.pekko.entity.command.MemoryLog;
 import dev.converge.pekko.entity.memory.EntityKind;
 import dev.converge.pekko.entity.memory.FoldLimits;
-import dev.converge.pekko.entity.storage.HistoryFold.Place;
+import dev.converge.pekko.entity.storage.HistoryFold.Position;
 import dev.converge.pekko.entity.storage.HistoryFold.Wanted;
 import dev.converge.pekko.memory.MemoryBudget;
 import dev.converge.pekko.wire.LogEntry;
@@ -48,16 +48,16 @@ class OldEventCacheTest {
   }
 
   /** Returns the end of the journal, as if a live entity had evicted all of it. */
-  private Place end() {
+  private Position end() {
     VersionVector dots = VersionVector.empty();
     for (LogRow row : journal.rows) {
       Dot dot = ((LogEntry.Event) row.entry()).record().dot();
       dots = dots.with(dot.replica(), dot.sequence());
     }
-    return new Place(journal.rows.size(), dots, finalTime);
+    return new Position(journal.rows.size(), dots, finalTime);
   }
 
-  private List<Folded<Board.Event>> page(Place end, int from, int limit) {
+  private List<Folded<Board.Event>> page(Position end, int from, int limit) {
     return cache
         .look(storage(), Wanted.page(from, limit), end, replica -> replica.history(from, limit))
         .events();
@@ -129,7 +129,7 @@ class OldEventCacheTest {
     write(there, new Random(1));
     write(here, new Random(2));
     here.log.rows.forEach(journal::add);
-    Place before = end();
+    Position before = end();
     there.log.rows.forEach(journal::add);
     finalTime = new HybridTimestamp(1_000_000, 0);
 
