@@ -2,8 +2,7 @@ package dev.converge.node.metrics;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
-import dev.converge.pekko.EntitiesStatus;
-import dev.converge.pekko.TypesStatus;
+import dev.converge.pekko.merge.MergedStatus;
 import dev.converge.pekko.partition.PartitionId;
 import dev.converge.pekko.peer.LinkReport;
 import dev.converge.pekko.peer.PeerStatus;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * Adds up the samples of several partitions by node name, as if the node had one log. It remembers
@@ -63,11 +61,11 @@ final class NodeTotals {
     return new ReplicaSample(
         self,
         total,
-        entities(samples.stream().map(ReplicaSample::entities).toList()),
+        MergedStatus.entities(samples.stream().map(ReplicaSample::entities).toList()),
         samples.stream().mapToInt(ReplicaSample::conflicts).sum(),
         peerStatus(open, total),
         reports(open),
-        types(samples.stream().map(ReplicaSample::types).toList()));
+        MergedStatus.types(samples.stream().map(ReplicaSample::types).toList()));
   }
 
   private Map<String, PeerStatus> peerStatus(
@@ -104,31 +102,5 @@ final class NodeTotals {
           }
         });
     return reports;
-  }
-
-  private static EntitiesStatus entities(List<EntitiesStatus> all) {
-    return new EntitiesStatus(
-        all.stream().mapToInt(EntitiesStatus::live).sum(),
-        // Each partition reports the limit that they all share.
-        all.stream().mapToInt(EntitiesStatus::maxLive).max().orElse(0),
-        all.stream().mapToInt(EntitiesStatus::notSettled).sum(),
-        union(all, EntitiesStatus::damaged),
-        union(all, EntitiesStatus::parked),
-        union(all, EntitiesStatus::differing),
-        union(all, EntitiesStatus::cameTooLate),
-        all.stream().mapToLong(EntitiesStatus::hooksWaiting).sum(),
-        union(all, EntitiesStatus::hookFailures));
-  }
-
-  private static TypesStatus types(List<TypesStatus> all) {
-    return new TypesStatus(
-        all.stream().flatMap(types -> types.differences().stream()).distinct().toList(),
-        union(all, TypesStatus::incompatible));
-  }
-
-  private static <T, V> Map<String, V> union(List<T> all, Function<T, Map<String, V>> part) {
-    Map<String, V> union = new HashMap<>();
-    all.forEach(each -> union.putAll(part.apply(each)));
-    return union;
   }
 }

@@ -34,8 +34,8 @@ public final class Feed<S> implements Flow.Subscription {
   private @Nullable EntityAnswer<S> last;
 
   /**
-   * Null once it has cancelled or been notified of the end. The entity keeps an ended feed until its
-   * next change, and a subscriber can hold a whole stream with its unsent data.
+   * Null once it has cancelled or been notified of the end. The entity keeps an ended feed until
+   * its next change, and a subscriber can hold a whole stream with its unsent data.
    */
   private volatile Flow.@Nullable Subscriber<? super EntityAnswer<S>> subscriber;
 

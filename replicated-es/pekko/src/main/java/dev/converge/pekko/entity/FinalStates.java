@@ -114,9 +114,7 @@ public final class FinalStates {
 
   private boolean isIntact(String key, List<StoredSnapshot> snapshots) {
     return FoldStart.isComplete(
-        snapshots,
-        EntityStorage.rows(runtime.log(), key, 0),
-        runtime.checkpoints()::compactedLogs);
+        snapshots, EntityStorage.rows(runtime.log(), key, 0), runtime.checkpoints()::compactedLogs);
   }
 
   private static boolean reachesBackTo(List<StoredSnapshot> snapshots, long position) {

@@ -68,7 +68,9 @@ final class CommitQueue implements AutoCloseable {
   private final List<RowListener> listeners = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> lostCommits = new CompletableFuture<>();
 
-  /** The head that is committed and announced. Only ever grows, unless the database loses commits. */
+  /**
+   * The head that is committed and announced. Only ever grows, unless the database loses commits.
+   */
   private volatile LogHead head;
 
   /** The last reported reason why the database refuses writes; null while it accepts them. */

@@ -196,7 +196,8 @@ public final class FormerSchemas {
           String name = schema + DONE + former.incarnation();
           requireOwner(connection, address.inSchema(formerSchema), formerSchema);
           try (Statement statement = connection.createStatement()) {
-            statement.execute("ALTER SCHEMA " + quoted(formerSchema) + " RENAME TO " + quoted(name));
+            statement.execute(
+                "ALTER SCHEMA " + quoted(formerSchema) + " RENAME TO " + quoted(name));
           }
           return name;
         });

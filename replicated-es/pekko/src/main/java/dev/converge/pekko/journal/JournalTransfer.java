@@ -72,8 +72,7 @@ final class JournalTransfer {
   CompletionStage<Void> importPage(ExportCodec.Page page) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     page.rows().forEach(row -> importedTo.accumulateAndGet(row.position() + 1, Math::max));
-    page.snapshots()
-        .forEach(saved -> importedTo.accumulateAndGet(saved.position() + 1, Math::max));
+    page.snapshots().forEach(saved -> importedTo.accumulateAndGet(saved.position() + 1, Math::max));
     commits.submit(new Importing.Page(page, replicas, done));
     return done;
   }

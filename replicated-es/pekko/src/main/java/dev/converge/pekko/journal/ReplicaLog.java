@@ -105,7 +105,9 @@ public interface ReplicaLog {
    */
   List<LogRow> entityRows(String key, long afterPosition, int maxRows);
 
-  /** Works like the other overload, but the page may end with the row that exceeds {@code maxBytes}. */
+  /**
+   * Works like the other overload, but the page may end with the row that exceeds {@code maxBytes}.
+   */
   default List<LogRow> entityRows(String key, long afterPosition, int maxRows, long maxBytes) {
     return entityRows(key, afterPosition, maxRows);
   }

@@ -111,10 +111,7 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   private Snapshot snapshot(SnapshotMetadata metadata, Object state) {
     if (state instanceof StoredSnapshot stored) {
       return Snapshot.ofEntity(
-          metadata.persistenceId(),
-          stored.position(),
-          metadata.timestamp(),
-          stored.bytes());
+          metadata.persistenceId(), stored.position(), metadata.timestamp(), stored.bytes());
     }
     Serializer serializer = serialization.findSerializerFor(state);
     return new Snapshot(

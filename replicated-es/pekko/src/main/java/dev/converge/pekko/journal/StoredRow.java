@@ -125,7 +125,8 @@ record StoredRow(
   }
 
   /**
-   * Returns the row of an erased entity, without its contents. A damaged row loses its whole payload, and stays damaged until a peer's copy replaces it.
+   * Returns the row of an erased entity, without its contents. A damaged row loses its whole
+   * payload, and stays damaged until a peer's copy replaces it.
    */
   public StoredRow erased() {
     if (kind != RowKind.EVENT.code()) {

@@ -15,8 +15,8 @@ import java.util.TreeMap;
  * last member is upgraded, and never decreases, because written data stays. Immutable.
  *
  * @param number the cluster format version
- * @param reports the versions that replicas report writing and reading; only the last report for each
- *     name
+ * @param reports the versions that replicas report writing and reading; only the last report for
+ *     each name
  */
 record ClusterFormatVersion(int number, Map<ReplicaId, Forms> reports) {
   /** The version before any peer has reported. */

@@ -89,7 +89,8 @@ final class LostEventRecovery {
         () -> {
           try {
             boolean isRecovered = context.log.state(doneState(formerLog)).isPresent();
-            long after = isRecovered ? formerLog.held().get(formerLog.self()) : after(formerLog, set);
+            long after =
+                isRecovered ? formerLog.held().get(formerLog.self()) : after(formerLog, set);
             context.run(() -> page(formerLog, after));
           } catch (JournalException | WireException e) {
             context.run(() -> again(e, this::nextFormerLog));
@@ -117,7 +118,8 @@ final class LostEventRecovery {
     context.blocking(
         () -> {
           try {
-            List<LogRow> rows = formerLog.log(formerLog.self(), after, PAGE, context.settings.pageBytes());
+            List<LogRow> rows =
+                formerLog.log(formerLog.self(), after, PAGE, context.settings.pageBytes());
             context.run(
                 () -> {
                   if (rows.isEmpty()) {
@@ -141,7 +143,8 @@ final class LostEventRecovery {
       try {
         recover(event.key(), event.record(), next);
       } catch (WireException e) {
-        LOG.error("row {} of {} is damaged and cannot be recovered", row.lsn(), formerLog.self(), e);
+        LOG.error(
+            "row {} of {} is damaged and cannot be recovered", row.lsn(), formerLog.self(), e);
         next.run();
       }
     } else {
@@ -184,7 +187,8 @@ final class LostEventRecovery {
   }
 
   /**
-   * Releases former databases once the peers have the retirement's base, which may exist only there.
+   * Releases former databases once the peers have the retirement's base, which may exist only
+   * there.
    *
    * @param everybodyHas the positions that every member has stored: {origin → LSN}
    */

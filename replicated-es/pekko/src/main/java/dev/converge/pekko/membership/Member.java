@@ -428,7 +428,8 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
     }
   }
 
-  void progressReported(ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> peerWatermarks) {
+  void progressReported(
+      ReplicaId from, long epoch, VersionVector held, Map<ReplicaId, Promise> peerWatermarks) {
     succession.progressReported(held, peerWatermarks.keySet());
     epochs.meet(from, epoch);
     if (over) {

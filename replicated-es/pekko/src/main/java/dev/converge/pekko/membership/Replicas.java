@@ -49,8 +49,8 @@ public final class Replicas implements ReplicaState {
    *
    * @param loop runs all membership logic
    * @param blocking runs database calls, a few at a time
-   * @param formerLogs the databases of former incarnations that {@link ReplicasHost#formerRecovered} was not
-   *     called for, oldest first and open for reading
+   * @param formerLogs the databases of former incarnations that {@link
+   *     ReplicasHost#formerRecovered} was not called for, oldest first and open for reading
    * @param random the source of jitter
    */
   public Replicas(
@@ -378,7 +378,8 @@ public final class Replicas implements ReplicaState {
   }
 
   /**
-   * Returns whether this database's incarnation has ended, so that the database must be set aside and replaced by an empty one. Blocks on the database.
+   * Returns whether this database's incarnation has ended, so that the database must be set aside
+   * and replaced by an empty one. Blocks on the database.
    */
   public static boolean isOver(ReplicaLog log) {
     return log.state(LostEventRecovery.OVER).isPresent();

@@ -14,8 +14,11 @@ import java.util.concurrent.CompletionStage;
  */
 public interface ReplicasHost {
   /**
-   * Replaces an ended incarnation, for which {@link Replicas} does nothing more. Stops everything that uses the database, sets it aside, creates an empty one with a new incarnation, and restarts with the old one among the former databases. It is called again after a crash in between. A
-   * database that has a {@linkplain Replicas#successor successor} is kept, under that id.
+   * Replaces an ended incarnation, for which {@link Replicas} does nothing more. Stops everything
+   * that uses the database, sets it aside, creates an empty one with a new incarnation, and
+   * restarts with the old one among the former databases. It is called again after a crash in
+   * between. A database that has a {@linkplain Replicas#successor successor} is kept, under that
+   * id.
    */
   void comeBack();
 

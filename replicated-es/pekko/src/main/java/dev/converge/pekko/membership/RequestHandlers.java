@@ -26,7 +26,8 @@ final class RequestHandlers {
   void register() {
     context.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
     context.link.onAsk(Succession.TOPIC, (from, body) -> held());
-    context.link.onAsk(FinalityRequests.TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body)));
+    context.link.onAsk(
+        FinalityRequests.TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body)));
     context.link.onAsk(
         Floors.STATE,
         (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));

@@ -19,7 +19,8 @@ class ClusterFormatVersionTest {
   private static ClusterFormatVersion withReport(
       ClusterFormatVersion level, ReplicaId from, String forms) {
     String[] numbers = forms.split("-");
-    return level.withReport(from, new Forms(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1])));
+    return level.withReport(
+        from, new Forms(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1])));
   }
 
   /** What b and c said, whether this node holds, and what it writes and says in the end. */
@@ -57,7 +58,8 @@ class ClusterFormatVersionTest {
 
   @Test
   void only_members_count_in_their_present_incarnation() {
-    ClusterFormatVersion level = withReport(withReport(ClusterFormatVersion.FIRST, B, "1-2"), C, "1-1");
+    ClusterFormatVersion level =
+        withReport(withReport(ClusterFormatVersion.FIRST, B, "1-2"), C, "1-1");
     Forms own = level.own(false, 2);
     assertThat(level.among(List.of(A, B, C), A, own).number()).isEqualTo(1);
     assertThat(level.among(List.of(A, B), A, own).number()).as("c was retired").isEqualTo(2);

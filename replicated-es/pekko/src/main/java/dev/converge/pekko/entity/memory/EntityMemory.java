@@ -476,7 +476,8 @@ public final class EntityMemory<S, E> {
   public void advance(Frontier frontier, long ownHold) {
     HybridTimestamp finalTime = heldBack(frontier.finalTime());
     evictLate();
-    if (eviction().time().compareTo(finalTime) <= 0 && frontier.stable().covers(positions.covered())) {
+    if (eviction().time().compareTo(finalTime) <= 0
+        && frontier.stable().covers(positions.covered())) {
       eviction().confirm();
     }
     VersionVector stable = capped(frontier.stable(), ownHold);

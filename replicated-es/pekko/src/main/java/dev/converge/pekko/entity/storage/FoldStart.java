@@ -49,11 +49,7 @@ public final class FoldStart {
     }
     // Compaction keeps the oldest snapshot, so each of them covers all that it removed.
     VersionVector covered =
-        snapshots.stream()
-            .map(FoldStart::dotsOf)
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(null);
+        snapshots.stream().map(FoldStart::dotsOf).filter(Objects::nonNull).findFirst().orElse(null);
     VersionVector present = VersionVector.empty();
     for (LoggedEvent row : rows) {
       Dot dot = dotOf(row);

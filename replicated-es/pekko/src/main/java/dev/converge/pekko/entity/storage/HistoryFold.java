@@ -48,7 +48,8 @@ public record HistoryFold<S, E>(
     boolean isBefore(Position position, Position begin);
 
     /**
-     * Returns whether the selection starts at or before an event, given that no earlier event is wanted.
+     * Returns whether the selection starts at or before an event, given that no earlier event is
+     * wanted.
      */
     boolean startsAt(long index, Dot event);
 

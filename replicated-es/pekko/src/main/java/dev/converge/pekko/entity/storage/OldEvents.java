@@ -103,7 +103,8 @@ public final class OldEvents<S, E> {
                     ends.stream()
                         .filter(
                             position ->
-                                position.dots().covers(begin.dots()) && wanted.isBefore(position, begin))
+                                position.dots().covers(begin.dots())
+                                    && wanted.isBefore(position, begin))
                         .findFirst()
                         .orElse(gone);
                 JournalFold<S, E> fold =
@@ -168,9 +169,7 @@ public final class OldEvents<S, E> {
   /** Returns the history mark of a snapshot. */
   public static HistoryMark markOf(EntitySnapshot<?, ?> snapshot) {
     return new HistoryMark(
-        snapshot.fold().size(),
-        snapshot.position(),
-        CborRecords.vector(snapshot.fold().vector()));
+        snapshot.fold().size(), snapshot.position(), CborRecords.vector(snapshot.fold().vector()));
   }
 
   /** Returns the number of events to leave between this mark and its neighbours. */

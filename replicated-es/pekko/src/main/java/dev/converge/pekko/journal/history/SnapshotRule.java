@@ -15,8 +15,7 @@ public interface SnapshotRule {
    *
    * @param retention the entity's {@linkplain #retentionOf bounds}
    */
-  default boolean isCandidate(
-      String persistenceId, StoredSnapshot snapshot, Retention retention) {
+  default boolean isCandidate(String persistenceId, StoredSnapshot snapshot, Retention retention) {
     return true;
   }
 

@@ -22,8 +22,7 @@ public record Snapshot(
     byte[] payload) {
   public static final String ENTITY_MANIFEST = "checkpoint";
 
-  public static Snapshot ofEntity(
-      String persistenceId, long position, long created, byte[] bytes) {
+  public static Snapshot ofEntity(String persistenceId, long position, long created, byte[] bytes) {
     return new Snapshot(
         persistenceId, position, created, ConvergeSerializer.IDENTIFIER, ENTITY_MANIFEST, bytes);
   }
