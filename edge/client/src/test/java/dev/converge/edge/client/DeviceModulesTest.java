@@ -18,7 +18,7 @@ class DeviceModulesTest {
   void cores_know_values_alone() {
     classes()
         .that()
-        .resideInAnyPackage("dev.converge.edge.protocol", "dev.converge.edge.client.core")
+        .resideInAnyPackage("dev.converge.edge.protocol", "dev.converge.edge.client.core..")
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
@@ -38,11 +38,11 @@ class DeviceModulesTest {
             "dev.converge.crdt..",
             "dev.converge.pekko", // tokens
             "dev.converge.edge.protocol",
-            "dev.converge.edge.client.core")
+            "dev.converge.edge.client.core..")
         .check(ALL);
     noClasses()
         .that()
-        .resideInAnyPackage("dev.converge.edge.protocol", "dev.converge.edge.client.core")
+        .resideInAnyPackage("dev.converge.edge.protocol", "dev.converge.edge.client.core..")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
