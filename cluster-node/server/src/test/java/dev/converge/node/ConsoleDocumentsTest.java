@@ -81,7 +81,8 @@ class ConsoleDocumentsTest {
     page.see("#list tbody tr:last-child", "job-24");
     page.see("#list", "Open an entity to see rank, site and team");
     page.checkAccessibility();
-    page.press("Next page");
+    // A node that stalls for a second ends a page early, and the next one then starts earlier.
+    page.pressWhileShown("Next page", "#list tbody tr:last-child", "job-24");
     page.see("#list tbody tr:first-child", "job-25");
     page.press("First page");
     page.see("#list tbody tr:first-child", "job-00");

@@ -121,6 +121,15 @@ final class ConsolePage implements AutoCloseable {
     key("Enter");
   }
 
+  /** Presses a button at a moment when an element shows a text, which a refresh could change. */
+  void pressWhileShown(String name, String selector, String text) throws Exception {
+    focus(name);
+    String attempt =
+        "%s.some(it => %s.includes(%s) && (document.activeElement.click(), true))"
+            .formatted(all(selector), TEXT, Json.tree(text));
+    assertThat(browser.await(attempt, "true")).as(selector).isEqualTo("true");
+  }
+
   void type(String selector, String text) throws Exception {
     focusOn(all(selector));
     evaluate("document.activeElement.select()");
