@@ -211,8 +211,8 @@ public final class DeviceDirectory {
         .find(device.path("device").asText())
         .thenAccept(
             entry -> {
-              device.put("enrolled", entry.isEnrolled()).put("revoked", entry.revoked());
-              if (entry.isEnrolled()) {
+              device.put("enrolled", entry.hasEnrolled()).put("revoked", entry.revoked());
+              if (entry.hasEnrolled()) {
                 device.put("enrolledBy", entry.by());
                 if (entry.until() != 0) {
                   device.put("until", Instant.ofEpochMilli(entry.until()).toString());

@@ -31,7 +31,8 @@ public record DeviceRecord(
   public static final DeviceRecord UNKNOWN =
       new DeviceRecord("", "", List.of(), List.of(), 0, false, 0);
 
-  public boolean isEnrolled() {
+  // Not named isEnrolled: Jackson would store a public getter as a component of the state.
+  public boolean hasEnrolled() {
     return !hash.isEmpty();
   }
 
@@ -61,7 +62,7 @@ public record DeviceRecord(
 
   /** Narrows a session's principal to what the device may write. */
   public Principal writer(Principal who) {
-    return isEnrolled()
+    return hasEnrolled()
         ? new Principal(
             who.name(),
             who.role(),
@@ -74,7 +75,7 @@ public record DeviceRecord(
 
   /** Returns whether {@code who} may speak under the device's name, even if it is revoked. */
   public boolean isOwner(String device, Principal who) {
-    return who.device().map(device::equals).orElse(!isEnrolled());
+    return who.device().map(device::equals).orElse(!hasEnrolled());
   }
 
   /** Says why {@code who} may not sync as this device; null if it may. */
@@ -90,7 +91,7 @@ public record DeviceRecord(
           "This device has been revoked. Your changes are kept and will be sent after an"
               + " operator enrolls the device again.");
     }
-    return isEnrolled() && !who.equals(principal(device))
+    return hasEnrolled() && !who.equals(principal(device))
         ? Frame.Problem.of(
             Frame.Problem.NOT_ALLOWED,
             "the device '" + device + "' is enrolled and must authenticate with its own token")

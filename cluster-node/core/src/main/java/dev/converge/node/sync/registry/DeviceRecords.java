@@ -91,7 +91,7 @@ public final class DeviceRecords {
                     : completedFuture(DeviceRecord.UNKNOWN))
         .thenApply(
             entry -> {
-              if (device.equals(DeviceRegistry.READER) && entry.isEnrolled() && !entry.revoked()) {
+              if (device.equals(DeviceRegistry.READER) && entry.hasEnrolled() && !entry.revoked()) {
                 LOG.warn(
                     "The device name '{}' is also that of readers of live states, so /v1/devices"
                         + " mixes their sessions; enroll the device under another name and revoke"

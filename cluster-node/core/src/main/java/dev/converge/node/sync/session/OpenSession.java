@@ -45,7 +45,7 @@ public final class OpenSession {
     this.record = record;
     this.since = now;
     this.activity =
-        new SessionStatistics(id, record.isEnrolled() ? record.by() : who.name(), who, hello, now);
+        new SessionStatistics(id, record.hasEnrolled() ? record.by() : who.name(), who, hello, now);
     this.state = new SessionState(hello, activity);
   }
 
