@@ -84,7 +84,7 @@ record TypeWiring(
         isLagging = watchLag(partitions, settings.maxLag().get(), setup.wallMillis(), lifetime);
       }
       return AccessRulesProvider.load(settings)
-          .compile(settings, config.documents(), hosted, isLagging);
+          .compile(settings, config.documents(), hosted, isLagging, setup.wallMillis());
     } catch (InvalidConfigException e) {
       throw new StartupException(config.name() + " cannot start: " + e.getMessage(), e);
     }

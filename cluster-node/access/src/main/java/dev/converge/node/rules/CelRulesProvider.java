@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Compiles a node's rules and schemas. A node finds it as a service; it is not API. */
 public final class CelRulesProvider implements AccessRulesProvider {
@@ -27,7 +28,8 @@ public final class CelRulesProvider implements AccessRulesProvider {
       AccessSettings settings,
       Map<String, DocumentTypeConfig> documents,
       List<HostedType<?, ?, ?>> served,
-      BooleanSupplier isLagging)
+      BooleanSupplier isLagging,
+      LongSupplier wallMillis)
       throws InvalidConfigException {
     Map<String, HostedType<?, ?, ?>> types = new TreeMap<>();
     for (HostedType<?, ?, ?> type : served) {
@@ -47,7 +49,7 @@ public final class CelRulesProvider implements AccessRulesProvider {
                 problems.add(rules.values().iterator().next().problem(what));
               }
             });
-    RuleBook book = new RuleBook(settings, documents, problems::add);
+    RuleBook book = new RuleBook(settings, documents, wallMillis, problems::add);
     AccessSettings.requireNone(problems);
     return new CelAccessRules(book, new States(book, types), isLagging);
   }

@@ -1,11 +1,13 @@
 package dev.converge.node.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelVariableResolver;
 import dev.cel.runtime.Program;
 import dev.converge.node.security.access.User;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +25,14 @@ import org.jspecify.annotations.Nullable;
  * whenever it reads a part; a rule therefore costs the same on large documents. Thread-safe.
  */
 final class Expression {
+  private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int SHORT_TEXT = 100;
   private static final int SHORT_LIST = 16;
 
   private final Program program;
   private final Usage usage;
+  private final LongSupplier wallMillis;
+  private final boolean usesClaims;
 
   /** The values of a rule's variables. */
   record Input(String id, JsonNode old, JsonNode doc, List<String> changed, @Nullable User user) {
@@ -36,9 +42,11 @@ final class Expression {
     }
   }
 
-  Expression(Program program, Usage usage) {
+  Expression(Program program, Usage usage, LongSupplier wallMillis) {
     this.program = program;
     this.usage = usage;
+    this.wallMillis = wallMillis;
+    this.usesClaims = usage.fieldsOf("user").map(read -> read.contains("claims")).orElse(true);
   }
 
   /** Returns whether the result depends on the entity's state. */
@@ -57,6 +65,9 @@ final class Expression {
    * @return null unless they are few short texts or missing, and thus cheap to compare and to keep
    */
   @Nullable List<Object> arguments(Input input) {
+    if (usesClaims || usage.uses("now")) {
+      return null;
+    }
     List<Object> arguments = new ArrayList<>();
     if (usage.uses("id")) {
       arguments.add(input.id());
@@ -117,7 +128,12 @@ final class Expression {
     }
     User user = input.user();
     if (user != null && usage.uses("user")) {
-      values.put("user", Map.of("id", user.id(), "groups", new ArrayList<>(user.groups())));
+      Object claims = usesClaims ? value(MAPPER.valueToTree(user.claims())) : Map.of();
+      List<String> groups = new ArrayList<>(user.groups());
+      values.put("user", Map.of("id", user.id(), "groups", groups, "claims", claims));
+    }
+    if (usage.uses("now")) {
+      values.put("now", Instant.ofEpochMilli(wallMillis.getAsLong()));
     }
     CelVariableResolver variables = name -> Optional.ofNullable(values.get(name));
     try {

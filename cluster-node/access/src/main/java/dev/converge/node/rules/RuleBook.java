@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The compiled rules and schemas of all types, shared by nodes and the test kit. Thread-safe. */
@@ -43,11 +44,12 @@ final class RuleBook {
   RuleBook(
       AccessSettings settings,
       Map<String, DocumentTypeConfig> documents,
+      LongSupplier wallMillis,
       Consumer<Problem> problems) {
     types = Collections.unmodifiableSet(new TreeSet<>(settings.rules().keySet()));
     hash = types.isEmpty() ? "" : hashOf(settings.rules());
     if (!types.isEmpty()) {
-      RuleCompiler compiler = new RuleCompiler();
+      RuleCompiler compiler = new RuleCompiler(wallMillis);
       for (Map.Entry<String, Map<String, Source>> entry : settings.rules().entrySet()) {
         String type = entry.getKey();
         DocumentTypeConfig document = documents.get(type);
@@ -155,7 +157,9 @@ final class RuleBook {
                 || rulesOf(type).mayRead(user, id, deciding)
                 || rulesOf(type).mayRecreate(user, id, deciding);
     if (!isAdmitted) {
-      throw denied(type, id);
+      throw followsAnother(type) && user.isInAny(readers(type, id, deciding))
+          ? AccessDeniedException.of(type, id, decidingType(type) + ".update")
+          : denied(type, id);
     }
   }
 
@@ -201,7 +205,8 @@ final class RuleBook {
   void requireRule(
       String type, String id, User user, Content old, Content next, List<String> changed) {
     if (!rulesOf(type).allows(user, id, old, next, changed)) {
-      throw denied(type, id);
+      RuleKind kind = next.status() == Status.LIVE ? RuleKind.UPDATE : RuleKind.DELETE;
+      throw denied(type, id, user, old, kind);
     }
   }
 
@@ -214,6 +219,13 @@ final class RuleBook {
         throw new InvalidDocumentException(type, violations);
       }
     }
+  }
+
+  /** Names the rule that refused, if the user may know that the entity exists. */
+  AccessDeniedException denied(String type, String id, User user, Content old, RuleKind kind) {
+    return rulesOf(type).mayRead(user, id, old)
+        ? AccessDeniedException.of(type, id, type + "." + kind.key())
+        : denied(type, id);
   }
 
   /** The same for every cause, so that it does not tell whether the entity exists. */

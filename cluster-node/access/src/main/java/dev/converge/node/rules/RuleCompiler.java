@@ -20,6 +20,7 @@ import dev.cel.runtime.CelRuntimeFactory;
 import dev.converge.node.entity.SealedFields;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Compiles CEL expressions. Creating one loads the CEL library. Single-threaded. */
 final class RuleCompiler {
@@ -37,6 +38,11 @@ final class RuleCompiler {
           .addLibraries(CelExtensions.strings())
           .build();
   private final Map<RuleKind, CelCompiler> compilers = new EnumMap<>(RuleKind.class);
+  private final LongSupplier wallMillis;
+
+  RuleCompiler(LongSupplier wallMillis) {
+    this.wallMillis = wallMillis;
+  }
 
   /**
    * Compiles a rule.
@@ -56,7 +62,7 @@ final class RuleCompiler {
       }
       Usage usage = new Usage(ast);
       usage.check(sealed);
-      return new Expression(runtime.createProgram(ast), usage);
+      return new Expression(runtime.createProgram(ast), usage, wallMillis);
     } catch (CelException e) {
       throw new RuleException("is not a valid CEL expression: " + e.getMessage());
     }
@@ -77,6 +83,7 @@ final class RuleCompiler {
   private static CelType typeOf(String variable) {
     return switch (variable) {
       case "id" -> SimpleType.STRING;
+      case "now" -> SimpleType.TIMESTAMP;
       case "changed" -> ListType.create(SimpleType.STRING);
       case "user" -> MapType.create(SimpleType.STRING, SimpleType.DYN);
       default -> SimpleType.DYN;

@@ -8,10 +8,10 @@ import java.util.Locale;
 enum RuleKind {
   READERS("id doc"),
   GRANTS("id doc"),
-  CREATE("id doc changed user"),
-  UPDATE("id old doc changed user"),
-  DELETE("id old user"),
-  RECREATE("id old user"),
+  CREATE("id doc changed user now"),
+  UPDATE("id old doc changed user now"),
+  DELETE("id old user now"),
+  RECREATE("id old user now"),
   HISTORY("id doc user");
 
   private final String variables;

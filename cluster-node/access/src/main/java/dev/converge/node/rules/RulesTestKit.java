@@ -16,11 +16,13 @@ import dev.converge.node.json.Json;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Tests access rules and schemas without a node, using the node's own checks. Entities are JSON: a
@@ -39,13 +41,16 @@ import java.util.Set;
 public final class RulesTestKit {
   private final RuleBook book;
   private final Map<Name, Content> entities = new HashMap<>();
+  private LongSupplier wallMillis = System::currentTimeMillis;
 
   private record Name(String type, String id) {}
 
   private RulesTestKit(LoadedConfig config) throws InvalidConfigException {
     List<Problem> problems = new ArrayList<>();
     AccessSettings settings = AccessSettings.from(config.raw(), config.node());
-    book = new RuleBook(settings, config.node().documents(), problems::add);
+    book =
+        new RuleBook(
+            settings, config.node().documents(), () -> wallMillis.getAsLong(), problems::add);
     AccessSettings.requireNone(problems);
   }
 
@@ -73,6 +78,12 @@ public final class RulesTestKit {
   /** Stores a deleted document with its last fields, and returns this kit. */
   public RulesTestKit givenDeleted(String type, String id, String json) {
     entities.put(new Name(known(type), id), new Content(Status.DELETED, parse(json)));
+    return this;
+  }
+
+  /** Sets the variable {@code now}, by default the system's time, and returns this kit. */
+  public RulesTestKit at(Instant now) {
+    wallMillis = now::toEpochMilli;
     return this;
   }
 
@@ -111,6 +122,11 @@ public final class RulesTestKit {
 
     private Caller(User withToken) {
       this.withToken = withToken;
+    }
+
+    /** Returns the same user with these values in {@code user.claims}. */
+    public Caller withClaims(Map<String, ?> claims) {
+      return new Caller(withToken.withClaims(claims));
     }
 
     /** Returns the user's groups, including those that stored entities grant. */

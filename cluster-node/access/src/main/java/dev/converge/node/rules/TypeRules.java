@@ -83,8 +83,13 @@ final class TypeRules {
     }
     User former =
         user.with(grants(id, Content.live(deleted.doc())).getOrDefault(user.id(), Set.of()));
-    RuleKind kind = rules.containsKey(RuleKind.RECREATE) ? RuleKind.RECREATE : RuleKind.DELETE;
-    return mayRead(former, id, deleted) && holds(kind, new Input(id, deleted.doc(), former));
+    return mayRead(former, id, deleted)
+        && holds(recreation(), new Input(id, deleted.doc(), former));
+  }
+
+  /** Returns the rule that a recreation needs for the old fields. */
+  RuleKind recreation() {
+    return rules.containsKey(RuleKind.RECREATE) ? RuleKind.RECREATE : RuleKind.DELETE;
   }
 
   /** Returns whether a user may write to an entity of another type that is like this one. */

@@ -67,8 +67,8 @@ final class Usage {
   /** Rejects fields that could never make a rule hold. */
   void check(SealedFields sealed) throws RuleException {
     for (String field : checked("user")) {
-      if (!field.equals("id") && !field.equals("groups")) {
-        throw new RuleException("uses user." + field + ", but user has only id and groups");
+      if (!List.of("id", "groups", "claims").contains(field)) {
+        throw new RuleException("uses user." + field + ", but user has only id, groups and claims");
       }
     }
     for (String variable : List.of("doc", "old")) {

@@ -97,7 +97,7 @@ record WriteGuard<S>(
             && followed == null
             && !book.rulesOf(type).mayRecreate(caller, id, old)) {
           if (!sawLive) {
-            throw RuleBook.denied(type, id);
+            throw book.denied(type, id, caller, old, book.rulesOf(type).recreation());
           }
           // An update that raced with the deletion, and happens to set every field.
           Content next = states.of(type, after);

@@ -39,7 +39,8 @@ class CelRulesProviderTest {
           readers | 'team:' + id    | must give a list of groups
           readers | [doc.pin]       | uses the sealed field 'pin'
           create  | old.a == 1      | its variables are id, doc, changed, user
-          create  | 'a' in user.grp | uses user.grp, but user has only id and groups
+          create  | 'a' in user.grp | uses user.grp, but user has only id, groups and claims
+          readers | [string(now)]   | its variables are id, doc
           update  | size(changed)   | must give true or false
           """)
   void anInvalidRuleIsReportedWithItsKey(String key, String rule, String message) {

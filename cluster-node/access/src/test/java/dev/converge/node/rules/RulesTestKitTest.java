@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.InvalidConfigException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -156,6 +159,27 @@ class RulesTestKitTest {
     return IntStream.range(0, count)
         .mapToObj(i -> "\"g" + i + "\"")
         .collect(Collectors.joining(",", "{\"groups\":[", "]}"));
+  }
+
+  @Test
+  void anUpdateThatDependsOnTheTimeOrOnClaimsIsNotCached() throws Exception {
+    String note = json("{'until':'2030-01-01T00:00:00Z'}");
+    RulesTestKit timed =
+        notes("readers = \"['user:ann']\", update = \"now < timestamp(old.until)\"")
+            .given("note", "n", note);
+    Instant end = Instant.parse("2030-01-01T00:00:00Z");
+    assertThat(timed.at(end.minusMillis(1)).as("ann").mayWrite("note", "n", note)).isTrue();
+    assertThat(timed.at(end).as("ann").mayWrite("note", "n", note)).isFalse();
+
+    RulesTestKit.Caller user =
+        notes("readers = \"['user:ann']\", update = \"2 in user.claims.org.levels\"")
+            .given("note", "n", note)
+            .as("ann");
+    for (int level : List.of(2, 3)) {
+      Map<String, ?> claims = Map.of("org", Map.of("levels", List.of(level)));
+      assertThat(user.withClaims(claims).mayWrite("note", "n", note)).isEqualTo(level == 2);
+    }
+    assertThat(user.mayWrite("note", "n", note)).isFalse();
   }
 
   @Test

@@ -28,7 +28,7 @@ class ShortcutsTest {
   @Test
   void readersDependOnTheIdAndOnEveryFieldThatTheRuleReads() throws RuleException {
     String text = "[id, has(doc.a) ? 'a:' + doc.a : 'none', 'b:' + doc.b]";
-    Expression rule = new RuleCompiler().compile(RuleKind.READERS, text, SealedFields.NONE);
+    Expression rule = new RuleCompiler(() -> 0).compile(RuleKind.READERS, text, SealedFields.NONE);
     TypeRules rules = new TypeRules("job", Map.of(RuleKind.READERS, rule));
 
     for (int i = 0; i < 1_500; i++) {
@@ -42,7 +42,7 @@ class ShortcutsTest {
   }
 
   private static TypeRules updateIf(String text) throws RuleException {
-    Expression rule = new RuleCompiler().compile(RuleKind.UPDATE, text, SealedFields.NONE);
+    Expression rule = new RuleCompiler(() -> 0).compile(RuleKind.UPDATE, text, SealedFields.NONE);
     return new TypeRules("job", Map.of(RuleKind.UPDATE, rule));
   }
 

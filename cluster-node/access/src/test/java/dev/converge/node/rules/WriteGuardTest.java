@@ -226,6 +226,18 @@ class WriteGuardTest {
   }
 
   @Test
+  void aRefusalNamesItsRuleButNotWhetherAForeignEntityExists() {
+    assignToBob("named");
+    assertThatThrownBy(() -> job(BOB, "named", patch("'assignee':'eve'")))
+        .hasMessageEndingWith("job 'named': refused by the rule job.update");
+    assertThatThrownBy(() -> job(BOB, "named", DELETE)).hasMessageEndingWith("rule job.delete");
+    for (String id : List.of("named", "unnamed")) {
+      assertThatThrownBy(() -> job(EVE, id, patch("'team':'a'")))
+          .hasMessageEndingWith("rule create if the entity is new, and otherwise by readers");
+    }
+  }
+
+  @Test
   void aDeletedDocumentStaysWithItsReaders() {
     RunOptions offline = RunOptions.DEFAULT.withSeen(assignToBob("deleted").token());
     assertDenied(() -> job(BOB, "deleted", DELETE));

@@ -11,9 +11,22 @@ public final class AccessDeniedException extends CommandRefusedException {
     super(reason);
   }
 
-  /** Returns the refusal of a write. It does not reveal whether the entity exists. */
+  /**
+   * Returns the refusal of a write by a user who is no reader of the entity. It names the rules for
+   * both cases, so that it does not reveal whether the entity exists.
+   */
   public static AccessDeniedException ofWrite(String type, String id) {
+    return of(type, id, "create if the entity is new, and otherwise by readers");
+  }
+
+  /**
+   * Returns the refusal of a write by a user who knows that the entity exists.
+   *
+   * @param rule the type and the name of the rule, such as {@code job.update}
+   */
+  public static AccessDeniedException of(String type, String id, String rule) {
     return new AccessDeniedException(
-        "no access rule allows this write to %s '%s'".formatted(type, id));
+        "no access rule allows this write to %s '%s': refused by the rule %s"
+            .formatted(type, id, rule));
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The service that compiles rules and schemas. It is loaded at run time, so that a node without
@@ -36,12 +37,24 @@ public interface AccessRulesProvider {
    *
    * @param served the types that the node serves
    * @param isLagging answers {@link AccessRules#isLagging}
+   * @param wallMillis gives the variable {@code now}
    * @throws InvalidConfigException with every invalid rule and schema
    */
   AccessRules compile(
       AccessSettings settings,
       Map<String, DocumentTypeConfig> documents,
       List<HostedType<?, ?, ?>> served,
-      BooleanSupplier isLagging)
+      BooleanSupplier isLagging,
+      LongSupplier wallMillis)
       throws InvalidConfigException;
+
+  /** Compiles the settings for the system's clock. */
+  default AccessRules compile(
+      AccessSettings settings,
+      Map<String, DocumentTypeConfig> documents,
+      List<HostedType<?, ?, ?>> served,
+      BooleanSupplier isLagging)
+      throws InvalidConfigException {
+    return compile(settings, documents, served, isLagging, System::currentTimeMillis);
+  }
 }
