@@ -133,7 +133,7 @@ class MixedVersionsTest {
         old.close();
         ConvergeNode replaced = ConvergeNode.start(config(2), RAW);
         try (replaced) {
-          awaitBoth("/v1/replicas", "\"written\":" + Forms.NEWEST);
+          awaitBoth("/v1/replicas", "\"written\":" + Forms.AUTOMATIC);
           agreeOn(111, 111);
         }
       }
@@ -163,14 +163,14 @@ class MixedVersionsTest {
         awaitBoth(PROFILE, "\"visits\":3");
         awaitBoth(TEXT, "\"text\":\"hello\"");
         assertThat(first.get("/v1/replicas").body().path("forms").toString())
-            .isEqualTo("{\"written\":1,\"held\":false,\"read\":{\"node-1\":2,\"node-2\":1}}");
+            .isEqualTo("{\"written\":1,\"held\":false,\"read\":{\"node-1\":3,\"node-2\":1}}");
         assertThat(second.get("/v1/replicas").body().at("/forms/written").asInt()).isEqualTo(1);
 
         old.close();
         write(first, "c", 100);
         ConvergeNode replaced = ConvergeNode.start(other, RAW);
         try (replaced) {
-          awaitBoth("/v1/replicas", "\"written\":" + Forms.NEWEST);
+          awaitBoth("/v1/replicas", "\"written\":" + Forms.AUTOMATIC);
           write(first, "c", 1_000);
           write(second, "c", 10_000);
           agreeOn(11_111, 11_111);
@@ -201,7 +201,7 @@ class MixedVersionsTest {
     try {
       ConvergeNode today = ConvergeNode.start(config, raw);
       try {
-        awaitBoth("/v1/replicas", "\"written\":" + Forms.NEWEST);
+        awaitBoth("/v1/replicas", "\"written\":" + Forms.AUTOMATIC);
         write(first, "c", 1);
         write(second, "c", 10);
         today

@@ -1,5 +1,11 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.partition.PartitionLayout;
+import java.util.concurrent.CompletionException;
+import dev.converge.pekko.batch.BatchRefusedException;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.batch.Batch;
+import dev.converge.pekko.entity.LocalBatch;
 import com.typesafe.config.Config;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -311,6 +317,59 @@ public final class Entities {
   public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
     requireHosted(type);
     return placement.get(type, id);
+  }
+
+  /**
+   * Runs all commands of a batch, or none of them. Their events are stored and replicated together.
+   * With several partitions, all ids must have the same partition key.
+   *
+   * @param options apply to every part. A request id makes the whole batch idempotent
+   * @return fails with a {@link BatchRefusedException} if a part is rejected, with a {@link
+   *     WriteLevelNotReachedException} that has the first part's response if the batch is committed
+   *     but has not reached its write level, and with an {@link EntityUnavailableException} if the
+   *     outcome is unknown
+   * @throws IllegalArgumentException if the batch is empty or too large, has two commands for one
+   *     entity, or spans partition keys
+   */
+  public CompletionStage<Batch.Result> run(Batch batch, RunOptions options) {
+    List<Batch.Part<?, ?>> parts = batch.parts();
+    parts.forEach(part -> requireHosted(part.type()));
+    checkBatch(parts.stream().map(part -> part.type().key(part.id())).toList());
+    return EntityPlacement.staged(() -> placement.run(parts, options))
+        .handle(
+            (outcome, error) -> {
+              if (error != null) {
+                throw new CompletionException(unwrapped(error));
+              }
+              if (outcome.late() != null) {
+                throw new WriteLevelNotReachedException(outcome.late(), outcome.answers().get(0));
+              }
+              return new Batch.Result(outcome.answers());
+            });
+  }
+
+  /** An unavailable part says nothing about earlier attempts, so it is no refusal. */
+  static Throwable unwrapped(Throwable error) {
+    Throwable cause = Failures.cause(error);
+    return cause instanceof BatchRefusedException refused
+            && refused.getCause() instanceof EntityUnavailableException unavailable
+        ? unavailable
+        : cause;
+  }
+
+  /**
+   * Runs a batch whose partition is open in this process; see {@link LocalBatch#run}. The entities
+   * of one partition do not know the layout, so their caller must compare the partition keys.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch) {
+    checkBatch(batch.stream().map(LocalBatch.Part::key).toList());
+    return EntityPlacement.staged(() -> placement.runHere(batch));
+  }
+
+  private void checkBatch(List<String> keys) {
+    LocalBatch.check(keys, partitions().map(Partitions::layout).orElse(PartitionLayout.SINGLE));
   }
 
   private void requireHosted(EntityType<?, ?, ?> type) {

@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.batch.Batch;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.threads.Backlog;
 import java.util.List;
@@ -32,6 +34,14 @@ interface EntityPlacement {
   List<PartitionEntities> open();
 
   <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id);
+
+  /** Runs a batch on a partition that is open in this process. */
+  CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch);
+
+  /** Runs an application's batch, wherever its partition is. */
+  default CompletionStage<LocalBatch.Outcome> run(List<Batch.Part<?, ?>> batch, RunOptions options) {
+    return runHere(LocalBatch.partsOf(batch, options));
+  }
 
   default Optional<Partitions> partitions() {
     return Optional.empty();

@@ -1,5 +1,9 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.entity.BatchRecovery;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -194,7 +198,12 @@ final class PartitionEntities implements EntityPlacement {
       @Override
       public CompletionStage<Dot> bring(
           String key, EventRecord former, OriginId origin, CausalContext seen) {
-        return hosting.recover(key, former, origin, seen);
+        return Failures.attempt(() -> hosting.recover(key, former, origin, seen));
+      }
+
+      @Override
+      public CompletionStage<Map<String, List<Dot>>> bring(List<LostWrite> batch) {
+        return Failures.attempt(() -> BatchRecovery.run(hosting, batch));
       }
     };
   }
@@ -217,6 +226,11 @@ final class PartitionEntities implements EntityPlacement {
   @Override
   public <C, E, S> LocalRef<C, E, S> get(EntityType<C, E, S> type, String id) {
     return new LocalRef<>(hosting, partition, type, id);
+  }
+
+  @Override
+  public CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch) {
+    return LocalBatch.run(hosting, partition, batch);
   }
 
   @Override

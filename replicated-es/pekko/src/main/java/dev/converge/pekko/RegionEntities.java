@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.batch.Batch;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.region.Region;
@@ -24,6 +26,7 @@ final class RegionEntities implements EntityPlacement {
   private final List<PartitionRoute> routes;
   private final List<PartitionView> views;
   private final RefServices<?, ?, ?> refServices;
+  private final BatchService batches;
   private final RegionChanges changes;
   private final ReplicaId self;
   private final NodeClock clock;
@@ -52,6 +55,7 @@ final class RegionEntities implements EntityPlacement {
     this.self = ReplicaId.of(region.name());
     this.clock = new NodeClock(wallMillis);
     this.refServices = new RefServices<>(calls);
+    this.batches = new BatchService(calls);
     RegionView.serve(calls);
     RegionHooks.serve(calls);
   }
@@ -93,6 +97,23 @@ final class RegionEntities implements EntityPlacement {
   @Override
   public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
     return new RegionRef<>(this, routes.get(partitions.layout().partitionOf(id)), type, id);
+  }
+
+  @Override
+  public CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch) {
+    return here.runHere(batch);
+  }
+
+  @Override
+  public CompletionStage<LocalBatch.Outcome> run(List<Batch.Part<?, ?>> batch, RunOptions options) {
+    PartitionRoute route = routes.get(partitions.layout().partitionOf(batch.get(0).id()));
+    return route
+        .write(host -> host.run(batch, options), () -> batches.call(route.number(), batch, options))
+        .thenApply(
+            outcome -> {
+              outcome.answers().forEach(answer -> observe(answer.time()));
+              return outcome;
+            });
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.replication.LostWrite;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -82,6 +83,12 @@ public final class Replication implements AutoCloseable {
 
     /** See {@link ReplicasHost#recover}. */
     CompletionStage<Dot> bring(String key, EventRecord former, OriginId origin, CausalContext seen);
+
+    /** See {@link ReplicasHost#recover(List)}. */
+    default CompletionStage<Map<String, List<Dot>>> bring(List<LostWrite> batch) {
+      return CompletableFuture.failedFuture(
+          new UnsupportedOperationException("these entities do not recover batches"));
+    }
   }
 
   /**
@@ -290,6 +297,11 @@ public final class Replication implements AutoCloseable {
     public CompletionStage<Dot> recover(
         String key, EventRecord former, OriginId origin, CausalContext seen) {
       return entities().bring(key, former, origin, seen);
+    }
+
+    @Override
+    public CompletionStage<Map<String, List<Dot>>> recover(List<LostWrite> batch) {
+      return entities().bring(batch);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.EntityRoute;
 import dev.converge.pekko.entity.RoutedRef;
@@ -147,6 +148,11 @@ final class RoutedEntities implements EntityPlacement {
   @Override
   public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
     return new RoutedRef<>(routes.get(partitions.layout().partitionOf(id)), type, id);
+  }
+
+  @Override
+  public CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch) {
+    return own(partitions.of(batch.get(0).id())).runHere(batch);
   }
 
   @Override

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>4</td><td>the {@linkplain #revision revision} of the entity type, 4 bytes</td></tr>
  *   <tr><td>5</td><td>the code of the resolver {@linkplain #settings settings}, 1
  *       byte</td></tr>
+ *   <tr><td>6</td><td>the event's place in a batch, 6 bytes</td></tr>
  * </table>
  *
  * <p>Immutable and thread-safe.

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import java.util.Objects;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -48,6 +49,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>ready</td><td>a row or command that needs what has left memory</td><td>loading, or ready
  * during a long fold; see {@link Refolder}</td></tr>
  * <tr><td>ready</td><td>a command whose events cannot be folded</td><td>loading</td></tr>
+ * <tr><td>ready</td><td>a part of a batch</td><td>held; see {@link HeldEntity}</td></tr>
+ * <tr><td>held</td><td>the batch's commit, or its release</td><td>ready, or loading</td></tr>
  * <tr><td>storing</td><td>the commit</td><td>ready, or loading</td></tr>
  * <tr><td>any</td><td>failure of the journal, a damaged row, too many rows</td><td>stopped</td></tr>
  * </table>
@@ -84,8 +87,13 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private boolean waitsForFrontier;
   private @Nullable Runnable minting;
 
-  /** A batch being written, and whether the next command needs a fold of the journal. */
-  private record Storing<C, E, S>(WorkBatch<C, E, S> batch, boolean wantsFold) {}
+  /**
+   * Work being written, and whether the next command needs a fold of the journal.
+   *
+   * @param hold the part for which a batch holds the entity; null if the actor writes by itself
+   */
+  private record Storing<C, E, S>(
+      WorkBatch<C, E, S> batch, boolean wantsFold, EntityMsg.@Nullable Hold hold) {}
 
   private EntityActor(
       EntityType<C, E, S> type, String id, EntityHost host, EntityHandle handle, ActorState state) {
@@ -131,6 +139,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
         onWork();
       } else if (message instanceof EntityMsg.Stored stored) {
         onStored(stored);
+      } else if (message instanceof EntityMsg.Released released) {
+        onReleased(released.need());
       } else if (message instanceof EntityMsg.FrontierMoved) {
         onFrontierMoved();
       } else if (message instanceof EntityMsg.Loaded loaded) {
@@ -153,7 +163,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
 
   @Override
   public boolean awaitsJournal() {
-    return refolder.isBlocking() || storing != null;
+    // A held entity waits for others, which must be able to start.
+    return refolder.isBlocking() || (storing != null && storing.hold() == null);
   }
 
   @Override
@@ -294,6 +305,14 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     for (int i = 0; i < size && !wanted; i++) {
       EntityMsg.Work work = batch.get(i);
+      if (work instanceof EntityMsg.Hold hold && !hold.response().isDone()) {
+        state.backlog = new ArrayList<>(batch.subList(Math.max(1, i), batch.size()));
+        if (i == 0) {
+          handOver(present, commit, hold);
+          return;
+        }
+        break; // the work before it is committed first
+      }
       if (minting == null && (work instanceof EntityMsg.Write || work instanceof EntityMsg.Erase)) {
         minting = host.clock().writing();
       }
@@ -316,7 +335,7 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       return;
     }
     state.committing = batch.subList(0, batch.size() - state.backlog.size());
-    storing = new Storing<>(commit, wanted);
+    storing = new Storing<>(commit, wanted, null);
     // What arrives meanwhile, including this batch's rows, is handled after the commit.
     handle.inbox.attended();
     Consumer<@Nullable Throwable> span = host.traces().commits(key, commit.followed());
@@ -330,6 +349,33 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
             });
   }
 
+  private void handOver(
+      LiveEntity<C, E, S> present, WorkBatch<C, E, S> commit, EntityMsg.Hold hold) {
+    batchLimit = Integer.MAX_VALUE;
+    storing = new Storing<>(commit, false, hold);
+    handle.inbox.attended();
+    hold.holder().accept(new HeldEntity<>(present, commit, handle::tell));
+  }
+
+  private void onReleased(@Nullable RefoldNeededException need) {
+    Storing<C, E, S> held = Objects.requireNonNull(storing);
+    LiveEntity<C, E, S> present = Objects.requireNonNull(live);
+    boolean wantsFold = need != null && awaitsFold(present, Objects.requireNonNull(held.hold()), need);
+    if (!present.isSpoiled()) {
+      storing = new Storing<>(held.batch(), wantsFold, null);
+      onStored(new EntityMsg.Stored(null));
+      return;
+    }
+    storing = null;
+    handle.inbox.unattended();
+    if (stopping) {
+      live = null;
+      onStop();
+    } else {
+      discard(List.of());
+    }
+  }
+
   /** Decides a piece of work; returns false if it needs a fold of the journal first. */
   private boolean process(
       LiveEntity<C, E, S> present, WorkBatch<C, E, S> commit, EntityMsg.Work work) {
@@ -337,14 +383,22 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
       commit.process(work);
       return true;
     } catch (RefoldNeededException e) {
-      if (!present.memory().cannotMeet(e.wanted())) {
-        refolder.wantedBy(work, e.wanted());
-        postponed.arrived(work, present.memory());
-        return false;
-      }
-      if (work instanceof EntityMsg.Write write && present.decider().markStale(write.request())) {
-        return process(present, commit, work);
-      }
+      return !awaitsFold(present, work, e) && process(present, commit, work);
+    }
+  }
+
+  /**
+   * Returns whether work has to wait for a fold of the journal. If no fold can meet its need, it is
+   * marked as stale, to be decided again, or else it fails.
+   */
+  private boolean awaitsFold(
+      LiveEntity<C, E, S> present, EntityMsg.Work work, RefoldNeededException need) {
+    if (!present.memory().cannotMeet(need.wanted())) {
+      refolder.wantedBy(work, need.wanted());
+      postponed.arrived(work, present.memory());
+      return true;
+    }
+    if (!(work instanceof EntityMsg.Write write && present.decider().markStale(write.request()))) {
       work.response()
           .completeExceptionally(
               new EntityUnavailableException(
@@ -352,8 +406,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
                       + Keys.shown(key)
                       + " that are concurrent with this write",
                   null));
-      return true;
     }
+    return false;
   }
 
   /**

@@ -1,5 +1,8 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.memory.RefoldNeededException;
+import java.util.function.Consumer;
+import java.util.List;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
@@ -69,11 +72,12 @@ public sealed interface EntityMsg {
   /**
    * A request to write an event of a former incarnation of this replica again, unless it exists.
    *
+   * @param former one event, or all of one part of a batch
    * @param name the request id by which it is deduplicated
    * @param seen what its author had seen, with the new dots of recovered events
    */
   record Recover(
-      EventRecord former,
+ List<EventRecord> former,
       OriginId name,
       CausalContext seen,
       Set<Dot> notLater,
@@ -85,6 +89,35 @@ public sealed interface EntityMsg {
       return new CommandRequest(name, null, null);
     }
   }
+
+  /**
+   * A request to hand the entity over for one part of a batch.
+   *
+   * @param holder receives the entity once the work before this has been committed
+   */
+  record Hold(Write write, Consumer<HeldEntity<?, ?, ?>> holder) implements Write {
+    @Override
+    public CompletableFuture<EntityAnswer<Object>> response() {
+      return write.response();
+    }
+
+    @Override
+    public CommandRequest request() {
+      return write.request();
+    }
+
+    @Override
+    public AtomicBoolean fenced() {
+      return write.fenced();
+    }
+  }
+
+  /**
+   * The return of an entity from a batch that has stored nothing.
+   *
+   * @param need what the part lacks; null if it has not failed for that reason
+   */
+  record Released(@Nullable RefoldNeededException need) implements EntityMsg {}
 
   /**
    * A request to write the erasure record, after which the entity accepts no work.

@@ -237,7 +237,7 @@ public final class EntityRuntime implements EntityHost {
     return type != null && type.states() != null;
   }
 
-  private CompletionStage<Boolean> preload(String key) {
+  CompletionStage<Boolean> preload(String key) {
     CompletableFuture<Boolean> loaded = new CompletableFuture<>();
     give(key, new EntityMsg.Query<>(live -> true, loaded, true));
     return loaded.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -328,19 +328,10 @@ public final class EntityRuntime implements EntityHost {
     if (Erased.isErased(former) || isErased(key)) {
       return CompletableFuture.completedFuture(former.dot()); // erased events are not recovered
     }
-    if (!types.containsKey(Keys.typeOf(key))) {
-      return CompletableFuture.failedFuture(
-          new EntityUnavailableException(
-              "the entity type of '"
-                  + key
-                  + "' is not hosted on this node; deploy it, or delete the former"
-                  + " incarnation's database (attic)",
-              null));
-    }
+    EntityType<?, ?, ?> type = recoveredType(key);
     if (Erased.isRecord(former)) {
       return erase(key, Erasure.of(former).reason()).thenApply(EventRecord::dot);
     }
-    EntityType<?, ?, ?> type = Objects.requireNonNull(types.get(Keys.typeOf(key)));
     return RecoveredWrites.notLater(this, type, key, former, seen)
         .thenCompose(
             notLater -> {
@@ -348,12 +339,26 @@ public final class EntityRuntime implements EntityHost {
               give(
                   key,
                   new EntityMsg.Recover(
-                      former, name, seen, notLater, response, new AtomicBoolean()));
+                      List.of(former), name, seen, notLater, response, new AtomicBoolean()));
               return response;
             })
         .toCompletableFuture()
         .orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .thenApply(result -> result.written().get(0));
+  }
+
+  /** Returns the type of an entity whose lost events are recovered. */
+  EntityType<?, ?, ?> recoveredType(String key) {
+    EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
+    if (type == null) {
+      throw new EntityUnavailableException(
+          "the entity type of '"
+              + key
+              + "' is not hosted on this node; deploy it, or delete the former"
+              + " incarnation's database (attic)",
+          null);
+    }
+    return type;
   }
 
   /** Evicts live entities so that they reload, after an import replaced all stored data. */

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import java.util.function.Consumer;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -60,10 +61,13 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   private final String id;
   private final @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards;
 
+  /** Receives the writes instead of the entity, if they are parts of a batch. */
+  private final @Nullable Consumer<EntityMsg.Write> batch;
+
   /** Creates a reference to the entity of an id. */
   public LocalRef(
       EntityRuntime runtime, PartitionId partition, EntityType<C, E, S> type, String id) {
-    this(runtime, partition, type, type.key(id), id, null);
+    this(runtime, partition, type, type.key(id), id, null, null);
   }
 
   private LocalRef(
@@ -72,18 +76,25 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
       EntityType<C, E, S> type,
       String key,
       String id,
-      @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards) {
+ @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards,
+ @Nullable Consumer<EntityMsg.Write> batch) {
     this.runtime = runtime;
     this.partition = partition;
     this.type = type;
     this.key = key;
     this.id = id;
     this.guards = guards;
+    this.batch = batch;
   }
 
   @Override
   public EntityRef<C, E, S> guardedBy(Supplier<CompletionStage<CommandGuard<S>>> guards) {
-    return new LocalRef<>(runtime, partition, type, key, id, guards);
+    return new LocalRef<>(runtime, partition, type, key, id, guards, batch);
+  }
+
+  /** Returns a reference whose write goes to the coordinator of a batch. */
+  LocalRef<C, E, S> inBatch(Consumer<EntityMsg.Write> coordinator) {
+    return new LocalRef<>(runtime, partition, type, key, id, guards, coordinator);
   }
 
   @Override
@@ -470,7 +481,11 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
   @SuppressWarnings("unchecked") // as above
   private <A, B> CompletionStage<B> give(
       EntityMsg.Work work, CompletableFuture<A> response, Deadline deadline) {
-    runtime.give(key, work);
+    if (batch != null && work instanceof EntityMsg.Write write) {
+      batch.accept(write);
+    } else {
+      runtime.give(key, work);
+    }
     runtime.backlog().add(1);
     boolean isRead = work instanceof EntityMsg.Query<?>;
     return (CompletionStage<B>)

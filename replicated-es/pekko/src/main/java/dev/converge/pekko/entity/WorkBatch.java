@@ -128,7 +128,7 @@ final class WorkBatch<C, E, S> {
           recover,
           () ->
               EventRecovery.recover(
-                  live, recover.former(), recover.name(), recover.seen(), recover.notLater()));
+                  live, recover.former().get(0), recover.name(), recover.seen(), recover.notLater()));
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
     } else {
@@ -147,31 +147,41 @@ final class WorkBatch<C, E, S> {
     }
   }
 
-  @SuppressWarnings({"unchecked", "rawtypes"}) // the typed EntityRef that asked casts it back
   private void write(EntityMsg.Write write, Supplier<CommandResult<S>> decide) {
     CommandResult<S> decided;
     try {
       decided = decide.get();
     } catch (RefoldNeededException e) {
       throw e;
-    } catch (CommandRefusedException
-        | PreconditionFailedException
-        | RequestReusedException
-        | CommandTooLateException
-        | EarlierRequestMissingException
-        | FoldException
-        | EntityUnavailableException e) {
-      fail(write, e);
-      return;
     } catch (Throwable e) {
-      RuntimeException failure =
-          e instanceof RuntimeException unchecked
-              ? unchecked
-              : UserCode.failure("the command handler of " + Keys.shown(key), e);
-      LOG.warn("the command handler of {} failed", key, failure);
-      fail(write, failure);
+      fail(write, failureOf(key, e));
       return;
     }
+    add(write, decided);
+  }
+
+  /** Returns the exception for the caller of a command, and logs a failure of the type's code. */
+  static RuntimeException failureOf(String key, Throwable thrown) {
+    RuntimeException failure =
+        thrown instanceof RuntimeException unchecked
+            ? unchecked
+            : UserCode.failure("the command handler of " + Keys.shown(key), thrown);
+    if (!(failure instanceof CommandRefusedException
+        || failure instanceof PreconditionFailedException
+        || failure instanceof RequestReusedException
+        || failure instanceof CommandTooLateException
+        || failure instanceof EarlierRequestMissingException
+        || failure instanceof FoldException
+        || failure instanceof EntityUnavailableException)) {
+      LOG.warn("the command handler of {} failed", key, failure);
+    }
+    return failure;
+  }
+
+  /** Adds the events of a write that has been applied to this entity, and its response. */
+  @SuppressWarnings({"unchecked", "rawtypes"}) // the typed EntityRef that asked casts it back
+  void add(EntityMsg.Write write, CommandResult<?> result) {
+    CommandResult<S> decided = (CommandResult<S>) result;
     events.addAll(decided.events());
     decided.events().forEach(event -> bytes += event.payload().length);
     Span span = write.request().span();

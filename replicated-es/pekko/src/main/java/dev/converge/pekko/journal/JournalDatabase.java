@@ -293,9 +293,16 @@ public final class JournalDatabase implements ReplicaLog, AutoCloseable {
   @Override
   public CompletionStage<Void> write(String key, List<EventRecord> events) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    List<Row> rows = new ArrayList<>(events.size());
-    events.forEach(event -> rows.add(Row.of(event)));
-    commits.submit(new Write(key, rows, done));
+    commits.submit(Write.of(key, events, done));
+    return done;
+  }
+
+  @Override
+  public CompletionStage<Void> write(Map<String, List<EventRecord>> batch) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    List<Write> parts = new ArrayList<>();
+    batch.forEach((key, events) -> parts.add(Write.of(key, events, done)));
+    commits.submit(new BatchWrite(parts, done));
     return done;
   }
 

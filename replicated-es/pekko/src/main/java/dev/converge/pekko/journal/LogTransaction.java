@@ -260,6 +260,8 @@ final class LogTransaction {
         for (ReplicaId replica : page.named()) {
           replicas.numberOf(writing, replica);
         }
+      } else if (job instanceof BatchWrite batch) {
+        replicas.numberOf(writing, batch.origin());
       } else if (job instanceof Write write) {
         for (Row row : write.rows()) {
           EventRecord event = row.event();

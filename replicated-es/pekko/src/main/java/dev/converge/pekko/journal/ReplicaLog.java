@@ -81,6 +81,11 @@ public interface ReplicaLog {
    */
   CompletionStage<Void> write(String key, List<EventRecord> events);
 
+  /** Works like the other overload for several entities, whose rows are adjacent and in this order. */
+  default CompletionStage<Void> write(Map<String, List<EventRecord>> batch) {
+    throw new UnsupportedOperationException("this log does not store batches");
+  }
+
   /**
    * Writes one local row that is not an event, such as a join record or a floor. The row is created
    * inside the transaction that locks the LSN and the watermark.

@@ -24,6 +24,13 @@ import java.util.concurrent.CompletableFuture;
  */
 public record Write(String persistenceId, List<Row> rows, CompletableFuture<Void> done)
     implements Job {
+  /** Returns the write of an entity's own events. */
+  static Write of(String key, List<EventRecord> events, CompletableFuture<Void> done) {
+    List<Row> rows = new ArrayList<>(events.size());
+    events.forEach(event -> rows.add(Row.of(event)));
+    return new Write(key, rows, done);
+  }
+
   @Override
   public String what() {
     return "a write to " + persistenceId;

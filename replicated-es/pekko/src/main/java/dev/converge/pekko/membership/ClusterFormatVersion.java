@@ -59,14 +59,15 @@ record ClusterFormatVersion(int number, Map<ReplicaId, Forms> reports) {
    *
    * @param members the members, including this replica; empty if no set is formed
    * @param own the versions that this replica advertises
+   * @param wanted the highest version to which this replica begins a switch
    * @return a value that keeps only the members' reports of versions later than the first
    */
-  ClusterFormatVersion among(Collection<ReplicaId> members, ReplicaId self, Forms own) {
+  ClusterFormatVersion among(Collection<ReplicaId> members, ReplicaId self, Forms own, int wanted) {
     if (!members.contains(self)) {
       return new ClusterFormatVersion(number, Map.of());
     }
     Map<ReplicaId, Forms> theirs = new TreeMap<>();
-    int readByAll = own.read();
+    int readByAll = Math.min(own.read(), wanted);
     int written = number;
     for (ReplicaId member : members) {
       if (!member.equals(self)) {

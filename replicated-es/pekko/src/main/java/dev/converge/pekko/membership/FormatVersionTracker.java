@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import java.util.concurrent.CompletableFuture;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
@@ -25,6 +26,10 @@ final class FormatVersionTracker {
 
   private ClusterFormatVersion stored = ClusterFormatVersion.FIRST;
   private boolean stores;
+  private int wanted = Forms.AUTOMATIC;
+
+  /** The callers that wait for the switch to {@link #wanted}. */
+  private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
   private volatile Forms own = Forms.FIRST;
 
   /** The version that the members allowed at the last check. */
@@ -65,20 +70,59 @@ final class FormatVersionTracker {
 
   /** Records which version these members allow, before the next tick raises it. */
   void look(Collection<ReplicaId> members) {
-    if (own.written() < own.read()) {
-      allowed = known.among(members, context.self(), own).number();
+    if (own.written() < Math.min(own.read(), Forms.AUTOMATIC)) {
+      allowed = known.among(members, context.self(), own, wanted).number();
     }
   }
 
   /** Returns whether a higher version is allowed and not yet stored. Thread-safe. */
   boolean isRising() {
-    return allowed > own.written();
+    return Math.min(allowed, Forms.AUTOMATIC) > own.written();
+  }
+
+  /** Switches to a version if all members read it, and otherwise fails {@code done}. */
+  void reach(int version, Collection<ReplicaId> members, CompletableFuture<Void> done) {
+    wanted = Math.max(wanted, version);
+    waiting.add(done);
+    tick(members);
+  }
+
+  /** Responds to the callers of {@link #reach}, unless the switch is still being stored. */
+  private void respond(Collection<ReplicaId> members) {
+    if (own.written() >= wanted) {
+      waiting.forEach(done -> done.complete(null));
+    } else if (allowed < wanted) {
+      MembershipException why = new MembershipException(obstacle(members));
+      waiting.forEach(done -> done.completeExceptionally(why));
+      wanted = Forms.AUTOMATIC; // a failed request must not end the rollback period later
+    } else {
+      return;
+    }
+    waiting.clear();
+  }
+
+  private String obstacle(Collection<ReplicaId> members) {
+    List<String> behind = new ArrayList<>();
+    for (ReplicaId member : members) {
+      Forms forms =
+          member.equals(context.self()) ? own : known.reports().getOrDefault(member, Forms.FIRST);
+      if (forms.read() < wanted) {
+        behind.add(member.name());
+      }
+    }
+    return behind.isEmpty()
+        ? "this node is not a member of a cluster yet; retry later"
+        : "they need cluster format version %d, which %s cannot read yet; upgrade every node, and remove converge.upgrade.hold"
+            .formatted(wanted, String.join(", ", behind));
   }
 
   /** Recomputes the version for the members and stores any change; called periodically. */
   void tick(Collection<ReplicaId> members) {
-    ClusterFormatVersion next = known.among(members, context.self(), own);
+    ClusterFormatVersion next = known.among(members, context.self(), own, wanted);
     allowed = next.number();
+    if (!waiting.isEmpty()) {
+      respond(members);
+    }
     if (stores || next.equals(stored)) {
       return;
     }
@@ -95,6 +139,9 @@ final class FormatVersionTracker {
                 next.number(),
                 context.self());
             take(new ClusterFormatVersion(next.number(), known.reports()));
+          }
+          if (!waiting.isEmpty()) {
+            tick(members);
           }
         },
         error -> {

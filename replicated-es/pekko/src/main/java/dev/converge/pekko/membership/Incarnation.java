@@ -484,6 +484,11 @@ final class Incarnation {
     return formatVersion.status(members());
   }
 
+  /** See {@link FormatVersionTracker#reach}. */
+  void reachLevel(int version, CompletableFuture<Void> done) {
+    formatVersion.reach(version, members(), done);
+  }
+
   FormatVersionTracker level() {
     return formatVersion;
   }

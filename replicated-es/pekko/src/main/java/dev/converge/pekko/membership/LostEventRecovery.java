@@ -1,5 +1,12 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.engine.event.OriginId;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.Dot;
+import java.util.Objects;
+import java.util.LinkedHashMap;
+import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ReplicatedEvent;
@@ -49,6 +56,10 @@ final class LostEventRecovery {
   private final Deque<ReplicaLog> formerLogs;
   private final List<ReplicaId> recovered = new ArrayList<>();
   private final Map<String, EventRecoveryPlan> plans = new HashMap<>();
+  /** The events of the batch that is being read, by entity. */
+  private final Map<String, List<EventRecord>> batch = new LinkedHashMap<>();
+
+  private HybridTimestamp batchStart = HybridTimestamp.ZERO;
   private boolean begun;
 
   LostEventRecovery(
@@ -123,8 +134,8 @@ final class LostEventRecovery {
             context.run(
                 () -> {
                   if (rows.isEmpty()) {
-                    markRecovered(formerLog);
-                  } else {
+                    recoverBatch(() -> markRecovered(formerLog));
+ } else {
                     next(formerLog, after, new ArrayDeque<>(rows));
                   }
                 });
@@ -141,8 +152,8 @@ final class LostEventRecovery {
     } else if (row.entry() instanceof LogEntry.Event event) {
       Runnable next = () -> next(formerLog, row.lsn(), rows);
       try {
-        recover(event.key(), event.record(), next);
-      } catch (WireException e) {
+        take(event.key(), event.record(), next);
+ } catch (WireException e) {
         LOG.error(
             "row {} of {} is damaged and cannot be recovered", row.lsn(), formerLog.self(), e);
         next.run();
@@ -152,18 +163,67 @@ final class LostEventRecovery {
     }
   }
 
-  private void recover(String key, EventRecord record, Runnable next) {
-    EventRecoveryPlan plan = plans.get(key);
-    if (plan == null) {
+  private void take(String key, EventRecord record, Runnable next) {
+    BatchMark mark = BatchMark.of(record.fields());
+    if (!plans.containsKey(key)) {
       context.then(
           context.host.dots(key),
           dots -> {
             plans.put(key, new EventRecoveryPlan(dots));
-            recover(key, record, next);
+            take(key, record, next);
           },
-          error -> again(error, () -> recover(key, record, next)));
+          error -> again(error, () -> take(key, record, next)));
+    } else if (!batch.isEmpty() && (mark == null || !mark.start(record.time()).equals(batchStart))) {
+      recoverBatch(() -> take(key, record, next)); // its last row is damaged
+    } else if (mark == null) {
+      recover(key, record, next);
+    } else {
+      batchStart = mark.start(record.time());
+      batch.computeIfAbsent(key, entity -> new ArrayList<>()).add(record);
+      if (mark.following() == 0) {
+        recoverBatch(next);
+      } else {
+        context.run(next);
+      }
+    }
+  }
+
+  private EventRecoveryPlan planOf(String key) {
+    return Objects.requireNonNull(plans.get(key));
+  }
+
+  private void recoverBatch(Runnable next) {
+    if (batch.isEmpty()) {
+      next.run();
       return;
     }
+    List<LostWrite> parts = new ArrayList<>();
+    batch.forEach(
+        (key, events) -> {
+          ReplicatedEvent<byte[]> first = events.get(0).event(events.get(0).payload());
+          OriginId name = EventRecoveryPlan.originOf(first).request();
+          parts.add(new LostWrite(key, events, name, planOf(key).contextOf(first)));
+        });
+    context.then(
+        context.host.recover(parts),
+        written -> {
+          parts.forEach(part -> renamed(part, written.getOrDefault(part.key(), List.of())));
+          batch.clear();
+          next.run();
+        },
+        error -> again(error, () -> recoverBatch(next)));
+  }
+
+  /** Another execution of the batch, which counts in its place, may have fewer events. */
+  private void renamed(LostWrite part, List<Dot> dots) {
+    for (int i = 0; i < part.events().size() && !dots.isEmpty(); i++) {
+      EventRecord old = part.events().get(i);
+      planOf(part.key()).cameBack(old.event(old.payload()), dots.get(Math.min(i, dots.size() - 1)));
+    }
+  }
+
+  private void recover(String key, EventRecord record, Runnable next) {
+    EventRecoveryPlan plan = planOf(key);
     ReplicatedEvent<byte[]> old = record.event(record.payload());
     context.then(
         context.host.recover(key, record, EventRecoveryPlan.originOf(old), plan.contextOf(old)),

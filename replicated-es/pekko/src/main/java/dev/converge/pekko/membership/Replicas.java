@@ -197,6 +197,16 @@ public final class Replicas implements ReplicaState {
     return incarnation.level().own().written();
   }
 
+  @Override
+  public CompletionStage<Void> reachLevel(int version) {
+    if (level() >= version) {
+      return CompletableFuture.allOf();
+    }
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    context.runOrFail(done, () -> incarnation.reachLevel(version, done));
+    return done;
+  }
+
   /** Returns whether {@link #level} is about to rise, as it does just after a set has formed. */
   public boolean isLevelRising() {
     return incarnation.level().isRising();

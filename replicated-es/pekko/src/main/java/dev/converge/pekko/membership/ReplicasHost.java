@@ -1,5 +1,8 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.pekko.replication.LostWrite;
+import java.util.Map;
+import java.util.List;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -44,4 +47,11 @@ public interface ReplicasHost {
    * @return its new dot; fails if it could not be stored, and is then retried
    */
   CompletionStage<Dot> recover(String key, EventRecord former, OriginId origin, CausalContext seen);
+
+  /**
+   * Writes the parts of a lost batch as one local batch, unless it exists. Erased parts are omitted.
+   *
+   * @return the new dots by entity; fails if they could not be stored, and is then retried
+   */
+  CompletionStage<Map<String, List<Dot>>> recover(List<LostWrite> batch);
 }

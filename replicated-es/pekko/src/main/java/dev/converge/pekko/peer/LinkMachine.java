@@ -539,6 +539,7 @@ final class LinkMachine {
     long now = millis.getAsLong();
     peer.peering.up(now);
     peer.met = replica;
+    receiver.dropIncomplete(replica);
     elsewhere = Math.max(elsewhere, ownLsn);
     data(peer, Level.INFO)
         .log(

@@ -1,5 +1,6 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
@@ -29,11 +30,14 @@ import org.jspecify.annotations.Nullable;
  *         ─→ else                   early, if there is room; dropped, and sent again, if not
  * </pre>
  *
+ * <p>The rows of an all-or-nothing batch become ready together, with the last of them, and are
+ * stored in one commit. So no log ends inside one, at any replica or at the cut-off of a retirement.
+ *
  * <p>The next row of a log needs no room, so there is always one that can proceed. Single-threaded,
  * without clock or I/O.
  */
 final class LogReceiver {
-  private record Early(LogRow row, String from, long bytes) {}
+  private record Early(LogRow row, String from, long bytes, int following) {}
 
   /** Missing rows of another log that a waiting row depends on. */
   record Need(long upTo, String askFirst) {}
@@ -49,7 +53,10 @@ final class LogReceiver {
   private long maxEarlyBytes;
   private int earlyRows;
 
-  /** Held, under way or ready. */
+  /** The first rows of all-or-nothing batches whose last row is missing, by origin. */
+  private final Map<ReplicaId, List<LogRow>> incomplete = new HashMap<>();
+
+  /** Held, under way, ready or incomplete. */
   private VersionVector given;
 
   private List<LogRow> ready = new ArrayList<>();
@@ -114,9 +121,9 @@ final class LogReceiver {
       if (damage != null) {
         report(LinkReport.Kind.DAMAGED, from, row, damage);
       } else if (isNext && isReady(row)) {
-        give(from, decoded);
+        give(from, decoded, BatchMark.following(decoded));
       } else {
-        Early waits = new Early(row, from, bytes);
+        Early waits = new Early(row, from, bytes, BatchMark.following(decoded));
         early.computeIfAbsent(row.origin(), o -> new TreeMap<>()).put(row.lsn(), waits);
         earlyBytes += bytes;
         earlyRows++;
@@ -141,8 +148,17 @@ final class LogReceiver {
         && given.covers(row.after());
   }
 
-  private void give(String from, LogRow row) {
+  private void give(String from, LogRow row, int following) {
     given = given.with(row.origin(), row.lsn());
+    if (following > 0) {
+      incomplete.computeIfAbsent(row.origin(), origin -> new ArrayList<>()).add(row);
+      return;
+    }
+    List<LogRow> first = incomplete.isEmpty() ? null : incomplete.remove(row.origin());
+    if (first != null) {
+      ready.addAll(first);
+      readyBytes += RowSize.of(first);
+    }
     ready.add(row);
     readyBytes += RowSize.of(row);
     readyFrom.add(from);
@@ -176,7 +192,7 @@ final class LogReceiver {
         rest.clear();
       } else if (row.lsn() == next && isReady(row)) {
         remove(rest);
-        give(first.from(), row);
+        give(first.from(), row, first.following());
         moved = true;
       } else {
         if (row.lsn() == next && !given.covers(row.after())) {
@@ -225,6 +241,7 @@ final class LogReceiver {
         }
         count++;
       }
+      count = Math.min(ready.size(), count + BatchMark.following(ready.get(count - 1)));
       batch = new ArrayList<>(ready.subList(0, count));
       ready = new ArrayList<>(ready.subList(count, ready.size()));
       readyBytes = RowSize.of(ready);
@@ -256,6 +273,8 @@ final class LogReceiver {
       ready = still;
       readyBytes = RowSize.of(still);
       given = now;
+      incomplete.clear();
+      checkAgain(); // the log may have been closed between two rows of a batch
     }
   }
 
@@ -295,8 +314,22 @@ final class LogReceiver {
     readyBytes = 0;
     readyFrom.clear();
     underWayFrom.clear();
+    incomplete.clear();
     given = log.held();
     drain();
+  }
+
+  /**
+   * Forgets the rows of a replica's incomplete batch, which it may have lost in a restart. They were
+   * not acknowledged, so otherwise they are sent again.
+   */
+  void dropIncomplete(ReplicaId origin) {
+    List<LogRow> rows = incomplete.remove(origin);
+    if (rows != null) {
+      Map<ReplicaId, Long> others = new HashMap<>(given.entries());
+      others.remove(origin);
+      given = VersionVector.of(others).with(origin, rows.get(0).lsn() - 1).merge(log.held());
+    }
   }
 
   /** Accounts for rows that reached the journal otherwise, as the import of a joining replica. */

@@ -1,5 +1,6 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayDeque;
@@ -60,6 +61,9 @@ final class LogSender {
   /** Set while the rows behind {@code acked} are not to be had. */
   private boolean isStuck;
 
+  /** The last row of a batch that has filled the window. A peer acknowledges none of it earlier. */
+  private long batchEnd;
+
   private long acked;
   private long next;
 
@@ -104,6 +108,7 @@ final class LogSender {
     underWay.clear();
     bytes = 0;
     rows = 0;
+    batchEnd = 0;
     next = acked + 1;
   }
 
@@ -146,11 +151,15 @@ final class LogSender {
    * @param last the own log's end
    */
   @Nullable Step step(long now, long last) {
-    if (!isUp || isStuck || next > last || !hasRoom()) {
+    if (!isUp || isStuck || next > last || (next > batchEnd && !hasRoom())) {
       return null;
     }
     int maxRows = Math.min(limits.windowRows() - rows, limits.pageRows());
     long maxBytes = Math.min(limits.chunkBytes(), Math.max(1, limits.windowBytes() - bytes));
+    if (!hasRoom()) {
+      maxRows = (int) Math.min(batchEnd - next + 1, limits.pageRows());
+      maxBytes = limits.chunkBytes();
+    }
     List<LogRow> chunk = recent.from(self, next, last, maxRows, maxBytes);
     if (chunk.isEmpty()) {
       chunk = fromPage(maxRows, maxBytes);
@@ -227,6 +236,7 @@ final class LogSender {
     bytes += size;
     rows += chunk.size();
     next = upTo + 1;
+    batchEnd = hasRoom() ? 0 : upTo + BatchMark.following(chunk.get(chunk.size() - 1));
     sentUpTo = Math.max(sentUpTo, upTo);
     if (!page.isEmpty() && page.get(page.size() - 1).lsn() <= upTo) {
       page = List.of();

@@ -73,6 +73,15 @@ public interface ReplicaState {
     return 1;
   }
 
+  /**
+   * Raises the {@link #level} to a version that is written only on demand.
+   *
+   * @return fails with the reason if a member cannot read that version
+   */
+  default CompletionStage<Void> reachLevel(int version) {
+    return CompletableFuture.allOf();
+  }
+
   /** Returns the present set of replicas; null while none is formed. */
   @Nullable ReplicaSet set();
 

@@ -1,5 +1,7 @@
 package dev.converge.pekko.wire;
 
+import dev.converge.engine.event.EventFields;
+import org.jspecify.annotations.Nullable;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -11,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  * origin's log, and its other events without contents. Both are marked by reserved schema versions;
  * a node that does not know these takes them for events of newer code.
  *
- * <p>A row without contents keeps its dot, time and context, and has the hash of just these. So it
+ * <p>A row without contents keeps its dot, time, context and {@link BatchMark}, and has the hash of just these. So it
  * is the same at whichever replica it was erased, and passes every check that a row goes through.
  * Of the contents nothing is left, not even their hash: whoever can guess them could test it.
  *
@@ -31,7 +33,7 @@ public final class Erased {
   /** Returns the record that an entity is erased. */
   public static EventRecord record(
       Dot dot, HybridTimestamp time, CausalContext context, String reason) {
-    return event(dot, time, context, RECORD, reason.getBytes(StandardCharsets.UTF_8));
+    return event(dot, time, context, RECORD, null, reason.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -41,7 +43,7 @@ public final class Erased {
   public static EventRecord of(EventRecord event) {
     return event.schemaVersion() >= EVENT
         ? event
-        : event(event.dot(), event.time(), event.context(), EVENT, NOTHING);
+        : event(event.dot(), event.time(), event.context(), EVENT, BatchMark.of(event.fields()), NOTHING);
   }
 
   /** Returns the row without contents; non-event rows are unchanged. */
@@ -59,9 +61,10 @@ public final class Erased {
   }
 
   private static EventRecord event(
-      Dot dot, HybridTimestamp time, CausalContext context, int version, byte[] payload) {
-    byte[] hash = ContentHash.of(dot, time, context, version, null, payload).bytes();
-    return new EventRecord(dot, time, context, version, null, hash, payload);
+      Dot dot, HybridTimestamp time, CausalContext context, int version, @Nullable BatchMark mark, byte[] payload) {
+    EventFields fields = mark == null ? EventFields.NONE : mark.addedTo(EventFields.NONE);
+    byte[] hash = ContentHash.of(dot, time, context, version, null, fields, payload).bytes();
+    return new EventRecord(dot, time, context, version, null, fields, hash, payload);
   }
 
   /** Returns whether the event is an erasure record. */

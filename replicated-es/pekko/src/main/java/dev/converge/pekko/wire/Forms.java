@@ -10,7 +10,13 @@ package dev.converge.pekko.wire;
  */
 public record Forms(int written, int read) {
   /** The highest form that this version reads. */
-  public static final int NEWEST = 2;
+  public static final int NEWEST = 3;
+
+  /**
+   * The highest version to which a cluster switches by itself. It switches to a later one when a
+   * feature first needs that, so that clusters without the feature can still be rolled back.
+   */
+  public static final int AUTOMATIC = 2;
 
   /** The forms of the first release, also assumed for a node that has not been heard. */
   public static final Forms FIRST = new Forms(1, 1);

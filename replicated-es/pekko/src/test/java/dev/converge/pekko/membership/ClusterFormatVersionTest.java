@@ -44,7 +44,7 @@ class ClusterFormatVersionTest {
     ClusterFormatVersion level = new ClusterFormatVersion(before, Map.of());
     level = b.equals("never") ? level : withReport(level, B, b);
     level = c.equals("never") ? level : withReport(level, C, c);
-    ClusterFormatVersion next = level.among(List.of(A, B, C), A, level.own(isHeld, 2));
+    ClusterFormatVersion next = level.among(List.of(A, B, C), A, level.own(isHeld, 2), 2);
     assertThat(next.own(isHeld, 2).toString().replace(" to ", "-")).isEqualTo(after);
     assertThat(ClusterFormatVersion.decode(next.encode())).isEqualTo(next);
   }
@@ -61,12 +61,12 @@ class ClusterFormatVersionTest {
     ClusterFormatVersion level =
         withReport(withReport(ClusterFormatVersion.FIRST, B, "1-2"), C, "1-1");
     Forms own = level.own(false, 2);
-    assertThat(level.among(List.of(A, B, C), A, own).number()).isEqualTo(1);
-    assertThat(level.among(List.of(A, B), A, own).number()).as("c was retired").isEqualTo(2);
-    assertThat(level.among(List.of(A), A, own).number()).as("alone").isEqualTo(2);
-    assertThat(level.among(List.of(), A, own).number()).as("no set yet").isEqualTo(1);
+    assertThat(level.among(List.of(A, B, C), A, own, 2).number()).isEqualTo(1);
+    assertThat(level.among(List.of(A, B), A, own, 2).number()).as("c was retired").isEqualTo(2);
+    assertThat(level.among(List.of(A), A, own, 2).number()).as("alone").isEqualTo(2);
+    assertThat(level.among(List.of(), A, own, 2).number()).as("no set yet").isEqualTo(1);
     ReplicaId later = new ReplicaId("b", 2);
-    assertThat(withReport(level, later, "1-2").among(List.of(A, B), A, own).number())
+    assertThat(withReport(level, later, "1-2").among(List.of(A, B), A, own, 2).number())
         .as("who answers to b is no member")
         .isEqualTo(1);
   }

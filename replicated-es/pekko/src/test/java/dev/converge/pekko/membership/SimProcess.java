@@ -1,5 +1,6 @@
 package dev.converge.pekko.membership;
 
+import dev.converge.pekko.replication.LostWrite;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -266,5 +267,10 @@ final class SimProcess implements ReplicasHost, Scheduler {
   @Override
   public String toString() {
     return disk.toString();
+  }
+
+  @Override
+  public CompletionStage<Map<String, List<Dot>>> recover(List<LostWrite> batch) {
+    throw new UnsupportedOperationException("no entity writes batches here");
   }
 }

@@ -1,7 +1,11 @@
 package dev.converge.pekko.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CompletableFuture;
+import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +47,32 @@ class UpgradeTest {
     return answers.get(0);
   }
 
+  private CompletableFuture<Void> requestBatches(SimNode node) {
+    CompletableFuture<Void> done =
+        replicas(node).reachLevel(BatchMark.FORMAT_VERSION).toCompletableFuture();
+    pass(3_000);
+    return done;
+  }
+
+  @Test
+  void theLevelOfBatchesIsReachedOnlyOnRequestAndOnceAllReadIt() {
+    world.calm();
+    List.of(a, b, c).forEach(SimNode::start);
+    pass(3_000);
+    upgrade(a);
+    upgrade(b);
+    assertThatThrownBy(requestBatches(a)::join).hasMessageContaining("which c cannot read yet");
+
+    upgrade(c);
+    assertThat(List.of(a, b, c)).extracting(it -> replicas(it).level()).containsOnly(2);
+
+    c.crash();
+    assertThat(requestBatches(a)).as("an unreachable member has reported before").isCompleted();
+    c.start();
+    pass(3_000);
+    assertThat(List.of(a, c)).extracting(it -> replicas(it).level()).containsOnly(3);
+  }
+
   @Test
   void theLevelRisesWithTheLastOneAndWhoReadsLessIsRefusedFromThenOn() {
     world.calm();
@@ -52,7 +82,7 @@ class UpgradeTest {
     upgrade(b);
     assertThat(List.of(replicas(a).level(), replicas(b).level())).containsOnly(1);
     assertThat(status(a).forms().read())
-        .containsEntry(b.disk().id, 2)
+        .containsEntry(b.disk().id, Forms.NEWEST)
         .containsEntry(c.disk().id, 1);
     upgrade(c);
     for (SimNode node : List.of(a, b, c)) {

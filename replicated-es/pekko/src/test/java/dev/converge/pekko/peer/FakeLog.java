@@ -1,5 +1,6 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -138,6 +139,9 @@ final class FakeLog implements ReplicaLog {
       stored.add(row.at(commits.size() + stored.size() + 1L));
     }
     for (LogRow row : stored) {
+      if (row.lsn() == now.get(row.origin()) && BatchMark.following(row) > 0) {
+        throw new AssertionError("the log of " + row.origin() + " would end inside a batch");
+      }
       logs.computeIfAbsent(row.origin(), o -> new ArrayList<>()).add(row);
     }
     commits.addAll(stored);

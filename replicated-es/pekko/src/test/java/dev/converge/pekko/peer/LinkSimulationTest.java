@@ -46,6 +46,9 @@ class LinkSimulationTest {
           Node writer = world.node(random.nextInt(count));
           if (writer.machine != null && random.nextInt(10) == 0) {
             writer.commit(1 + random.nextInt(12));
+          } else if (writer.machine != null && random.nextInt(25) == 0) {
+            // Some exceed the window, the room for early rows and the size of a commit.
+            writer.commitBatch(1 + random.nextInt(random.nextInt(8) == 0 ? 150 : 6), 20);
           } else {
             writer.write(random.nextInt(20) == 0 ? 5_000 : 20);
           }
@@ -140,6 +143,34 @@ class LinkSimulationTest {
       assertThat(world.node(2).log.held()).isEqualTo(world.node(0).log.held());
     }
     assertThat(world.sent).doesNotContainKeys("read", "Fetch");
+  }
+
+  @Test
+  void a_batch_that_exceeds_the_window_arrives_without_a_timeout_or_a_fetch() {
+    LinkWorld world = calm(3);
+    world.most = 1;
+    world.node(0).commitBatch(200, 500);
+    assertThat(world.runUntilEqual(5_000)).isTrue();
+    assertThat(world.node(0).machine().peers()).allMatch(peer -> peer.sender.resends() == 0);
+    assertThat(world.sent).doesNotContainKey("Fetch");
+  }
+
+  @Test
+  void the_start_of_a_batch_whose_origin_is_lost_is_not_stored_and_holds_up_no_other_log() {
+    for (int millis = 1; millis < 40; millis += 3) {
+      LinkWorld world = calm(3);
+      world.most = 40;
+      world.node(0).commitBatch(100, 500);
+      world.run(millis);
+      world.cut(0, 1);
+      world.cut(0, 2);
+      world.node(0).crash();
+      world.node(1).write(20);
+      world.run(5_000);
+      assertThat(world.node(2).log.held()).isEqualTo(world.node(1).log.held());
+      assertThat(world.node(2).log.held().get(world.node(1).log.self())).isEqualTo(1);
+      assertThat(world.node(2).log.held().get(world.node(0).log.self())).isIn(0L, 100L);
+    }
   }
 
   @Test

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * follows from the seed. Every message goes through its bytes.
  */
 final class LinkWorld {
+  /** A batch is sent and stored whole, so the limits of memory are exceeded by so many bytes. */
+  private long largestBatch;
+
   private record Due(long time, long number, Runnable what) implements Comparable<Due> {
     @Override
     public int compareTo(Due other) {
@@ -258,6 +261,18 @@ final class LinkWorld {
       log.commit(lot);
     }
 
+    /** Commits an all-or-nothing batch. */
+    void commitBatch(int rows, int bytes) {
+      List<LogRow> batch = new ArrayList<>();
+      for (int i = 0; i < rows; i++) {
+        LogRow row = TestRows.marked(log.nextOwn(new byte[bytes], i), rows - 1 - i);
+        truth.put(new RowName(row.origin(), row.lsn()), row);
+        batch.add(row);
+      }
+      largestBatch = Math.max(largestBatch, RowSize.of(batch));
+ log.commit(batch);
+    }
+
     void receive(byte[] frame) {
       LinkMachine to = machine;
       byte[] bytes = to == null ? null : frames.join(frame, name -> true);
@@ -286,11 +301,11 @@ final class LinkWorld {
         // The next row of a log needs no room.
         long heads = nodes.size() * 2L * 5_000;
         require(running.earlyBytes() <= limits.earlyBytes() + heads, "early rows");
-        require(running.readyBytes() <= 3 * limits.batchBytes() + heads, "rows that are ready");
+        require(running.readyBytes() <= 3 * limits.batchBytes() + heads + largestBatch, "rows that are ready");
         require(running.recentBytes() <= limits.recentBytes() + heads, "recent rows");
         for (Peer peer : running.peers()) {
           require(
-              peer.sender.bytes() <= limits.windowBytes() + limits.chunkBytes() + heads,
+              peer.sender.bytes() <= limits.windowBytes() + limits.chunkBytes() + heads + largestBatch,
               "rows under way");
         }
       }

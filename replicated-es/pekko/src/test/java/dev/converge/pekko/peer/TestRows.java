@@ -1,5 +1,8 @@
 package dev.converge.pekko.peer;
 
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.engine.event.EventFields;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -61,5 +64,22 @@ final class TestRows {
 
   static List<Long> lsns(List<LogRow> rows) {
     return rows.stream().map(LogRow::lsn).toList();
+  }
+
+  /** Returns an event's row as a part of a batch. */
+  static LogRow marked(LogRow row, int following) {
+    LogEntry.Event entry = (LogEntry.Event) row.entry();
+    EventRecord it = entry.record();
+    EventFields fields = new BatchMark(following, 0, 0).addedTo(it.fields());
+    EventRecord marked =
+        EventRecord.of(
+            ReplicatedEvent.of(it.dot(), it.time(), it.context(), 1, null, fields, "", it.payload()),
+            it.payload());
+    return new LogRow(
+        row.origin(),
+        row.lsn(),
+        row.after(),
+        new LogEntry.Event(entry.key(), EventRecordCodec.encode(marked)),
+        0);
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.node.cli.status;
 
+import dev.converge.pekko.wire.Forms;
 import dev.converge.node.cli.common.Columns;
 import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Replica;
@@ -87,7 +88,8 @@ final class ReplicasTable {
             .filter(form -> form.getValue() <= level)
             .map(Map.Entry::getKey)
             .toList();
-    if (behind.size() == read.size()) {
+    boolean awaitsNothing = written >= Forms.AUTOMATIC && behind.isEmpty() && holding.isEmpty();
+    if (behind.size() == read.size() || awaitsNothing) {
       return "format version: " + written;
     }
     return "format version: "

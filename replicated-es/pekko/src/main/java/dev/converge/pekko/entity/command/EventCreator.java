@@ -109,7 +109,7 @@ public final class EventCreator {
                     time,
                     events.versions()[i],
                     name == null ? null : name.event(i + 1, count, first),
-                    events.fields(),
+                    events.fieldsOf(i),
                     context);
       } catch (TailNeededException e) {
         // Only the first event can throw: the others have seen it, and all that it has seen.

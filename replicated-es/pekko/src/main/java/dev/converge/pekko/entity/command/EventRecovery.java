@@ -41,23 +41,37 @@ public final class EventRecovery {
       Set<Dot> notLater) {
     Optional<Dot> counted = live.replica().find(name);
     if (counted.isPresent()) {
-      return result(live, counted.get(), List.of());
+      return result(live, List.of(counted.get()), List.of());
     }
-    E event = payload(live, former.event(decoded(live.kind().schema(), former)), seen, notLater);
-    PreparedEvents<E> prepared =
-        PreparedEvents.of(live, List.of(event), name, former.fields(), seen, null);
-    List<EventRecord> records = EventCreator.create(live, prepared, null);
-    return result(live, records.get(0).dot(), records);
+    return create(live, prepare(live, List.of(former), name, seen, notLater));
+  }
+
+  /** Prepares the events of one command, which the entity does not have yet. */
+  static <S, E> PreparedEvents<E> prepare(
+      LiveEntity<?, E, S> live,
+      List<EventRecord> former,
+      OriginId name,
+      CausalContext seen,
+      Set<Dot> notLater) {
+    List<E> events =
+        former.stream()
+            .map(it -> payload(live, it.event(decoded(live.kind().schema(), it)), seen, notLater))
+            .toList();
+    return PreparedEvents.of(live, events, name, former.get(0).fields(), seen, null);
+  }
+
+  static <S, E> CommandResult<S> create(LiveEntity<?, E, S> live, PreparedEvents<E> events) {
+    List<EventRecord> records = EventCreator.create(live, events, null);
+    return result(live, records.stream().map(EventRecord::dot).toList(), records);
   }
 
   /**
    * Omits the state, which the caller does not use. The event was acknowledged once, so it is
    * stored like a peer's event even if it cannot be folded.
    */
-  private static <S> CommandResult<S> result(
-      LiveEntity<?, ?, S> live, Dot dot, List<EventRecord> records) {
+  static <S> CommandResult<S> result(LiveEntity<?, ?, S> live, List<Dot> written, List<EventRecord> records) {
     return new CommandResult<>(
-        live.kind().model().emptyState(), live.version(), List.of(dot), records);
+        live.kind().model().emptyState(), live.version(), written, records);
   }
 
   private static <E> E decoded(Schema<E> schema, EventRecord former) {

@@ -151,6 +151,11 @@ public final class LiveEntity<C, E, S> {
     return isSpoiled;
   }
 
+  /** Marks the events in memory as ones that will not be stored. */
+  public void spoil() {
+    isSpoiled = true;
+  }
+
   void setSpoiled(boolean spoiled) {
     isSpoiled = spoiled;
   }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity.command;
 
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param versions the schema version of each
  * @param time the time of the first event; the others follow without a gap
  * @param context the context of the first event
+ * @param mark the place of the first event in its batch; null outside a batch
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record PreparedEvents<E>(
@@ -33,7 +35,8 @@ record PreparedEvents<E>(
     @Nullable OriginId name,
     EventFields fields,
     HybridTimestamp time,
-    CausalContext context) {
+ CausalContext context,
+ @Nullable BatchMark mark) {
 
   /**
    * Prepares the next events of an entity, which does not change.
@@ -76,11 +79,26 @@ record PreparedEvents<E>(
     live.clock().observe(live.replica().latestTime());
     CausalContext context = seen == null ? live.replica().context() : seen;
     HybridTimestamp time = live.clock().now(events.size());
-    long last = HybridTimestamp.ofPacked(time.packed() + events.size() - 1).millis();
+    requireInTime(time, events.size(), notAfter);
+    return new PreparedEvents<>(decoded, payloads, versions, name, fields, time, context, null);
+  }
+
+  private static void requireInTime(HybridTimestamp first, int count, @Nullable Long notAfter) {
+    long last = HybridTimestamp.ofPacked(first.packed() + count - 1).millis();
     if (notAfter != null && last > notAfter) {
       throw new CommandTooLateException(last - notAfter);
     }
-    return new PreparedEvents<>(decoded, payloads, versions, name, fields, time, context);
+  }
+
+  /** Returns these events as a part of the batch that begins at a later time. */
+  PreparedEvents<E> inBatch(HybridTimestamp start, BatchMark first, @Nullable Long notAfter) {
+    requireInTime(start, versions.length, notAfter);
+    return new PreparedEvents<>(decoded, payloads, versions, name, fields, start, context, first);
+  }
+
+  /** Returns the fields of one of the events. */
+  EventFields fieldsOf(int index) {
+    return mark == null ? fields : mark.plus(index).addedTo(fields);
   }
 
   /** Returns the entity's state with these events on top, before conflicts are resolved. */

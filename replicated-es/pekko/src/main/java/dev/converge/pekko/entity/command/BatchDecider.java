@@ -1,0 +1,108 @@
+package dev.converge.pekko.entity.command;
+
+import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.wire.BatchMark;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides all parts of a batch, and creates their events only if none has failed. An instance
+ * serves one attempt. Single-threaded, without I/O.
+ */
+public final class BatchDecider {
+  /** A receiver holds a batch in memory until it is complete, and a page of the feed contains it. */
+  public static final int MAX_EVENTS = 10_000;
+
+  /** The limit of a batch's payloads together; see {@link #MAX_EVENTS}. */
+  public static final int MAX_BYTES = 8 << 20;
+
+  private final List<BatchCommand<?, ?>> parts;
+  private final List<PreparedCommand<?, ?>> prepared = new ArrayList<>();
+  private int current;
+  private int duplicates;
+  private int events;
+  private int longest;
+  private long bytes;
+
+  public BatchDecider(List<BatchCommand<?, ?>> parts) {
+    this.parts = parts;
+  }
+
+  /**
+   * Returns the result of each part, or throws the failure of the {@linkplain #current current}
+   * one. Entities that have changed before a failure are {@linkplain LiveEntity#isSpoiled spoiled}.
+   */
+  public List<CommandResult<?>> apply() {
+    for (current = 0; current < parts.size(); current++) {
+      List<Dot> earlier = parts.get(current).earlier.get();
+      duplicates += earlier.isEmpty() ? 0 : 1;
+      prepared.add(new PreparedCommand.Unchanged<>(earlier));
+    }
+    // A part that changed nothing has left no trace, so one duplicate speaks for the whole batch.
+    for (current = 0; duplicates == 0 && current < parts.size(); current++) {
+      prepared.set(current, counted(parts.get(current).decision.get()));
+    }
+    HybridTimestamp start = parts.get(0).live.clock().now(Math.max(1, longest));
+    List<CommandResult<?>> results = new ArrayList<>();
+    try {
+      for (current = 0; current < parts.size(); current++) {
+        results.add(create(parts.get(current), start));
+      }
+    } finally {
+      for (int i = 0; results.size() < parts.size() && i < results.size(); i++) {
+        if (!results.get(i).events().isEmpty()) {
+          parts.get(i).live.spoil();
+        }
+      }
+    }
+    return results;
+  }
+
+  /** Returns the position of the part on which {@link #apply} has failed. */
+  public int current() {
+    return current;
+  }
+
+  /** Returns whether only some of the entities know the batch from an earlier execution. */
+  public boolean isPartlyDuplicate() {
+    return duplicates > 0 && duplicates < parts.size();
+  }
+
+  private PreparedCommand<?, ?> counted(PreparedCommand<?, ?> command) {
+    if (command instanceof PreparedCommand.Persist<?, ?> persist) {
+      List<byte[]> payloads = persist.events().payloads();
+      events += payloads.size();
+      longest = Math.max(longest, payloads.size());
+      payloads.forEach(payload -> bytes += payload.length);
+    }
+    if (!parts.get(current).isRecovered && (events > MAX_EVENTS || bytes > MAX_BYTES)) {
+      throw new CommandRefusedException(
+          "the batch would write more than %d events or %d MiB; split it into smaller batches"
+              .formatted(MAX_EVENTS, MAX_BYTES >> 20));
+    }
+    return command;
+  }
+
+  @SuppressWarnings("unchecked") // the part has prepared this command
+  private <S, E> CommandResult<S> create(BatchCommand<S, E> part, HybridTimestamp start) {
+    PreparedCommand<S, E> command = (PreparedCommand<S, E>) prepared.get(current);
+    if (!(command instanceof PreparedCommand.Persist<S, E> it)) {
+      List<Dot> written = ((PreparedCommand.Unchanged<S, E>) command).written();
+      return part.isRecovered
+          ? EventRecovery.result(part.live, written, List.of())
+          : EventCreator.apply(part.live, command);
+    }
+    PreparedEvents<E> marked =
+        it.events()
+            .inBatch(start, new BatchMark(events - 1, 0, longest - 1), it.request().notAfter());
+    events -= marked.payloads().size();
+    return part.isRecovered
+        ? EventRecovery.create(part.live, marked)
+        : EventCreator.apply(
+            part.live,
+            new PreparedCommand.Persist<>(
+                it.request(), marked, it.author(), it.seen(), it.resolvedCheck()));
+  }
+}

@@ -1,0 +1,74 @@
+package dev.converge.pekko.wire;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.engine.event.EventFields;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event field that places an event in its batch. The rows of a batch are adjacent in their log.
+ * The first event of every part has the same time, the batch's start, so that all entities order
+ * two executions of one batch in the same way.
+ *
+ * @param following the number of the batch's rows after this one
+ * @param offset the event's position among those of its part, which is its distance from the start
+ * @param span the greatest offset in the batch
+ */
+public record BatchMark(int following, int offset, int span) {
+  /** The cluster format version from which replicas store only complete batches. */
+  public static final int FORMAT_VERSION = 3;
+
+  private static final int FIELD = 6;
+  private static final int BYTES = 3 * Character.BYTES;
+
+  /** Returns the mark among an event's fields; null if the event is not part of a batch. */
+  public static @Nullable BatchMark of(EventFields fields) {
+    byte[] value = fields.values().get(FIELD);
+    if (value == null || value.length != BYTES) {
+      return null;
+    }
+    ByteBuffer in = ByteBuffer.wrap(value);
+    return new BatchMark(in.getChar(), in.getChar(), in.getChar());
+  }
+
+  /** Returns the mark of a row; null if it has none, or is damaged. May decode the event. */
+  public static @Nullable BatchMark of(LogRow row) {
+    try {
+      return row.entry() instanceof LogEntry.Event event ? of(event.record().fields()) : null;
+    } catch (WireException e) {
+      return null; // whoever needs the event reports the damage
+    }
+  }
+
+  /** Returns the number of rows that follow a row in its batch. May decode the event. */
+  public static int following(LogRow row) {
+    BatchMark mark = of(row);
+    return mark == null ? 0 : mark.following;
+  }
+
+  /** Returns the mark of the event that comes {@code steps} after this one in the same part. */
+  public BatchMark plus(int steps) {
+    return new BatchMark(following - steps, offset + steps, span);
+  }
+
+  /** Returns the fields with this mark in place of any other. */
+  public EventFields addedTo(EventFields fields) {
+    Map<Integer, byte[]> values = new TreeMap<>(fields.values());
+    ByteBuffer out = ByteBuffer.allocate(BYTES);
+    out.putChar((char) following).putChar((char) offset).putChar((char) span);
+    values.put(FIELD, out.array());
+    return EventFields.of(values);
+  }
+
+  /** Returns the time of the batch's first events, given that of the marked event. */
+  public HybridTimestamp start(HybridTimestamp time) {
+    return HybridTimestamp.ofPacked(time.packed() - offset);
+  }
+
+  /** Returns the time of the batch's last events, given that of the marked event. */
+  public HybridTimestamp end(HybridTimestamp time) {
+    return HybridTimestamp.ofPacked(time.packed() - offset + span);
+  }
+}
