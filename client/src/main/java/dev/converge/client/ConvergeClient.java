@@ -85,6 +85,11 @@ public final class ConvergeClient implements AutoCloseable {
     return new CounterClient(entities("counter"), id);
   }
 
+  /** Returns a client for an entity of the built-in {@code claim} type. */
+  public ClaimClient claim(String id) {
+    return new ClaimClient(entities("claim"), id);
+  }
+
   /** Returns a client for an entity of the built-in {@code cart} type. */
   public CartClient cart(String id) {
     return new CartClient(entities("cart"), id);

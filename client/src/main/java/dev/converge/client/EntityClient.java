@@ -46,13 +46,29 @@ public final class EntityClient {
    *     reach the requested number of replicas in time (see {@link ProblemException#stands})
    */
   public CompletionStage<Entity> run(String id, Command command, Write write) {
-    return seen(
-        transport
-            .request("POST", path(id), "write=" + write.level())
-            .level(write.level())
-            .body(command.body())
-            .after(session)
-            .key(write.key().orElseGet(transport::newKey)));
+    return seen(request(id, command, write));
+  }
+
+  /** Runs a command with {@link Write#FINAL}, and also returns the decision on its events. */
+  public CompletionStage<FinalResult> runFinal(String id, Command command) {
+    return runFinal(id, command, transport.newKey());
+  }
+
+  /**
+   * Works like {@link #runFinal(String, Command)} with an idempotency key. After a timeout, repeat
+   * the call with the same key to learn the outcome.
+   */
+  public CompletionStage<FinalResult> runFinal(String id, Command command, String idempotencyKey) {
+    return Later.map(request(id, command, Write.FINAL.key(idempotencyKey)).send(), FinalResult::of);
+  }
+
+  private Request request(String id, Command command, Write write) {
+    return transport
+        .request("POST", path(id), "write=" + write.level())
+        .level(write.level())
+        .body(command.body())
+        .after(session)
+        .key(write.key().orElseGet(transport::newKey));
   }
 
   /**

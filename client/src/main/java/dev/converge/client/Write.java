@@ -20,6 +20,12 @@ public record Write(String level, @Nullable String idempotencyKey) {
   /** Waits for all replicas. Supported by the store only. */
   public static final Write ALL = new Write("all", null);
 
+  /**
+   * Waits until the command's events are final, for which every replica must be reachable. The
+   * response has the state immediately after them. Supported by entities only.
+   */
+  public static final Write FINAL = new Write("final", null);
+
   /** Waits for {@code count} replicas. Supported by entities only. */
   public static Write replicas(int count) {
     return new Write(Integer.toString(count), null);

@@ -2,6 +2,7 @@ package dev.converge.multinode.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.MultiNodeTest;
@@ -187,6 +188,54 @@ class ReplicasAcceptanceTest extends Scenario {
     nodes.count(3, "a", 1_000);
     nodes.awaitCounted("the new incarnation writes", "a", 1_111, 1, 2, 3);
     awaitFinal("the new incarnation writes", "a", 1, 2, 3);
+  }
+
+  /** The long form has 1,000 claims: {@code -Dconverge.claims=1000}, or the tier {@code full}. */
+  @Order(7)
+  @Test
+  void finalWritesAreLinearizableThroughFaultsAndMajorityWritesAreNot() {
+    int step = Integer.getInteger("converge.claims", Boolean.getBoolean("tests.full") ? 1_000 : 48) / 8;
+    begin();
+    group.setClock("node-1", Duration.ofSeconds(5));
+    try (ClaimRace race = new ClaimRace(cluster, "final-", "final")) {
+      during(race, step, () -> nodes.cut(1, 2, 3), nodes::heal);
+      during(race, step, cluster.node(2)::kill, cluster.node(2)::start);
+      during(race, step, () -> nodes.cut(3, 1, 2), () -> retire(1, nameOf(3)));
+      // The retired node now submits its claims again, most of which others have won since.
+      during(race, step, nodes::heal, null);
+      awaitMembers("back", epoch + 2, withNext(3), 1, 2, 3);
+      awaitWrites("back", 3);
+      assertThat(race.violations(nodes)).isEmpty();
+      System.out.println(race.ended() + " final calls, " + race.timeouts() + " timeouts");
+    }
+    try (ClaimRace race = new ClaimRace(cluster, "majority-", "majority")) {
+      // The isolated node's claims are the earlier ones, and the majority cannot know of them.
+      nodes.cut(3, 1, 2);
+      during(race, step, () -> {}, () -> {});
+      nodes.heal();
+      List<String> violations = race.violations(nodes);
+      assertThat(violations).isNotEmpty();
+      System.out.println(race.ended() + " majority calls, " + violations.size() + " violations");
+    } finally {
+      nodes.heal();
+      group.setClock("node-1", Duration.ZERO);
+    }
+  }
+
+  /** Causes a fault while calls are in flight, and repairs it once some have timed out. */
+  private void during(ClaimRace race, int claims, Runnable fault, @Nullable Runnable repair) {
+    race.compete(claims);
+    fault.run();
+    int timeouts = race.timeouts();
+    race.compete(claims);
+    if (repair != null) {
+      nodes.await("calls time out", () -> race.timeouts() >= timeouts + ClaimRace.CALLERS / 3);
+      repair.run();
+    }
+    while (!race.isDone()) {
+      int ended = race.ended();
+      nodes.await("calls end", () -> race.isDone() || race.ended() > ended + 500);
+    }
   }
 
   /** At node 1, for somebody who has seen this much. */

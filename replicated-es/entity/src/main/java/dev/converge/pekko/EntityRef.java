@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.engine.conflict.Decision;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.crdt.platform.BeyondApi26;
@@ -118,6 +119,48 @@ public interface EntityRef<C, E, S> {
    * Fails with {@link EntityUnavailableException} on timeout.
    */
   CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit);
+
+  /**
+   * The final outcome of a command.
+   *
+   * @param answer the entity immediately after the events. If there are none, it is the command's
+   *     own response, and is not marked as final
+   * @param events the events of the execution that counts, in order, with their decisions
+   */
+  record Outcome<E, S>(EntityAnswer<S> answer, List<Folded<E>> events) {
+    public Outcome {
+      events = List.copyOf(events);
+    }
+
+    /**
+     * Returns the first decision that does not simply apply its event, or else the first one; empty
+     * for a command without events.
+     */
+    public Optional<Decision<E>> decision() {
+      for (Folded<E> event : events) {
+        if (!(event.decision() instanceof Decision.Apply)) {
+          return Optional.of(event.decision());
+        }
+      }
+      return events.stream().findFirst().map(Folded::decision);
+    }
+  }
+
+  /**
+   * Completes once the events of a committed command are final, which needs every replica. If
+   * several nodes executed the request, the outcome is that of the execution that counts. Events
+   * that have left memory are read from the journal. The wait holds no thread.
+   *
+   * @param written the response to a command to this entity
+   * @param limit the timeout; null for the {@code askTimeout} of the entities' settings
+   * @return the outcome. Fails with {@link WriteLevelNotReachedException} if it is unknown when the
+   *     timeout expires, or if the events have been compacted
+   */
+  default CompletionStage<Outcome<E, S>> awaitOutcome(
+      EntityAnswer<S> written, @Nullable Duration limit) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not support final writes");
+  }
 
   /**
    * Returns a publisher that emits the current state, and then the state after each local or

@@ -49,4 +49,21 @@ public sealed interface WriteLevel {
   static WriteLevel majority() {
     return new Majority();
   }
+
+  /**
+   * Requires that the command's events are final, for which every replica must be reachable. The
+   * response then has the state immediately after them; see {@link EntityRef#awaitOutcome}. Such
+   * writes to one entity are linearizable.
+   *
+   * <p>The level is a {@link Replicas} with a count that no replica set reaches, so that exhaustive
+   * switches over this interface stay valid. Test for it with {@link #isFinal}.
+   */
+  static WriteLevel finality() {
+    return new Replicas(Integer.MAX_VALUE);
+  }
+
+  /** Returns whether this is the level {@link #finality}. */
+  default boolean isFinal() {
+    return this instanceof Replicas some && some.count() == Integer.MAX_VALUE;
+  }
 }

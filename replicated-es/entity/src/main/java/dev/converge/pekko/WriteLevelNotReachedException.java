@@ -2,7 +2,7 @@ package dev.converge.pekko;
 
 /**
  * Thrown when a command's events are committed locally but did not reach the required number of
- * replicas within the timeout. The events remain committed and will be replicated; do not resend
+ * replicas, or finality, within the timeout. The events remain committed and will be replicated; do not resend
  * the command.
  */
 public final class WriteLevelNotReachedException extends RuntimeException {

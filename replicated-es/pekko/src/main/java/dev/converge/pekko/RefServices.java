@@ -54,6 +54,8 @@ final class RefServices<C, E, S> {
 
   record VersionFinal(VersionVector version, Duration limit) {}
 
+  record Committed<S>(EntityAnswer<S> written, @Nullable Duration limit) {}
+
   /** The response to a write; only {@link #LATE} has a message. */
   record Attempt<S>(int outcome, String message, EntityAnswer<S> answer) {}
 
@@ -72,6 +74,7 @@ final class RefServices<C, E, S> {
   final Service<Request<History>, HistoryPage<E>> history;
   final Service<Request<EventFinal>, Optional<Folded<E>>> eventFinal;
   final Service<Request<VersionFinal>, EntityAnswer<S>> versionFinal;
+  final Service<Request<Committed<S>>, EntityRef.Outcome<E, S>> outcome;
   final Service<Request<Empty>, List<OpenConflict<E>>> conflicts;
   final Service<Request<EntityVersion>, Optional<EntityAnswer<S>>> change;
 
@@ -132,6 +135,13 @@ final class RefServices<C, E, S> {
             type -> Wire.of(VersionFinal.class),
             TypeWire::answers,
             (ref, it) -> ref.awaitFinal(it.version(), it.limit()));
+    outcome =
+        serve(
+            "entity-outcome/1",
+            POLL,
+            type -> generic(Committed.class, type.answers().at("written"), DURATION.nullableAt("limit")),
+            type -> generic(EntityRef.Outcome.class, type.answers().at("answer"), type.outcomes().list().at("events")),
+            this::awaitOutcome);
     conflicts =
         serve(
             "entity-conflicts/1",
@@ -170,6 +180,18 @@ final class RefServices<C, E, S> {
         (host, it) ->
             handler.apply(host.get(calls.<C, E, S>wire(it.type()).type(), it.id()), it.body()));
     return service;
+  }
+
+  /** A missed level cannot travel as a failure; the caller restores it. */
+  private CompletionStage<EntityRef.Outcome<E, S>> awaitOutcome(
+      EntityRef<C, E, S> ref, Committed<S> request) {
+    return ref.awaitOutcome(request.written(), request.limit())
+        .exceptionallyCompose(
+            error ->
+                CompletableFuture.failedFuture(
+                    Failures.cause(error) instanceof WriteLevelNotReachedException late
+                        ? new EntityUnavailableException(String.valueOf(late.getMessage()), null)
+                        : error));
   }
 
   private Wire<Attempt<S>> attempts(TypeWire<C, E, S> type) {

@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.entity.RoutedRef;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
@@ -200,6 +201,16 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
     return route.read(
         here -> here.get(type, id).awaitFinal(version, limit),
         () -> call(services.versionFinal, limit, new VersionFinal(version, limit)));
+  }
+
+  @Override
+  public CompletionStage<Outcome<E, S>> awaitOutcome(
+      EntityAnswer<S> written, @Nullable Duration limit) {
+    return RoutedRef.committed(
+        written,
+        route.read(
+            here -> here.get(type, id).awaitOutcome(written, limit),
+            () -> call(services.outcome, limit, new RefServices.Committed<>(written, limit))));
   }
 
   @Override

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param archive the directory in which rows are archived before compaction; empty to discard them
  * @param plugins the directory of jars with custom entity types; it does not have to exist
  * @param levels the default consistency levels of HTTP requests, by entity type
- * @param crdtTypes which of the types {@code value}, {@code text} and {@code list} the node serves
+ * @param crdtTypes which of the types {@code value}, {@code text}, {@code list} and {@code claim} the node serves
  */
 public record EntitiesConfig(
     Duration idleTime,
@@ -32,7 +32,7 @@ public record EntitiesConfig(
     Path plugins,
     Map<String, Levels> levels,
     List<String> crdtTypes) {
-  static final List<String> CRDT_TYPES = List.of("value", "text", "list");
+  static final List<String> CRDT_TYPES = List.of("value", "text", "list", "claim");
 
   /** Makes immutable copies of the collections. */
   public EntitiesConfig {

@@ -68,7 +68,7 @@ final class StorageKeys {
         section.texts(
             "crdt-types",
             EntitiesConfig.CRDT_TYPES::contains,
-            "must be a list of value, text, list");
+            "must be a list of value, text, list, claim");
     section.finish();
     return new EntitiesConfig(
         idleTime,

@@ -25,6 +25,9 @@ public record CallerShare(CallerLimits limits, String caller) {
   /** Requests that may wait for other nodes, and must not block local ones during a partition. */
   private static final String REMOTE = "remote ";
 
+  /** Final writes, which wait for any unreachable member and must not block majority writes. */
+  private static final String FINAL = "final ";
+
   private static final String SCAN = "scan ";
   private static final String SCRAPE = "scrape ";
   private static final String OTHER = "other ";
@@ -45,9 +48,9 @@ public record CallerShare(CallerLimits limits, String caller) {
       case SYNC -> decode(call.body(), MAX_WAIT, handler).thenCompose(Function.identity());
       case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN ->
           inTurn(SCAN, CallerScheduler.LARGE, size, handler);
-      case ENTITY, STORE, CHANGES -> inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
+      case ENTITY, STORE, CHANGES -> inTurn(queueOf(call), size, size, handler);
       case ENTITY_LIST ->
-          isScan(call) ? handler.get() : inTurn(mayWait(call) ? REMOTE : DATA, size, size, handler);
+          isScan(call) ? handler.get() : inTurn(queueOf(call), size, size, handler);
       case OTHER -> inTurn(OTHER, size, size, handler);
     };
   }
@@ -78,6 +81,13 @@ public record CallerShare(CallerLimits limits, String caller) {
    */
   public CompletionStage<HttpResponse> list(Supplier<CompletionStage<HttpResponse>> task) {
     return inTurn(SCAN, CallerScheduler.LARGE, 0, task);
+  }
+
+  private static String queueOf(Call call) {
+    if (!mayWait(call)) {
+      return DATA;
+    }
+    return call.query("write", "").equals("final") ? FINAL : REMOTE;
   }
 
   private static boolean mayWait(Call call) {

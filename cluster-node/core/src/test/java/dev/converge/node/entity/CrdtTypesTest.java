@@ -16,9 +16,9 @@ class CrdtTypesTest {
             DocumentPolicy.OnCreateCreate.MERGE);
     assertThat(
             CrdtTypes.addedTo(
-                List.of(new DocumentType("list", policy)),
+                List.of(new DocumentType("list", policy), new DocumentType("claim", policy)),
                 List.of(new DocumentType("text", policy).type()),
                 EntitiesConfig.DEFAULT))
-        .hasExactlyElementsOfTypes(DocumentType.class, ValueType.class);
+        .hasExactlyElementsOfTypes(DocumentType.class, DocumentType.class, ValueType.class);
   }
 }

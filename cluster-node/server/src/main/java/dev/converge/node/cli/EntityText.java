@@ -38,6 +38,11 @@ final class EntityText {
     rows.add(List.of("id", name(entity, "id")));
     rows.add(List.of("version", version(entity.path("version"))));
     rows.add(List.of("final", entity.path("final").asBoolean() ? "yes" : "no"));
+    for (String field : List.of("decision", "reason")) {
+      if (entity.has(field)) {
+        rows.add(List.of(field, TerminalText.escape(entity.path(field).asText())));
+      }
+    }
     if (entity.has("parked")) {
       rows.add(List.of("parked", entity.path("parked").asLong() + " events need newer code"));
     }

@@ -68,7 +68,7 @@ final class RunCommand extends DataCommand {
       names = "--write",
       paramLabel = "LEVEL",
       description =
-          "Consistency level: local, majority or a number of replicas. Default: the type's"
+          "Consistency level: local, majority, final or a number of replicas. Default: the type's"
               + " configured level.")
   private @Nullable String level;
 
@@ -131,8 +131,8 @@ final class RunCommand extends DataCommand {
   }
 
   private RequestPath path() {
-    if (level != null && !level.matches("local|majority|[1-9]\\d{0,3}")) {
-      throw invalid("--write must be local, majority or a number of replicas, not " + level);
+    if (level != null && !level.matches("local|majority|final|[1-9]\\d{0,3}")) {
+      throw invalid("--write must be local, majority, final or a number of replicas, not " + level);
     }
     RequestPath path = new RequestPath(entity.path()).with("write", level);
     if (timeout == null) {

@@ -100,6 +100,12 @@ class DataCommandsTest {
   }
 
   @Test
+  void aFinalWritePrintsItsDecision() {
+    assertThat(line("run claim seat take owner=ada --write final --timeout 50s").lines())
+        .contains("final     yes", "decision  applied", "  \"owner\" : \"ada\"");
+  }
+
+  @Test
   void nestedFieldsAndABodyFileArriveExactly() throws Exception {
     Path body = Files.writeString(folder.resolve("body.json"), "{\"fields\": {\"tags\": [1]}}");
     line("run note exact patch fields.to.zip=01234 fields.rate:=0.12345678901234567891").lines();

@@ -107,6 +107,21 @@ class RegionEntitiesTest {
   }
 
   @Test
+  void aFinalWriteAndItsOutcomeTravel() {
+    EntityRef<Command, Add, State> ref = remote("final");
+    RunOptions options = named("first").withLevel(WriteLevel.finality()).withLimit(LIMIT);
+    EntityAnswer<State> first = get(ref.run(add(2), options));
+    get(ref.run(add(3)));
+
+    assertThat(first.isFinal()).isTrue();
+    EntityRef.Outcome<Add, State> outcome = get(ref.awaitOutcome(first, LIMIT));
+    assertThat(outcome.answer()).isEqualTo(first);
+    assertThat(outcome.answer().state()).isEqualTo(new State(2));
+    assertThat(outcome.events().get(0).effect()).contains(add(2));
+    assertThat(get(ref.run(add(2), options))).isEqualTo(first);
+  }
+
+  @Test
   void failuresKeepTheirClasses() {
     EntityRef<Command, Add, State> ref = remote("failing");
     OriginId request = new OriginId("reused");

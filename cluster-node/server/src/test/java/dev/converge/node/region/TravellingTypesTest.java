@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.converge.node.entity.ClaimType;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingLimits;
@@ -67,6 +68,7 @@ class TravellingTypesTest {
         "{'command':'edit','edits':[{'op':'increment','path':'a.b','value':0.1}]}",
         "{'command':'delete'}");
     assertTravels(new TextType(), "{'command':'splice','index':0,'text':'hi','author':'bob'}");
+    assertTravels(new ClaimType(), "{'command':'take','owner':'ada'}");
     assertTravels(new ValueType(), "{'command':'do','type':'orset','op':'add','element':3}");
     Wire<TelemetryCommand> telemetry = TypeWire.of(TelemetryType.TYPE).commands();
     for (TelemetryCommand command :

@@ -11,6 +11,8 @@ import static dev.converge.node.entity.DocumentPolicy.Resolver.MANUAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
+import dev.converge.pekko.TypeFixture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.IntNode;
@@ -182,6 +184,21 @@ class ReadyMadeLawsTest {
             return ValueOperation.read(Fields.of("it", json.set("value", any(values(), random))));
           });
     }
+  }
+
+  @Test
+  void claims_keep_the_laws() {
+    checkAll(
+        new ClaimType(),
+        (author, random) ->
+            new ClaimType.Request(
+                random.nextBoolean(), "u" + random.nextInt(3), random.nextBoolean() ? null : "v"));
+  }
+
+  @Test
+  void stored_claims_stay_readable() {
+    assertThat(TypeFixture.verify(Path.of("src/test/resources/fixtures/claim-1.json"), ClaimType.TYPE).refolded())
+        .isEqualTo(new ClaimType.State("cy", null));
   }
 
   private static <E, S> void checkAll(HostedType<?, E, S> type, EventGenerator<S, E> events) {

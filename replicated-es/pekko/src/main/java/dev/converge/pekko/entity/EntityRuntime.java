@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.entity.memory.EntityMemory;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -79,6 +81,7 @@ public final class EntityRuntime implements EntityHost {
   private final EntityEnvironment parts;
   private final MemoryBudget budget;
   private final Backlog backlog = new Backlog();
+  private final FinalTimeWaits finalTimeWaits = new FinalTimeWaits();
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityEnvironment.Settings settings;
   private final EntityResources.View shared;
@@ -246,9 +249,16 @@ public final class EntityRuntime implements EntityHost {
   private void tellFrontier() {
     Frontier frontier = dispatchProgress.frontier();
     directory.waiting.forEach(handle -> handle.frontierMoved(frontier));
+    finalTimeWaits.advance(frontier.finalTime());
     if (hooks != null) {
       executor.execute(hooks::turn);
     }
+  }
+
+  /** Requests that a time becomes final, and waits for that. */
+  CompletionStage<?> awaitFinal(HybridTimestamp time, Duration limit) {
+    parts.replicas().hurryFinality();
+    return finalTimeWaits.await(time, limit);
   }
 
   private void frontierMoved() {
@@ -408,9 +418,19 @@ public final class EntityRuntime implements EntityHost {
       Wanted wanted,
       Position gone,
       Function<EntityReplica<S, E>, A> query) {
+    return queryOldMemory(type, key, wanted, gone, memory -> query.apply(memory.replica()));
+  }
+
+  /** Works like {@link #queryOldEvents}, for a query that also needs the events' positions. */
+  <C, E, S, A> A queryOldMemory(
+      EntityType<C, E, S> type,
+      String key,
+      Wanted wanted,
+      Position gone,
+      Function<EntityMemory<S, E>, A> query) {
     EntityStorage<S, E> archive = EntityStorage.of(type, key, log(), checkpoints());
     try {
-      return oldEvents.look(archive, wanted, gone, query);
+      return oldEvents.lookAtMemory(archive, wanted, gone, query);
     } catch (JournalException | UnreadableException | JournalFold.TooLargeException e) {
       throw isErased(key) ? EntityErrors.erased(log(), key) : EntityErrors.unreadable(e);
     }
@@ -421,6 +441,7 @@ public final class EntityRuntime implements EntityHost {
    * registry, the timers and this runtime's part of the shared resources.
    */
   public CompletableFuture<Done> stop() {
+    finalTimeWaits.stop();
     CompletionStage<Void> first =
         hooks == null ? CompletableFuture.completedFuture(null) : hooks.stop();
     first.thenRun(() -> tell(new Registry.StopAll()));

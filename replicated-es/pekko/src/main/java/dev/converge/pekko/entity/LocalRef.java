@@ -274,6 +274,21 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
 
   private CompletionStage<Erasure> awaitReplication(
       Erasure erasure, WriteLevel level, Deadline deadline) {
+    if (level.isFinal()) {
+      return runtime
+          .awaitFinal(erasure.time(), deadline.left())
+          .handle(
+              (reached, error) -> {
+                if (error != null) {
+                  throw new EntityUnavailableException(
+                      "the entity is erased on this node and the erasure will be replicated; within "
+                          + deadline.limit.toMillis()
+                          + " ms it did not become final, which needs every replica",
+                      error);
+                }
+                return erasure;
+              });
+    }
     ReplicaId by = erasure.dot().replica();
     VersionVector rows = VersionVector.empty().with(by, runtime.log().held().get(by));
     return awaitReplication(
@@ -289,6 +304,9 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
 
   private CompletionStage<EntityAnswer<S>> awaitReplication(
       EntityAnswer<S> response, WriteLevel level, Deadline deadline) {
+    if (level.isFinal()) {
+      return awaitOutcome(response, deadline.left()).thenApply(Outcome::answer);
+    }
     ReplicaId self = runtime.self();
     VersionVector all = response.token().positions();
     boolean isOwn =
@@ -431,6 +449,19 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
             version + " did not become final on this node",
             new Deadline(limit))
         .thenApply(this::typed);
+  }
+
+  @Override
+  public CompletionStage<Outcome<E, S>> awaitOutcome(
+      EntityAnswer<S> written, @Nullable Duration limit) {
+    if (!written.id().equals(id)) {
+      throw new IllegalArgumentException(
+          "the response is that of entity '%s', not of '%s'".formatted(written.id(), id));
+    }
+    return new FinalWrite<>(runtime, type, written, new Deadline(limit).limit)
+        .outcome()
+        .exceptionallyCompose(
+            error -> CompletableFuture.failedFuture(withNodeName(Failures.cause(error), partition, key)));
   }
 
   /** Returns a test that keeps the events' time, which a busy entity forgets before it is final. */

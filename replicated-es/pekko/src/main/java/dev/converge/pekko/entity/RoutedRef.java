@@ -1,5 +1,7 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
@@ -103,6 +105,23 @@ public final class RoutedRef<C, E, S> implements Guardable<C, E, S> {
   @Override
   public CompletionStage<EntityAnswer<S>> awaitFinal(VersionVector version, Duration limit) {
     return call(ref -> ref.awaitFinal(version, limit));
+  }
+
+  @Override
+  public CompletionStage<Outcome<E, S>> awaitOutcome(
+      EntityAnswer<S> written, @Nullable Duration limit) {
+    return committed(written, call(ref -> ref.awaitOutcome(written, limit)));
+  }
+
+  /** Keeps an unavailable partition from looking as if a committed command had not run. */
+  public static <A> CompletionStage<A> committed(EntityAnswer<?> written, CompletionStage<A> wait) {
+    return wait.exceptionallyCompose(
+        error ->
+            CompletableFuture.failedFuture(
+                Failures.cause(error) instanceof EntityUnavailableException why
+                    ? new WriteLevelNotReachedException(
+                        "the final outcome is unknown: " + why.getMessage(), written)
+                    : error));
   }
 
   @Override

@@ -11,19 +11,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finality on demand. Replicas publish a watermark only after an event, so the final time of an
  * idle cluster does not advance. A caller that waits for a time requests a watermark from all
- * members instead. All callers share one round per second.
+ * members instead. All callers share one round per second. Final writes, for which a client waits,
+ * have shorter rounds, and members publish their watermarks for them without delay.
  */
 final class FinalityRequests {
   static final String TOPIC = "promise";
   private static final int FORMAT_VERSION = 1;
+  static final String URGENT_TOPIC = "promise-now";
   private static final Duration ROUND = Duration.ofSeconds(1);
+
+  /** Bounds the flushed commits that a stream of final writes causes. */
+  private static final Duration URGENT_ROUND = Duration.ofMillis(25);
 
   private final MembershipContext context;
   private final Supplier<@Nullable Member> member;
+  private final boolean isUrgent;
   private boolean isPaused;
   private boolean isWanted;
 
-  FinalityRequests(MembershipContext context, Supplier<@Nullable Member> member) {
+  FinalityRequests(MembershipContext context, Supplier<@Nullable Member> member, boolean isUrgent) {
+    this.isUrgent = isUrgent;
     this.context = context;
     this.member = member;
   }
@@ -36,17 +43,17 @@ final class FinalityRequests {
       return;
     }
     HybridTimestamp now = context.clock.now();
-    self.watermarkWanted(now);
+    self.watermarkWanted(now, isUrgent);
     byte[] request = VersionedWriter.write(FORMAT_VERSION, out -> out.time(now));
     for (ReplicaId other : self.set().voters()) {
       if (!other.equals(context.self())) {
         // The watermark arrives over the link. If the peer is unreachable or too old, callers
         // retry.
-        context.link.ask(other.name(), TOPIC, request, ROUND);
+        context.link.ask(other.name(), isUrgent ? URGENT_TOPIC : TOPIC, request, ROUND);
       }
     }
     isPaused = true;
-    context.later(ROUND, this::resume);
+    context.later(isUrgent ? URGENT_ROUND : ROUND, this::resume);
   }
 
   private void resume() {

@@ -380,9 +380,9 @@ final class Member implements Epochs.Listener, LifecycleDriver.Listener {
   }
 
   /** Schedules a watermark of this time, also where the local clock is behind it. */
-  void watermarkWanted(HybridTimestamp time) {
+  void watermarkWanted(HybridTimestamp time, boolean isUrgent) {
     context.clock.observe(time);
-    watermarks.wanted(time);
+    watermarks.wanted(time, isUrgent);
   }
 
   /** Applies the newest local watermark, whichever component stored it. */

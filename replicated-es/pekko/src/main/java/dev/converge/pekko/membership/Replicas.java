@@ -42,6 +42,7 @@ public final class Replicas implements ReplicaState {
   private final Incarnation incarnation;
   private final MajorityReads reads;
   private final FinalityRequests finality;
+  private final FinalityRequests urgentFinality;
   private volatile @Nullable String suspension;
 
   /**
@@ -66,7 +67,8 @@ public final class Replicas implements ReplicaState {
     this.context = new MembershipContext(loop, blocking, log, link, clock, host, settings, random);
     this.incarnation = new Incarnation(context, formerLogs);
     this.reads = new MajorityReads(context, incarnation::set);
-    this.finality = new FinalityRequests(context, incarnation::member);
+    this.finality = new FinalityRequests(context, incarnation::member, false);
+    this.urgentFinality = new FinalityRequests(context, incarnation::member, true);
   }
 
   /**
@@ -282,6 +284,11 @@ public final class Replicas implements ReplicaState {
    */
   public void requestFinality() {
     context.run(finality::request);
+  }
+
+  @Override
+  public void hurryFinality() {
+    context.run(urgentFinality::request);
   }
 
   // Operator requests

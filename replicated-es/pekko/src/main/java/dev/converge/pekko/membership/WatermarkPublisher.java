@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes a new watermark whenever a stored event is later than the newest one, at most once per
- * interval. A node without changes therefore writes nothing to its database.
+ * interval unless a final write waits for it. A node without changes therefore writes nothing to its database.
  */
 final class WatermarkPublisher {
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);
@@ -16,6 +16,8 @@ final class WatermarkPublisher {
   private final MembershipContext context;
   private final Runnable onPublished;
   private HybridTimestamp latest = HybridTimestamp.ZERO;
+  private HybridTimestamp urgent = HybridTimestamp.ZERO;
+  private boolean isStoringUrgent;
   private boolean planned;
   private boolean active;
 
@@ -49,8 +51,32 @@ final class WatermarkPublisher {
   /**
    * Schedules a watermark of this time for waiting peers, although no such event is stored here.
    */
-  void wanted(HybridTimestamp time) {
+  void wanted(HybridTimestamp time, boolean isUrgent) {
     stored(time);
+    if (isUrgent) {
+      urgent = urgent.max(time);
+      publishIfUrgent();
+    }
+  }
+
+  /** Stores a watermark ahead of the schedule, which remains as the fallback. */
+  private void publishIfUrgent() {
+    HybridTimestamp published = context.log.promise().time();
+    if (!active || isStoringUrgent || published.compareTo(urgent) >= 0) {
+      return;
+    }
+    HybridTimestamp time = context.clock.promisable();
+    if (time.compareTo(published) > 0) {
+      isStoringUrgent = true;
+      context.then(
+          context.log.promise(time),
+          promise -> {
+            isStoringUrgent = false;
+            onPublished.run();
+            publishIfUrgent();
+          },
+          error -> isStoringUrgent = false);
+    }
   }
 
   private boolean isOwed() {

@@ -118,4 +118,10 @@ public interface ReplicaState {
    *     fails with a {@link java.util.concurrent.TimeoutException} after {@code limit}
    */
   CompletionStage<VersionVector> majorityHolds(Duration limit);
+
+  /**
+   * Asks all members to publish a watermark at once. It is only a hint: they also do so shortly
+   * after they have stored an event.
+   */
+  default void hurryFinality() {}
 }

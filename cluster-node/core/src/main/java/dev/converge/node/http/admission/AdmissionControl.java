@@ -45,6 +45,9 @@ public final class AdmissionControl {
   /** The clients' requests that have no response yet. */
   final AtomicInteger inProgress = new AtomicInteger();
 
+  /** The final writes in progress, which have a limit of their own. */
+  final CallerCounts finalWrites = new CallerCounts();
+
   /** The admitted requests for data, including forwarded ones. */
   final CallerCounts inFlight = new CallerCounts();
 
@@ -125,14 +128,33 @@ public final class AdmissionControl {
   }
 
   /**
+   * Checks the number of final writes. All of them wait while a member is unreachable, so they must
+   * leave connections for other requests.
+   *
+   * @throws Problem 429 if there are too many
+   */
+  void checkFinalWrites(String caller) {
+    int limit = connections.limitFor(caller, connections.maxFinalWrites());
+    if (finalWrites.total() >= limit) {
+      metrics.overloaded("requests");
+      throw Problem.tooMany(
+          limit
+              + " final writes are already waiting on this node; retry later, and check that all"
+              + " replicas are reachable");
+    }
+  }
+
+  /**
    * Checks that a request for data can be finished in time.
    *
    * @throws Problem 429 if the node is overloaded
    */
-  void checkBacklog(HttpRequest request, String caller) {
+  void checkBacklog(HttpRequest request, String caller, boolean isFinalWrite) {
     long pending = backlog.pending();
     long retryAfter = limitsQueueTime ? queue.retryAfter(pending, backlog.finished()) : 0;
-    if (isLight(request, caller) || inFlight.total() < MIN_REQUESTS) {
+    // Final writes count only against each other, or they would never be refused.
+    CallerCounts peers = isFinalWrite ? finalWrites : inFlight;
+    if (isLight(request, caller, peers) || peers.total() < MIN_REQUESTS) {
       return;
     }
     if (retryAfter > 0) {
@@ -150,9 +172,9 @@ public final class AdmissionControl {
     }
   }
 
-  private boolean isLight(HttpRequest request, String caller) {
-    return inFlight.of(caller) < MIN_REQUESTS
-        && inFlight.callers() < FEW_CALLERS
+  private static boolean isLight(HttpRequest request, String caller, CallerCounts peers) {
+    return peers.of(caller) < MIN_REQUESTS
+        && peers.callers() < FEW_CALLERS
         && request.entity().getContentLengthOption().orElse(Long.MAX_VALUE)
             <= CallerQuota.SMALL_MESSAGE;
   }

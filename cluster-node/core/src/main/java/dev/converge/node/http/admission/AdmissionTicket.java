@@ -40,6 +40,8 @@ public final class AdmissionTicket {
     DEVICE,
     /** Work that entities count themselves once the handler has passed it on. */
     ENTITY,
+    /** Like {@link #ENTITY}; then it waits for all members, outside the limit on requests. */
+    FINAL_WRITE,
     /** Counts as work until it has its response. */
     STORE,
     /** Work until the handler returns; then it waits for other nodes. */
@@ -50,7 +52,7 @@ public final class AdmissionTicket {
         return workload == Workload.SYNC ? DEVICE : CONTROL;
       }
       if (workload.isForEntities()) {
-        return ENTITY;
+        return "final".equals(query.get("write")) ? FINAL_WRITE : ENTITY;
       }
       return query.getOrDefault("write", "local").equals("local") ? STORE : STORE_QUORUM;
     }
@@ -106,8 +108,12 @@ public final class AdmissionTicket {
     Caller known = caller();
     Kind asked = Kind.of(request, known.route().workload(), query);
     if (asked.isForData()) {
-      limits.checkBacklog(request, known.name());
-      limits.inFlight.add(known.name(), 1);
+      limits.checkBacklog(request, known.name(), asked == Kind.FINAL_WRITE);
+      if (asked == Kind.FINAL_WRITE) {
+        limits.checkFinalWrites(known.name());
+        limits.inProgress.addAndGet(isForwarded ? 0 : -1);
+      }
+      countsOf(asked).add(known.name(), 1);
       if (!isForwarded) {
         limits.metrics.admitted();
       }
@@ -197,7 +203,7 @@ public final class AdmissionTicket {
 
   /** Releases all that the request holds. Call it exactly once. */
   public void close() {
-    if (!isForwarded) {
+    if (!isForwarded && kind != Kind.FINAL_WRITE) {
       limits.inProgress.decrementAndGet();
     }
     Caller known = caller;
@@ -207,11 +213,15 @@ public final class AdmissionTicket {
     limits.backlog.finish(work.getAndSet(0));
     known.body().release();
     if (kind.isForData()) {
-      limits.inFlight.add(known.name(), -1);
+      countsOf(kind).add(known.name(), -1);
     }
     if (!isForwarded) {
       limits.connections.used(known.name(), -1);
     }
+  }
+
+  private CallerCounts countsOf(Kind asked) {
+    return asked == Kind.FINAL_WRITE ? limits.finalWrites : limits.inFlight;
   }
 
   private Caller caller() {

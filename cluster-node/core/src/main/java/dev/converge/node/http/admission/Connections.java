@@ -130,6 +130,10 @@ public final class Connections {
     return limits.inProgress();
   }
 
+  int maxFinalWrites() {
+    return Math.min(limits.inProgress(), fitting / 2);
+  }
+
   /** Counts a caller's connections that are in use, or no longer if {@code more} is negative. */
   void used(String caller, int more) {
     inUse.add(caller, more);

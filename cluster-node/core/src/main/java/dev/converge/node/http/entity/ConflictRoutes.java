@@ -224,7 +224,8 @@ public final class ConflictRoutes {
         call,
         type,
         id.entity(),
-        ref -> ref.conflicts().thenCompose(open -> decide(ref, open, id, seen, choice)));
+        seen,
+(ref, with) -> ref.conflicts().thenCompose(open -> decide(ref, open, id, with, choice)));
   }
 
   private static <C, E, S> CompletionStage<EntityAnswer<S>> decide(

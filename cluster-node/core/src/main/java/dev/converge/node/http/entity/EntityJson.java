@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -143,6 +144,15 @@ public final class EntityJson {
       node.set("duplicateOf", dot(first));
     }
     return node.put("hasEffect", outcome.effect().isPresent() && first == null);
+  }
+
+  /** Adds the decision of a final write, if there is one, to its rendered result. */
+  static ObjectNode decided(ObjectNode result, @Nullable Decision<?> decision) {
+    if (decision != null) {
+      result.put("final", true).put("decision", decisionName(decision));
+      decision.explanation().ifPresent(reason -> result.put("reason", reason));
+    }
+    return result;
   }
 
   private static String decisionName(Decision<?> decision) {

@@ -90,12 +90,15 @@ final class EntityLevels {
     if (level.equals("majority")) {
       return WriteLevel.majority();
     }
+    if (level.equals("final")) {
+      return WriteLevel.finality();
+    }
     try {
       return WriteLevel.replicas(Integer.parseInt(level));
     } catch (IllegalArgumentException e) {
       throw Problem.badParameter(
           "write",
-          "query parameter 'write' must be local, majority, or a positive number of replicas, not '"
+          "query parameter 'write' must be local, majority, final, or a positive number of replicas, not '"
               + level
               + "'");
     }

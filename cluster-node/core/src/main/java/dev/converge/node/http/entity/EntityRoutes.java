@@ -289,7 +289,7 @@ public final class EntityRoutes {
               ObjectNode node = Json.object().put("id", id).put("type", type.type().name());
               String by = entities.names().nodeOf(erasure.dot().replica());
               node.set("erased", Responses.erased(erasure, by));
-              return Responses.json(node);
+              return Responses.json(options.level().isFinal() ? node.put("final", true) : node);
             })
         .exceptionally(
             error -> {

@@ -1,5 +1,8 @@
 package dev.converge.node.http.entity;
 
+import java.util.function.BiFunction;
+import dev.converge.node.http.entity.GuardedWrites.Result;
+import dev.converge.engine.conflict.Decision;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -111,7 +114,7 @@ final class EntityWrites {
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {
       return respond(
-          call, type, id, ref -> execution.run(ref, given -> ref.run(command, given), options));
+          call, type, id, options, (ref, with) -> execution.run(ref, given -> ref.run(command, given), with));
     }
     Predicate<EntityAnswer<S>> holds =
         now ->
@@ -121,8 +124,9 @@ final class EntityWrites {
             call,
             type,
             id,
-            ref -> execution.run(ref, given -> ref.runIf(holds, command, given), options))
-        .thenApply(Preconditions::tagged);
+            options,
+            (ref, with) -> execution.run(ref, given -> ref.runIf(holds, command, given), with))
+        .thenApply(it -> it.getHeader("ETag").isPresent() ? it : Preconditions.tagged(it));
   }
 
   /** Users under access rules never share keys: a match would reveal another user's write. */
@@ -142,13 +146,13 @@ final class EntityWrites {
       Call call,
       HostedType<C, E, S> type,
       String id,
-      Function<EntityRef<C, E, S>, CompletionStage<EntityAnswer<S>>> write) {
-    CompletionStage<EntityAnswer<S>> written = guarded.run(call, type, id, write);
+      RunOptions options,
+      BiFunction<EntityRef<C, E, S>, RunOptions, CompletionStage<EntityAnswer<S>>> write) {
+    CompletionStage<Result<S>> written = guarded.run(call, type, id, options, write);
     return written.handle(
-        (answer, error) -> {
+        (result, error) -> {
           if (error == null) {
-            return Responses.seen(
-                call, Responses.afterWrite(call, rendered(call, type, answer)), answer.token());
+            return Responses.seen(call, response(call, type, result), result.answer().token());
           }
           EntityAnswer<S> late = late(error);
           if (late == null || !UnderReplicatedWrite.isAccepted(call)) {
@@ -157,6 +161,18 @@ final class EntityWrites {
           return Responses.seen(
               call, UnderReplicatedWrite.accepted(call, rendered(call, type, late)), late.token());
         });
+  }
+
+  private <S> HttpResponse response(Call call, HostedType<?, ?, S> type, Result<S> result) {
+    ObjectNode entity = rendered(call, type, result.answer());
+    if (result.decision() == null || call.wantsMinimal() || Preconditions.of(call).isEmpty()) {
+      return Responses.afterWrite(call, EntityJson.decided(entity, result.decision()));
+    }
+    // The tag is for the caller's next precondition, which is compared with the entity alone.
+    HttpResponse plain =
+        Preconditions.tagged(Responses.json(entity.deepCopy().without("lost")));
+    return Responses.afterWrite(call, EntityJson.decided(entity, result.decision()))
+        .addHeader(plain.getHeader("ETag").orElseThrow());
   }
 
   private <S> ObjectNode rendered(Call call, HostedType<?, ?, S> type, EntityAnswer<S> answer) {
@@ -265,7 +281,7 @@ final class EntityWrites {
       String where,
       JsonNode node) {
     CommandOutcome<S> outcome = CommandOutcome.isWanted(call) ? new CommandOutcome<>() : null;
-    CompletionStage<EntityAnswer<S>> written;
+    CompletionStage<Result<S>> written;
     try {
       Fields fields = Fields.of(where, node);
       String id = Call.checkNewKey("id", fields.text("id"));
@@ -281,14 +297,17 @@ final class EntityWrites {
           EntityLevels.named(type.type(), execution.options(), key, body, hasOwnKeys(call));
       written =
           guarded.run(
-              call, type, id, ref -> execution.run(ref, running(ref, command, outcome), options));
+              call, type, id, options, (ref, with) -> execution.run(ref, running(ref, command, outcome), with));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
     return written.handle(
-        (answer, error) -> {
+        (result, error) -> {
           if (error == null) {
-            return new Done(shown(call, type, answer, budget, outcome), answer.token(), false);
+            Supplier<ObjectNode> shown = shown(call, type, result.answer(), budget, outcome);
+            // Only a reference to the decision is kept, not to the state.
+            Decision<?> decision = result.decision();
+            return new Done(() -> EntityJson.decided(shown.get(), decision), result.answer().token(), false);
           }
           EntityAnswer<S> late = late(error);
           if (late != null && UnderReplicatedWrite.isAccepted(call)) {

@@ -1,5 +1,11 @@
 package dev.converge.node.http.entity;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
+import java.time.Duration;
+import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.RunOptions;
+import dev.converge.engine.conflict.Decision;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Call;
@@ -64,6 +70,58 @@ final class GuardedWrites {
     return rules.user(call).thenCompose(Context.current().wrapFunction(asUser));
   }
 
+  /**
+   * The result of a write.
+   *
+   * @param decision the final one; null at other levels, without events, or if the entity is hidden
+   */
+  record Result<S>(EntityAnswer<S> answer, @Nullable Decision<?> decision) {}
+
+  /** Works like {@link #run}, and at the level {@code final} also waits for the decision. */
+  <C, E, S> CompletionStage<Result<S>> run(
+      Call call,
+      HostedType<C, E, S> type,
+      String id,
+      RunOptions options,
+      BiFunction<EntityRef<C, E, S>, RunOptions, CompletionStage<EntityAnswer<S>>> write) {
+    if (!options.level().isFinal()) {
+      return run(call, type, id, ref -> write.apply(ref, options))
+          .thenApply(answer -> new Result<>(answer, null));
+    }
+    return run(call, type, id, ref -> write.apply(ref, options.withLevel(WriteLevel.local())))
+        .thenCompose(written -> awaitFinal(call, type.type(), written, options.limit()));
+  }
+
+  /**
+   * Waits for the final outcome of a result of {@link #run}. A user sees it only as a reader of both
+   * the state at the commit and the final one, because a retry can return a state of long ago.
+   */
+  <S> CompletionStage<Result<S>> awaitFinal(
+      Call call, EntityType<?, ?, S> type, EntityAnswer<S> written, @Nullable Duration limit) {
+    return entities
+        .get(type, written.id())
+        .awaitOutcome(written, limit)
+        .exceptionallyCompose(
+            error ->
+                CompletableFuture.failedFuture(
+                    RuleCheck.applies(call) && EntityWrites.late(error) == null
+                        ? new WriteLevelNotReachedException(
+                            "the write is committed, but its final outcome is unavailable", written)
+                        : error))
+        .thenCompose(
+            outcome -> {
+              Result<S> whole = new Result<>(outcome.answer(), outcome.decision().orElse(null));
+              if (!RuleCheck.applies(call) || outcome.events().isEmpty()) {
+                return CompletableFuture.completedFuture(whole);
+              }
+              Result<S> hidden = new Result<>(hidden(outcome.answer(), true), null);
+              return isHidden(call, written)
+                  ? CompletableFuture.completedFuture(hidden)
+                  : shown(call, type, outcome.answer())
+                      .thenApply(answer -> isHidden(call, answer) ? hidden : whole);
+            });
+  }
+
   private <S> CompletionStage<EntityAnswer<S>> shown(
       Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer) {
     Readers readers = rules.readers();
@@ -80,17 +138,17 @@ final class GuardedWrites {
                 throw error == null ? denied(type, answer.id()) : Problem.of(error);
               }
               // The write is committed, so a failure of the check must not look like a refusal.
-              return hidden(answer);
+              return hidden(answer, false);
             });
   }
 
   /** Keeps the position of the user's own write, and nothing that depends on other events. */
-  private static <S> EntityAnswer<S> hidden(EntityAnswer<S> answer) {
+  private static <S> EntityAnswer<S> hidden(EntityAnswer<S> answer, boolean isFinal) {
     return new EntityAnswer<>(
         answer.id(),
         answer.state(),
         VersionVector.empty(),
-        false,
+        isFinal,
         answer.place(),
         answer.written(),
         0);

@@ -205,6 +205,11 @@ public final class StoreRoutes {
       case "local" -> Consistency.LOCAL;
       case "majority" -> Consistency.majority(timeout);
       case "all" -> Consistency.all(timeout);
+      case "final" ->
+          throw Problem.badParameter(
+              parameter,
+              "the store has no level 'final', because its writes are merged and not ordered; use"
+                  + " majority or all, or write to an entity such as a claim");
       default ->
           throw Problem.badParameter(
               parameter,

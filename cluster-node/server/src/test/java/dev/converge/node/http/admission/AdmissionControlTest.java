@@ -118,6 +118,15 @@ class AdmissionControlTest {
   }
 
   @Test
+  void waitingFinalWritesDoNotCountAgainstOtherRequests() throws Exception {
+    hold(AdmissionControl.MIN_REQUESTS, SLOW + "?write=final", 2);
+    queue(5_000);
+
+    assertThat(afterASecond().statusCode()).isEqualTo(200);
+    assertThat(post(QUICK + "?write=final", 2).statusCode()).isEqualTo(429);
+  }
+
+  @Test
   void aStandingQueueRefusesRequestsForDataAndNothingElse() throws Exception {
     hold(AdmissionControl.MIN_REQUESTS, SLOW, 2);
     queue(5_000);

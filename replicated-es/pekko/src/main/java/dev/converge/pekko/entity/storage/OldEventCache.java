@@ -57,18 +57,24 @@ public final class OldEventCache {
    * @param gone the end of what has left memory
    * @param query runs on a replica that has the wanted events, and possibly more
    */
-  @SuppressWarnings("unchecked") // an entity is always asked for with its own type
   public <S, E, A> A look(
       EntityStorage<S, E> storage,
       Wanted wanted,
       Position gone,
       Function<EntityReplica<S, E>, A> query) {
+    return lookAtMemory(storage, wanted, gone, memory -> query.apply(memory.replica()));
+  }
+
+  /** Works like {@link #look}, for a query that also needs the events' positions. */
+  @SuppressWarnings("unchecked") // an entity is always asked for with its own type
+  public <S, E, A> A lookAtMemory(
+      EntityStorage<S, E> storage, Wanted wanted, Position gone, Function<EntityMemory<S, E>, A> query) {
     OldEvents<S, E> old = new OldEvents<>(storage, limits, spacing);
     return Objects.requireNonNull(
         folds.look(
             prefix + storage.key(),
             kept -> old.read((HistoryFold<S, E>) kept, wanted, gone),
-            history -> query.apply(((HistoryFold<S, E>) history).memory().replica())));
+            history -> query.apply(((HistoryFold<S, E>) history).memory())));
   }
 
   /** Evicts the folds that nobody has looked at for a while. */

@@ -1,0 +1,149 @@
+package dev.converge.node;
+
+import static dev.converge.node.RuledNode.OPERATOR;
+import static dev.converge.node.RuledNode.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.client.ClaimClient;
+import dev.converge.client.Command;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.FinalResult;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The level {@code final} on every route that takes it, and claims under the manual's rules. */
+@Tag("integration")
+@Tag("any-partitions")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class FinalWritesOverHttpTest {
+  private static final String FINAL = "?write=final&timeout=50s";
+  private static final String CLAIMS =
+      """
+      converge.access.claim {
+        readers = "has(doc.owner) && id.startsWith('email/') ? ['user:' + doc.owner] : ['team:all']"
+        create = "true"
+        update = "true"
+      }
+      """;
+
+  private RuledNode node;
+  private String ada;
+  private String bob;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    node = new RuledNode(folder, CLAIMS);
+    ada = node.member("ada", "all", "write");
+    bob = node.member("bob", "all", "write");
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  private HttpResponse<String> claim(
+      String token, String id, String command, String owner, String... headers) throws Exception {
+    String body = "{'command':'%s','owner':'%s'}".formatted(command, owner);
+    return node.send(token, "POST", "/v1/entities/claim/" + id + FINAL, body, headers);
+  }
+
+  private static String owner(HttpResponse<String> response) {
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    assertThat(json(response).path("final").asBoolean()).isTrue();
+    assertThat(json(response).path("decision").asText()).isEqualTo("applied");
+    return json(response).at("/state/owner").asText();
+  }
+
+  @Test
+  void usersTakeAndReleaseClaimsOnlyForThemselves() throws Exception {
+    assertThat(owner(claim(ada, "home", "take", "ada"))).isEqualTo("ada");
+    assertThat(owner(claim(bob, "home", "take", "bob", "Idempotency-Key", "k"))).isEqualTo("ada");
+    assertThat(owner(claim(bob, "home", "release", "bob"))).isEqualTo("ada");
+    assertThat(claim(bob, "home", "release", "ada").statusCode()).isEqualTo(422);
+    assertThat(claim(bob, "home", "take", "eve").body()).contains("set 'owner' to 'bob'");
+    assertThat(claim(bob, "unused", "take", "eve").statusCode()).isEqualTo(422);
+
+    assertThat(owner(claim(ada, "home", "release", "ada"))).isEmpty();
+    assertThat(owner(claim(bob, "home", "take", "bob", "Idempotency-Key", "k")))
+        .as("a retry has the first outcome")
+        .isEqualTo("ada");
+    assertThat(owner(claim(bob, "home", "take", "bob"))).isEqualTo("bob");
+    assertThat(owner(claim(OPERATOR, "home", "release", "bob"))).isEmpty();
+  }
+
+  @Test
+  void theOutcomeIsOnlyForReaders() throws Exception {
+    String id = "email%2F1";
+    assertThat(owner(claim(ada, id, "take", "ada"))).isEqualTo("ada");
+    assertThat(claim(bob, id, "take", "bob").statusCode()).isEqualTo(403);
+    assertThat(owner(claim(ada, id, "release", "ada", "Idempotency-Key", "k"))).isEmpty();
+    assertThat(owner(claim(bob, id, "take", "bob"))).isEqualTo("bob");
+
+    JsonNode hidden = json(claim(ada, id, "release", "ada", "Idempotency-Key", "k"));
+    assertThat(hidden.path("stateOmitted").asBoolean()).isTrue();
+    assertThat(hidden.path("final").asBoolean()).isTrue();
+    assertThat(hidden.has("state") || hidden.has("decision")).isFalse();
+  }
+
+  @Test
+  void bulkCommandsDecisionsAndErasuresCanBeFinal() throws Exception {
+    String take = "{'id':'seat','body':{'command':'take','owner':'%s'}}";
+    String both = "{'commands':[" + take.formatted("x") + "," + take.formatted("y") + "]}";
+    JsonNode results = node.post(OPERATOR, "/v1/entities/claim" + FINAL, both);
+    assertThat(results.findValuesAsText("owner")).containsExactly("x", "x");
+    assertThat(results.findValuesAsText("decision")).containsExactly("applied", "applied");
+
+    String conflict = "/v1/conflicts/" + node.conflict("r1", "all");
+    JsonNode decided = node.post(OPERATOR, conflict + FINAL, "{'choose':'as-it-is'}");
+    assertThat(decided.path("final").asBoolean()).isTrue();
+    assertThat(decided.path("decision").asText()).isEqualTo("applied");
+
+    JsonNode erased = node.post(OPERATOR, "/v1/entities/claim/seat/erase" + FINAL, "{'reason':'x'}");
+    assertThat(erased.path("final").asBoolean()).isTrue();
+  }
+
+  @Test
+  void theTagOfAFinalWriteIsThatOfTheEntity() throws Exception {
+    HttpResponse<String> first = claim(OPERATOR, "tagged", "take", "x", "If-None-Match", "*");
+    String tag = first.headers().firstValue("ETag").orElseThrow();
+
+    assertThat(owner(claim(OPERATOR, "tagged", "release", "x", "If-Match", tag))).isEmpty();
+    assertThat(claim(OPERATOR, "tagged", "take", "y", "If-Match", tag).statusCode()).isEqualTo(412);
+  }
+
+  @Test
+  void theStoreRefusesTheLevel() throws Exception {
+    HttpResponse<String> refused =
+        node.send(OPERATOR, "POST", "/v1/data/k" + FINAL, "{'type':'gcounter','op':'increment'}");
+
+    assertThat(refused.statusCode()).isEqualTo(400);
+    assertThat(refused.body()).contains("such as a claim");
+  }
+
+  @Test
+  void theJavaClientTakesClaims() {
+    try (ConvergeClient client =
+        ConvergeClient.builder().nodes(List.of(URI.create(node.url()))).token(OPERATOR).build()) {
+      ClaimClient claim = client.claim("address/java");
+      assertThat(claim.take("ada", "b1").toCompletableFuture().join()).isTrue();
+      assertThat(claim.take("bob").toCompletableFuture().join()).isFalse();
+      assertThat(claim.release("bob").toCompletableFuture().join()).contains("ada");
+
+      Command take = Command.of("take").with("owner", "eve");
+      FinalResult result =
+          client.entities("claim").runFinal("address/java", take).toCompletableFuture().join();
+      assertThat(result.decision()).contains("applied");
+      assertThat(result.entity().state().path("value").asText()).isEqualTo("b1");
+    }
+  }
+}
