@@ -4,7 +4,6 @@ import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.client.ClaimClient;
 import dev.converge.client.Command;
@@ -13,6 +12,7 @@ import dev.converge.client.FinalResult;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -108,7 +108,8 @@ class FinalWritesOverHttpTest {
     assertThat(decided.path("final").asBoolean()).isTrue();
     assertThat(decided.path("decision").asText()).isEqualTo("applied");
 
-    JsonNode erased = node.post(OPERATOR, "/v1/entities/claim/seat/erase" + FINAL, "{'reason':'x'}");
+    JsonNode erased =
+        node.post(OPERATOR, "/v1/entities/claim/seat/erase" + FINAL, "{'reason':'x'}");
     assertThat(erased.path("final").asBoolean()).isTrue();
   }
 

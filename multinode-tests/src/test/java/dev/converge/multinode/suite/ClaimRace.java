@@ -70,7 +70,10 @@ final class ClaimRace implements AutoCloseable {
     for (int node = firstNode; !callers.isShutdown(); node++) {
       try {
         JsonHttp.Answer answer =
-            cluster.node(1 + node % 3).http().postOnce(path, Map.of("command", command, "owner", owner), command + owner);
+            cluster
+                .node(1 + node % 3)
+                .http()
+                .postOnce(path, Map.of("command", command, "owner", owner), command + owner);
         if (answer.status() != 503 && answer.status() != 429) {
           String result = answer.expectSuccess().body().at("/state/owner").asText();
           calls
@@ -114,7 +117,13 @@ final class ClaimRace implements AutoCloseable {
         "all claims are final",
         () -> {
           for (int node : List.of(3, 2, 1)) {
-            cluster.node(node).http().post("/v1/entities/counter/" + prefix + "?write=final", Map.of("command", "increment")).expectSuccess();
+            cluster
+                .node(node)
+                .http()
+                .post(
+                    "/v1/entities/counter/" + prefix + "?write=final",
+                    Map.of("command", "increment"))
+                .expectSuccess();
           }
           return true;
         });
@@ -139,7 +148,8 @@ final class ClaimRace implements AutoCloseable {
               .filter(it -> it.command().equals(event.at("/event/event").asText()))
               .filter(it -> it.owner().equals(event.at("/event/owner").asText()))
               .findFirst()
-              .orElseThrow(() -> new AssertionError("no call explains " + event + " in " + history));
+              .orElseThrow(
+                  () -> new AssertionError("no call explains " + event + " in " + history));
       unordered.remove(call);
       if (call.command().equals("take") && owner.isEmpty()) {
         owner = call.owner();

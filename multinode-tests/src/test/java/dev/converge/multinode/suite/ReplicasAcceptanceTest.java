@@ -2,7 +2,6 @@ package dev.converge.multinode.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.MultiNode;
 import dev.converge.multinode.MultiNodeTest;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -194,7 +194,8 @@ class ReplicasAcceptanceTest extends Scenario {
   @Order(7)
   @Test
   void finalWritesAreLinearizableThroughFaultsAndMajorityWritesAreNot() {
-    int step = Integer.getInteger("converge.claims", Boolean.getBoolean("tests.full") ? 1_000 : 48) / 8;
+    int step =
+        Integer.getInteger("converge.claims", Boolean.getBoolean("tests.full") ? 1_000 : 48) / 8;
     begin();
     group.setClock("node-1", Duration.ofSeconds(5));
     try (ClaimRace race = new ClaimRace(cluster, "final-", "final")) {

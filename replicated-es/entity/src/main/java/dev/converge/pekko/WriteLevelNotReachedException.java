@@ -2,8 +2,8 @@ package dev.converge.pekko;
 
 /**
  * Thrown when a command's events are committed locally but did not reach the required number of
- * replicas, or finality, within the timeout. The events remain committed and will be replicated; do not resend
- * the command.
+ * replicas, or finality, within the timeout. The events remain committed and will be replicated; do
+ * not resend the command.
  */
 public final class WriteLevelNotReachedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

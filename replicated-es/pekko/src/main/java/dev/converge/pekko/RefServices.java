@@ -139,8 +139,14 @@ final class RefServices<C, E, S> {
         serve(
             "entity-outcome/1",
             POLL,
-            type -> generic(Committed.class, type.answers().at("written"), DURATION.nullableAt("limit")),
-            type -> generic(EntityRef.Outcome.class, type.answers().at("answer"), type.outcomes().list().at("events")),
+            type ->
+                generic(
+                    Committed.class, type.answers().at("written"), DURATION.nullableAt("limit")),
+            type ->
+                generic(
+                    EntityRef.Outcome.class,
+                    type.answers().at("answer"),
+                    type.outcomes().list().at("events")),
             this::awaitOutcome);
     conflicts =
         serve(

@@ -1,6 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.entity.RoutedRef;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
@@ -14,6 +13,7 @@ import dev.converge.pekko.RefServices.Request;
 import dev.converge.pekko.RefServices.Run;
 import dev.converge.pekko.RefServices.RunIf;
 import dev.converge.pekko.RefServices.VersionFinal;
+import dev.converge.pekko.entity.RoutedRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
 import dev.converge.pekko.region.Region.Delivery;

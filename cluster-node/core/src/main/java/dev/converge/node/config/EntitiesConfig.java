@@ -20,7 +20,8 @@ import java.util.Optional;
  * @param archive the directory in which rows are archived before compaction; empty to discard them
  * @param plugins the directory of jars with custom entity types; it does not have to exist
  * @param levels the default consistency levels of HTTP requests, by entity type
- * @param crdtTypes which of the types {@code value}, {@code text}, {@code list} and {@code claim} the node serves
+ * @param crdtTypes which of the types {@code value}, {@code text}, {@code list} and {@code claim}
+ *     the node serves
  */
 public record EntitiesConfig(
     Duration idleTime,

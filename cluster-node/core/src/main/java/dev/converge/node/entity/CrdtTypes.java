@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The types {@code value}, {@code text}, {@code list} and {@code claim}, which yield their names to users' types.
+ * The types {@code value}, {@code text}, {@code list} and {@code claim}, which yield their names to
+ * users' types.
  */
 public final class CrdtTypes {
   private CrdtTypes() {}
@@ -27,7 +28,8 @@ public final class CrdtTypes {
     hosted.forEach(type -> free.remove(type.type().name()));
     unserved.forEach(type -> free.remove(type.name()));
     List<HostedType<?, ?, ?>> all = new ArrayList<>(hosted);
-    for (HostedType<?, ?, ?> type : List.of(new ValueType(), new TextType(), new ListType(), new ClaimType())) {
+    for (HostedType<?, ?, ?> type :
+        List.of(new ValueType(), new TextType(), new ListType(), new ClaimType())) {
       if (free.contains(type.type().name())) {
         all.add(type);
       }

@@ -49,8 +49,7 @@ public record CallerShare(CallerLimits limits, String caller) {
       case ENTITY_SCAN, STORE_SCAN, JOURNAL_SCAN ->
           inTurn(SCAN, CallerScheduler.LARGE, size, handler);
       case ENTITY, STORE, CHANGES -> inTurn(queueOf(call), size, size, handler);
-      case ENTITY_LIST ->
-          isScan(call) ? handler.get() : inTurn(queueOf(call), size, size, handler);
+      case ENTITY_LIST -> isScan(call) ? handler.get() : inTurn(queueOf(call), size, size, handler);
       case OTHER -> inTurn(OTHER, size, size, handler);
     };
   }

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.converge.node.entity.ClaimType;
 import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.entity.CartType;
+import dev.converge.node.entity.ClaimType;
 import dev.converge.node.entity.CounterType;
 import dev.converge.node.entity.DocumentPolicy;
 import dev.converge.node.entity.DocumentType;

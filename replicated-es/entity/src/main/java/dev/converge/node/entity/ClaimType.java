@@ -163,7 +163,8 @@ public final class ClaimType
 
   @Override
   public ObjectNode stateSchema() {
-    return Schemas.object(Map.of("owner", Schemas.text(), "value", Schemas.text())).without("required");
+    return Schemas.object(Map.of("owner", Schemas.text(), "value", Schemas.text()))
+        .without("required");
   }
 
   @Override

@@ -11,8 +11,6 @@ import static dev.converge.node.entity.DocumentPolicy.Resolver.MANUAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Path;
-import dev.converge.pekko.TypeFixture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.IntNode;
@@ -36,10 +34,12 @@ import dev.converge.node.json.Json;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.StateCodec;
+import dev.converge.pekko.TypeFixture;
 import dev.converge.pekko.wire.WireException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -197,7 +197,9 @@ class ReadyMadeLawsTest {
 
   @Test
   void stored_claims_stay_readable() {
-    assertThat(TypeFixture.verify(Path.of("src/test/resources/fixtures/claim-1.json"), ClaimType.TYPE).refolded())
+    assertThat(
+            TypeFixture.verify(Path.of("src/test/resources/fixtures/claim-1.json"), ClaimType.TYPE)
+                .refolded())
         .isEqualTo(new ClaimType.State("cy", null));
   }
 

@@ -1,9 +1,8 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.entity.memory.EntityMemory;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
@@ -13,6 +12,7 @@ import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityErrors;
 import dev.converge.pekko.entity.storage.EntityStorage;

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The callers that wait for a time to become final. They wait here and not in their entities, which
@@ -22,14 +21,13 @@ final class FinalTimeWaits {
   private final NavigableSet<Wait> waits =
       new ConcurrentSkipListSet<>(Comparator.comparing(Wait::time).thenComparingLong(Wait::number));
   private final AtomicLong numbers = new AtomicLong();
-  private final AtomicReference<HybridTimestamp> finalTime =
-      new AtomicReference<>(HybridTimestamp.ZERO);
+  private final AtomicLong finalTime = new AtomicLong();
 
   /** Completes once a time is final, or fails with a {@code TimeoutException}. */
   CompletionStage<?> await(HybridTimestamp time, Duration limit) {
     Wait wait = new Wait(time, numbers.incrementAndGet(), new CompletableFuture<>());
     waits.add(wait);
-    if (time.compareTo(finalTime.get()) <= 0) {
+    if (time.packed() <= finalTime.get()) {
       wait.done().complete(true);
     }
     return wait.done()
@@ -38,7 +36,7 @@ final class FinalTimeWaits {
   }
 
   void advance(HybridTimestamp time) {
-    finalTime.accumulateAndGet(time, HybridTimestamp::max);
+    finalTime.accumulateAndGet(time.packed(), Math::max);
     for (Wait wait : waits) {
       if (wait.time().compareTo(time) > 0) {
         return;

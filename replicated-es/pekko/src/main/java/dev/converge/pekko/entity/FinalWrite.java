@@ -66,7 +66,8 @@ final class FinalWrite<C, E, S> {
   CompletionStage<Outcome<E, S>> outcome() {
     if (written.written().isEmpty()) {
       // Nothing orders this command among the others, so it may have seen a stale state.
-      return CompletableFuture.completedFuture(new Outcome<>(with(written, false, null), List.of()));
+      return CompletableFuture.completedFuture(
+          new Outcome<>(with(written, false, null), List.of()));
     }
     return read(written.written())
         .thenCompose(this::ofCountedExecution)
@@ -77,7 +78,9 @@ final class FinalWrite<C, E, S> {
             });
   }
 
-  /** A retry names only a request's first event, and an earlier execution may have arrived since. */
+  /**
+   * A retry names only a request's first event, and an earlier execution may have arrived since.
+   */
   private CompletionStage<Found<E, S>> ofCountedExecution(Found<E, S> found) {
     Folded<E> first = found.events().get(0);
     OriginId id = first.event().originId();
@@ -88,7 +91,10 @@ final class FinalWrite<C, E, S> {
     return ask(live -> live.memory().replica().fold().events(id.request()))
         .thenApply(dots -> dots.contains(counted) ? dots : List.of(counted))
         .thenCompose(
-            dots -> dots.equals(written.written()) ? CompletableFuture.completedFuture(found) : read(dots));
+            dots ->
+                dots.equals(written.written())
+                    ? CompletableFuture.completedFuture(found)
+                    : read(dots));
   }
 
   /** Waits until consecutive events of one replica are final, and reads all of them. */
@@ -105,7 +111,8 @@ final class FinalWrite<C, E, S> {
             found ->
                 found.events().size() == dots.size()
                     ? CompletableFuture.completedFuture(found)
-                    : CompletableFuture.supplyAsync(() -> withReleased(found, dots), runtime.blocking()));
+                    : CompletableFuture.supplyAsync(
+                        () -> withReleased(found, dots), runtime.blocking()));
   }
 
   /** An entity lags behind its replica's final time while it has events that it cannot fold. */
@@ -118,7 +125,11 @@ final class FinalWrite<C, E, S> {
     List<Dot> released = dots.subList(0, dots.size() - newer.events().size());
     Found<E, S> older =
         runtime.queryOldMemory(
-            type, key, Wanted.events(released), newer.gone(), old -> find(old, released, newer.gone()));
+            type,
+            key,
+            Wanted.events(released),
+            newer.gone(),
+            old -> find(old, released, newer.gone()));
     if (older.events().size() < released.size()) {
       throw new EntityUnavailableException(
           "its events have been compacted (converge.entities.retention), so read the entity instead",
@@ -135,7 +146,10 @@ final class FinalWrite<C, E, S> {
     for (Dot dot : dots) {
       // A fold marks its events lazily.
       fold.find(dot)
-          .map(it -> new Folded<>(it.event(), it.decision(), it.concurrentWith(), it.duplicateOf(), true))
+          .map(
+              it ->
+                  new Folded<>(
+                      it.event(), it.decision(), it.concurrentWith(), it.duplicateOf(), true))
           .ifPresent(events::add);
     }
     return new Found<>(events, after(memory, dots), gone);
@@ -180,14 +194,24 @@ final class FinalWrite<C, E, S> {
   private static <S> EntityAnswer<S> with(
       EntityAnswer<S> it, boolean isFinal, @Nullable String lost) {
     return new EntityAnswer<>(
-        it.id(), it.state(), it.version(), isFinal, it.token(), it.written(), it.parked(), it.place(), it.time(), lost);
+        it.id(),
+        it.state(),
+        it.version(),
+        isFinal,
+        it.token(),
+        it.written(),
+        it.parked(),
+        it.place(),
+        it.time(),
+        lost);
   }
 
   /** Completes with the first result of a query that is not null. */
   @SuppressWarnings("unchecked") // the key names an entity of this type
   private <A> CompletionStage<A> ask(Function<LiveEntity<C, E, S>, @Nullable A> query) {
     CompletableFuture<A> response = new CompletableFuture<>();
-    runtime.give(key, new EntityMsg.Await<>(live -> query.apply((LiveEntity<C, E, S>) live), response));
+    runtime.give(
+        key, new EntityMsg.Await<>(live -> query.apply((LiveEntity<C, E, S>) live), response));
     return response.orTimeout(left().toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -207,7 +231,8 @@ final class FinalWrite<C, E, S> {
     }
     return cause instanceof EntityUnavailableException
         ? new WriteLevelNotReachedException(
-            "the write is committed, but its final outcome is unknown: " + cause.getMessage(), written)
+            "the write is committed, but its final outcome is unknown: " + cause.getMessage(),
+            written)
         : new CompletionException(cause);
   }
 }

@@ -461,7 +461,9 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     return new FinalWrite<>(runtime, type, written, new Deadline(limit).limit)
         .outcome()
         .exceptionallyCompose(
-            error -> CompletableFuture.failedFuture(withNodeName(Failures.cause(error), partition, key)));
+            error ->
+                CompletableFuture.failedFuture(
+                    withNodeName(Failures.cause(error), partition, key)));
   }
 
   /** Returns a test that keeps the events' time, which a busy entity forgets before it is final. */

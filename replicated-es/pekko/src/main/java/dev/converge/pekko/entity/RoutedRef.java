@@ -1,7 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
@@ -14,8 +12,10 @@ import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
+import dev.converge.pekko.threads.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

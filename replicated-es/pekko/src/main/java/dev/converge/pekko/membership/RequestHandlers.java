@@ -27,9 +27,11 @@ final class RequestHandlers {
     context.link.onAsk(MajorityReads.TOPIC, (from, body) -> held());
     context.link.onAsk(Succession.TOPIC, (from, body) -> held());
     context.link.onAsk(
-        FinalityRequests.TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body, false)));
+        FinalityRequests.TOPIC,
+        (from, body) -> ifActive(now -> requestWatermark(now, body, false)));
     context.link.onAsk(
-        FinalityRequests.URGENT_TOPIC, (from, body) -> ifActive(now -> requestWatermark(now, body, true)));
+        FinalityRequests.URGENT_TOPIC,
+        (from, body) -> ifActive(now -> requestWatermark(now, body, true)));
     context.link.onAsk(
         Floors.STATE,
         (from, body) -> ifActive(now -> CompletableFuture.completedFuture(now.stableHistory())));
@@ -59,7 +61,8 @@ final class RequestHandlers {
         AutoRetirement.encode(member.autoRetirement().overdue()));
   }
 
-  private static CompletionStage<byte[]> requestWatermark(Member member, byte[] request, boolean isUrgent) {
+  private static CompletionStage<byte[]> requestWatermark(
+      Member member, byte[] request, boolean isUrgent) {
     member.watermarkWanted(FinalityRequests.decode(request), isUrgent);
     return CompletableFuture.completedFuture(new byte[0]);
   }

@@ -7,7 +7,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes a new watermark whenever a stored event is later than the newest one, at most once per
- * interval unless a final write waits for it. A node without changes therefore writes nothing to its database.
+ * interval unless a final write waits for it. A node without changes therefore writes nothing to
+ * its database.
  */
 final class WatermarkPublisher {
   private static final Duration AFTER_ERROR = Duration.ofSeconds(1);

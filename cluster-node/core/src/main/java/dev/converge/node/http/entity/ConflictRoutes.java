@@ -225,7 +225,7 @@ public final class ConflictRoutes {
         type,
         id.entity(),
         seen,
-(ref, with) -> ref.conflicts().thenCompose(open -> decide(ref, open, id, with, choice)));
+        (ref, with) -> ref.conflicts().thenCompose(open -> decide(ref, open, id, with, choice)));
   }
 
   private static <C, E, S> CompletionStage<EntityAnswer<S>> decide(

@@ -1,11 +1,9 @@
 package dev.converge.node.http.entity;
 
-import java.util.function.BiFunction;
-import dev.converge.node.http.entity.GuardedWrites.Result;
-import dev.converge.engine.conflict.Decision;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.engine.conflict.Decision;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
@@ -18,6 +16,7 @@ import dev.converge.node.http.Problem;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.UnderReplicatedWrite;
 import dev.converge.node.http.auth.ScopeCheck;
+import dev.converge.node.http.entity.GuardedWrites.Result;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
@@ -38,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -114,7 +114,11 @@ final class EntityWrites {
     Preconditions conditions = Preconditions.of(call);
     if (conditions.isEmpty()) {
       return respond(
-          call, type, id, options, (ref, with) -> execution.run(ref, given -> ref.run(command, given), with));
+          call,
+          type,
+          id,
+          options,
+          (ref, with) -> execution.run(ref, given -> ref.run(command, given), with));
     }
     Predicate<EntityAnswer<S>> holds =
         now ->
@@ -169,8 +173,7 @@ final class EntityWrites {
       return Responses.afterWrite(call, EntityJson.decided(entity, result.decision()));
     }
     // The tag is for the caller's next precondition, which is compared with the entity alone.
-    HttpResponse plain =
-        Preconditions.tagged(Responses.json(entity.deepCopy().without("lost")));
+    HttpResponse plain = Preconditions.tagged(Responses.json(entity.deepCopy().without("lost")));
     return Responses.afterWrite(call, EntityJson.decided(entity, result.decision()))
         .addHeader(plain.getHeader("ETag").orElseThrow());
   }
@@ -297,7 +300,11 @@ final class EntityWrites {
           EntityLevels.named(type.type(), execution.options(), key, body, hasOwnKeys(call));
       written =
           guarded.run(
-              call, type, id, options, (ref, with) -> execution.run(ref, running(ref, command, outcome), with));
+              call,
+              type,
+              id,
+              options,
+              (ref, with) -> execution.run(ref, running(ref, command, outcome), with));
     } catch (RuntimeException e) {
       written = CompletableFuture.failedFuture(e);
     }
@@ -307,7 +314,8 @@ final class EntityWrites {
             Supplier<ObjectNode> shown = shown(call, type, result.answer(), budget, outcome);
             // Only a reference to the decision is kept, not to the state.
             Decision<?> decision = result.decision();
-            return new Done(() -> EntityJson.decided(shown.get(), decision), result.answer().token(), false);
+            return new Done(
+                () -> EntityJson.decided(shown.get(), decision), result.answer().token(), false);
           }
           EntityAnswer<S> late = late(error);
           if (late != null && UnderReplicatedWrite.isAccepted(call)) {

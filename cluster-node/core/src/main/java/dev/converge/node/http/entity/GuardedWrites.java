@@ -1,12 +1,7 @@
 package dev.converge.node.http.entity;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.BiFunction;
-import java.time.Duration;
-import dev.converge.pekko.WriteLevel;
-import dev.converge.pekko.RunOptions;
-import dev.converge.engine.conflict.Decision;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.conflict.Decision;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
@@ -20,12 +15,17 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.HistoryGivenUpException;
+import dev.converge.pekko.RunOptions;
+import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
 import dev.converge.pekko.threads.Failures;
 import io.opentelemetry.context.Context;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs commands and decisions under the access rules and schemas, and keeps their outcomes from
@@ -93,8 +93,8 @@ final class GuardedWrites {
   }
 
   /**
-   * Waits for the final outcome of a result of {@link #run}. A user sees it only as a reader of both
-   * the state at the commit and the final one, because a retry can return a state of long ago.
+   * Waits for the final outcome of a result of {@link #run}. A user sees it only as a reader of
+   * both the state at the commit and the final one, because a retry can return a state of long ago.
    */
   <S> CompletionStage<Result<S>> awaitFinal(
       Call call, EntityType<?, ?, S> type, EntityAnswer<S> written, @Nullable Duration limit) {

@@ -68,7 +68,10 @@ public final class OldEventCache {
   /** Works like {@link #look}, for a query that also needs the events' positions. */
   @SuppressWarnings("unchecked") // an entity is always asked for with its own type
   public <S, E, A> A lookAtMemory(
-      EntityStorage<S, E> storage, Wanted wanted, Position gone, Function<EntityMemory<S, E>, A> query) {
+      EntityStorage<S, E> storage,
+      Wanted wanted,
+      Position gone,
+      Function<EntityMemory<S, E>, A> query) {
     OldEvents<S, E> old = new OldEvents<>(storage, limits, spacing);
     return Objects.requireNonNull(
         folds.look(
