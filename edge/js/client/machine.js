@@ -345,7 +345,8 @@ export class Machine {
     else if (ask !== session.poll && session.abandoned) session.abandoned--;
     for (const item of items) takeItem(ledger, session, item, finalTo);
     if (this.phase === 'syncing') this.result.downloaded += items.length;
-    if (advances) ledger.advance({ checkpoint: from, isPaging: more });
+    // A page may be of a partition that the earlier final time did not cover.
+    if (advances) ledger.advance({ checkpoint: from, isPaging: more, finalTo: more ? 0 : finalTo });
     if (isAsked && more) this.horizon = Infinity;
     if (advances && isAsked && !more) {
       const areas = ledger.progress.areas.map((area) => ({ ...area, listings: Math.max(0, area.listings - 1) }));

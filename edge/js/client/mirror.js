@@ -32,6 +32,8 @@ export class Mirror {
   #tables = new Map();
   /** @type {Map<string, View>} */
   #views = new Map();
+  /** @type {Map<string, number>} the times of the states whose views wait to become final */
+  #tentative = new Map();
   /** @type {Map<string, Write>} this tab's writes on their way to the database, by name */
   #unsaved = new Map();
   /** @type {Map<number, Change>} changes that overtook those of another tab */
@@ -84,7 +86,11 @@ export class Mirror {
     // Queries may have become complete or incomplete.
     if (progress && (progress.isGrowing !== this.progress.isGrowing || !isEqual(progress.areas, this.progress.areas)))
       for (const { filter } of [...progress.areas, ...this.progress.areas]) this.onChange(filter.type);
+    const before = this.progress.finalTo;
     this.progress = progress ?? this.progress;
+    if (progress?.finalTo && progress.finalTo !== before)
+      for (const [key, time] of this.#tentative)
+        if (time <= progress.finalTo && this.#tentative.delete(key)) this.put(key, this.states.get(key));
     for (const write of added) {
       this.seq = write.seq;
       this.queue.put(write);
@@ -139,7 +145,7 @@ export class Mirror {
   /** @param {View} view @param {Command} command @returns {View} */
   #predict(view, command, writes = 1) {
     const value = command.command === '~decide' ? view.value : this.model(view.type).predict(view.value, command);
-    return { ...view, value, pending: view.pending + writes };
+    return { ...view, value, pending: view.pending + writes, isFinal: false };
   }
 
   /** Tells whether all entities of a subscription that passes a test have come. @param {(filter: Filter) => boolean} test */
@@ -164,6 +170,7 @@ export class Mirror {
       try {
         if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, write.command);
       } catch {
+        view.isFinal = false;
         view.pending++; // it does not fit the new state; the gateway's verdict will tell
       }
     }
@@ -172,14 +179,18 @@ export class Mirror {
   }
 
   /** Returns a view without pending writes. @param {Named} entity @param {Partial<Confirmed>} [known] @returns {View} */
-  confirmedView({ type, id }, { state, seen = NOTHING, erased, problem } = {}) {
+  confirmedView({ type, id }, { state, seen = NOTHING, erased, problem, time = 0, isBehind } = {}) {
+    const isLoaded = state !== undefined || erased !== undefined;
+    const isTentative = time > (this.progress.finalTo ?? 0);
+    if (isTentative) this.#tentative.set(keyOf({ type, id }), time);
     return {
       type,
       id,
       value: state ?? this.model(type).empty,
       pending: 0,
       seen,
-      isLoaded: state !== undefined || erased !== undefined,
+      isLoaded,
+      isFinal: isLoaded && !isTentative && !isBehind,
       erased,
       ...(problem && { code: problem.code, error: problem.detail }),
     };

@@ -31,7 +31,7 @@ export function takeReset(machine, { history, kept, removed }) {
   for (const known of ledger.states.values()) {
     ledger.confirm(known, known.isNamed || ledger.isInUse(known) ? UNLOADED : null);
   }
-  ledger.advance({ history, checkpoint: undefined, isPaging: false, access: undefined });
+  ledger.advance({ history, checkpoint: undefined, isPaging: false, finalTo: 0, access: undefined });
   ledger.reload(() => true);
 }
 

@@ -230,6 +230,8 @@ export interface View<T = Json> extends Named {
   seen: string;
   /** False until a gateway has sent the entity. */
   isLoaded: boolean;
+  /** True if the view is loaded, has no pending writes, and no event can still be ordered before those in it. */
+  isFinal?: boolean;
   erased?: string;
   /**
    * The reason why the entity does not sync: `not-allowed`, `unknown-type`, `unavailable` or `unreadable`. With
@@ -318,6 +320,8 @@ export interface Progress {
   checkpoint?: string;
   /** True while the checkpoint is in the middle of a listing. */
   isPaging?: boolean;
+  /** The cluster time up to which the stored states are final. */
+  finalTo?: number;
   lastSync: number;
   /** The cluster's history, as its last `mark` named it. */
   history?: string;

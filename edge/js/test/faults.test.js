@@ -12,6 +12,30 @@ async function synced(world, options) {
   return client;
 }
 
+test('a view becomes final without a new state, and a write makes it tentative again', async (t) => {
+  const world = new World(t);
+  const client = await synced(world);
+  const entity = client.entity('tags', 'a');
+  let shown = entity.view();
+  entity.watch((view) => {
+    shown = view;
+  });
+  world.cluster.add('a', 'first');
+  assert.ok(await world.pass(5000, () => tagsOf(client, 'a').length));
+  assert.equal(shown.isFinal, false);
+
+  world.cluster.announcedFinalTo = world.cluster.now();
+  await world.until(client.sync());
+  assert.equal(shown.isFinal, true);
+
+  await world.pass(1000);
+  const write = addTag(client, 'a', 'second');
+  assert.equal(entity.view().isFinal, false);
+  await world.until(client.verdict(await write));
+  await world.until(client.sync());
+  assert.deepEqual([shown.pending, shown.isFinal], [0, false]);
+});
+
 test('a photo on a slow link arrives in pieces, while other writes and states pass it', async (t) => {
   const world = new World(t);
   const client = await synced(world);

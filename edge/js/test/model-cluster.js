@@ -54,6 +54,8 @@ export class ModelCluster {
   /** @type {Set<() => void>} */
   #polls = new Set();
   #finalTo = 0;
+  /** The final time that `changes` frames report, if any. */
+  announcedFinalTo = 0;
   #count = 0;
 
   /** @param {() => number} now */
@@ -266,6 +268,7 @@ export class ModelCluster {
     const more = listed.length > PAGE;
     const upTo = each(Math.min, page.upTo, held);
     const next = more ? { vector: since, page: { question, after: listed[PAGE - 1], upTo } } : { vector: upTo };
-    return { frame: 'changes', ask, items, from: JSON.stringify({ ...next, scope: this.scope }), more };
+    const from = JSON.stringify({ ...next, scope: this.scope });
+    return { frame: 'changes', ask, items, from, more, ...(this.announcedFinalTo && { finalTo: this.announcedFinalTo }) };
   }
 }
