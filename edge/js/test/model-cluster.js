@@ -268,7 +268,14 @@ export class ModelCluster {
     const more = listed.length > PAGE;
     const upTo = each(Math.min, page.upTo, held);
     const next = more ? { vector: since, page: { question, after: listed[PAGE - 1], upTo } } : { vector: upTo };
-    const from = JSON.stringify({ ...next, scope: this.scope });
-    return { frame: 'changes', ask, items, from, more, ...(this.announcedFinalTo && { finalTo: this.announcedFinalTo }) };
+    const cursor = JSON.stringify({ ...next, scope: this.scope });
+    return {
+      frame: 'changes',
+      ask,
+      items,
+      from: cursor,
+      more,
+      ...(this.announcedFinalTo && { finalTo: this.announcedFinalTo }),
+    };
   }
 }

@@ -112,7 +112,8 @@ class EntityRoutesTest {
     for (String bad : List.of("0", "-1", "all", "2.5", "")) {
       Answer answer = post("?write=" + bad);
       assertThat(answer.status()).as(bad).isEqualTo(400);
-      assertThat(answer.detail()).contains("local, majority, final, or a positive number of replicas");
+      assertThat(answer.detail())
+          .contains("local, majority, final, or a positive number of replicas");
     }
     assertThat(post("?timeout=2h").status()).isEqualTo(400);
   }
