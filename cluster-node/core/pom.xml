@@ -248,6 +248,7 @@
           <exclude>client/keyring.js</exclude>
           <exclude>client/lazy*.js</exclude>
           <exclude>client/memory*.js</exclude>
+          <exclude>client/rank.js</exclude>
           <exclude>client/recovery.js</exclude>
           <exclude>client/renewal.js</exclude>
           <exclude>client/schemas.js</exclude>

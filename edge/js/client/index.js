@@ -252,6 +252,15 @@ export class EdgeClient {
     return this.#status;
   }
 
+  /**
+   * The user's groups as of the last sync, sorted. Empty before the first sync, and without access rules. A `change`
+   * event follows each change; until then, this is the same array instance.
+   * @returns {readonly string[]}
+   */
+  get groups() {
+    return this.#snapshots.stable('groups', [...(this.#tab.mirror.progress.access?.groups ?? [])]);
+  }
+
   /** Returns the stored writes of all tabs, oldest first. @returns {Readonly<Write>[]} */
   queue() {
     return this.#snapshots.stable('', this.#tab.mirror.queue.all());

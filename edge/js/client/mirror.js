@@ -87,6 +87,8 @@ export class Mirror {
     if (progress && (progress.isGrowing !== this.progress.isGrowing || !isEqual(progress.areas, this.progress.areas)))
       for (const { filter } of [...progress.areas, ...this.progress.areas]) this.onChange(filter.type);
     const before = this.progress.finalTo;
+    if (progress && !isEqual(progress.access?.groups, this.progress.access?.groups))
+      for (const type of this.models.keys()) this.onChange(type);
     this.progress = progress ?? this.progress;
     if (progress?.finalTo && progress.finalTo !== before)
       for (const [key, time] of this.#tentative)

@@ -70,12 +70,20 @@ function useClientValue(read) {
 const statusOf = (client) => client.status;
 /** @param {EdgeClient} client */
 const queueOf = (client) => client.queue();
+/** @param {EdgeClient} client */
+const groupsOf = (client) => client.groups;
 
 /** Returns the sync status. @returns {EdgeClient['status']} */
 export const useStatus = () => useClientValue(statusOf);
 
 /** Returns the stored writes of all tabs, oldest first. @returns {readonly Readonly<Write>[]} */
 export const useQueue = () => useClientValue(queueOf);
+
+/**
+ * Returns the user's groups as of the last sync, so that a component can disable what the access rules would refuse.
+ * @returns {readonly string[]}
+ */
+export const useGroups = () => useClientValue(groupsOf);
 
 /**
  * Joins an entity's presence room while the component is mounted, and shares `state`, which is compared by content.

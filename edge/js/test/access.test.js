@@ -28,6 +28,27 @@ async function ruled(t, seed = 1) {
   return { world, cluster, client, store, removed, storedIds };
 }
 
+test('the groups are stored, and a change is reported even if it affects no state', async (t) => {
+  const { world, cluster, client, store } = await ruled(t);
+  const { groups } = client;
+  assert.deepEqual(groups, ['a', 'b']);
+  await client.leave({ type: 'tags' });
+  await world.until(client.sync());
+  assert.equal(client.groups, groups);
+  let reported = groups;
+  client.on('change', () => {
+    reported = client.groups;
+  });
+  cluster.groups = ['a'];
+  await world.until(client.sync());
+  assert.deepEqual(reported, ['a']);
+  await client.close();
+  const offline = await world.open({ store, paused: true });
+  assert.deepEqual(offline.groups, ['a']);
+  await world.until(offline.signOut());
+  assert.deepEqual(offline.groups, []);
+});
+
 test('a lost group takes its states, completed writes and cached files from the device', async (t) => {
   const { world, cluster, client, store, removed, storedIds } = await ruled(t);
   await addTag(client, 'mine', 'private');

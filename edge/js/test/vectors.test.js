@@ -12,6 +12,7 @@ import { modelsOf } from '../client/models.js';
 import { patched } from '../client/patches.js';
 import { matches } from '../client/query.js';
 import { keyOf } from '../client/queue.js';
+import { rankBetween } from '../client/rank.js';
 import { digestOf } from '../client/recovery.js';
 import { Sealing } from '../client/sealed.js';
 import { covers, positions } from '../client/tokens.js';
@@ -89,6 +90,18 @@ const RUNNERS = {
     if (refused) return assert.throws(play, new RegExp(refused));
     const { runs: _, ...state } = play();
     assert.deepEqual(state, shows);
+  },
+  ranks({ a, b, rank, refused, run, times, longest }) {
+    if (refused) return assert.throws(() => rankBetween(a, b), new RegExp(refused));
+    if (!run) return assert.deepEqual([rankBetween(a, b), rankBetween(a ?? undefined, b ?? undefined)], [rank, rank]);
+    let low = run === 'prepend' ? undefined : 'V';
+    let high = run === 'append' ? undefined : 'W';
+    for (let step = 0; step < times; step++) {
+      const next = rankBetween(low, high);
+      assert.ok((!low || low < next) && (!high || next < high) && next.length <= longest, next);
+      if (run === 'append' || run === 'before' || (run === 'zigzag' && step % 2)) low = next;
+      else high = next;
+    }
   },
   async sealed({ type, id, sealed, keys, stored, fields, unreadable, command, after, refused }) {
     /** @param {JsonObject} entry */

@@ -29,6 +29,7 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +76,10 @@ public final class EdgeClient implements AutoCloseable {
   private final @Nullable Attachments attachments;
   private final Callbacks callbacks = new Callbacks();
   private final Listeners listeners = new Listeners(callbacks);
+
+  /** Apart from the others, because a change of groups is no {@link News} of its own. */
+  private final Listeners groupWatchers = new Listeners(callbacks);
+
   private final Syncs syncs = new Syncs(callbacks);
   private final @Nullable File folder;
   private final AtomicLong ids = new AtomicLong();
@@ -109,7 +114,7 @@ public final class EdgeClient implements AutoCloseable {
                     Capabilities.HISTORY,
                     Capabilities.PATCH,
                     Capabilities.PROBLEMS));
-    this.loop = new Loop(config, types, self, store, transport, supplied, this::onNews);
+    this.loop = new Loop(config, types, self, store, transport, supplied, this::onNews, this::onGroups);
     ViewCache views = new ViewCache(loop);
     this.reads = new Reads(loop, views, types, config.levels(), callbacks);
     this.writes =
@@ -510,6 +515,37 @@ public final class EdgeClient implements AutoCloseable {
             watcher.accept(status);
           }
         });
+  }
+
+  /**
+   * Returns the user's groups as of the last sync, sorted, so that the application can disable what
+   * the access rules would refuse. They are stored, and thus available offline. The set is empty
+   * before the first sync, and if no access rules apply.
+   */
+  public Set<String> groups() {
+    Frame.Access access = loop.state().facts().access();
+    return Collections.unmodifiableSet(
+        access == null ? new TreeSet<>() : new TreeSet<>(access.groups()));
+  }
+
+  /**
+   * Calls {@code watcher} on a client thread with the user's {@linkplain #groups groups}, initially
+   * and after each change. Run the returned {@code Runnable} to stop watching.
+   */
+  public Runnable watchGroups(Consumer<Set<String>> watcher) {
+    AtomicReference<@Nullable Set<String>> last = new AtomicReference<>();
+    return groupWatchers.watch(
+        news -> true,
+        () -> {
+          Set<String> groups = groups();
+          if (!groups.equals(last.getAndSet(groups))) {
+            watcher.accept(groups);
+          }
+        });
+  }
+
+  private void onGroups() {
+    groupWatchers.publish(new News.Now(loop.state().phase()));
   }
 
   /** Sets the rule that resolves conflicts involving this device's writes to entities of a type. */

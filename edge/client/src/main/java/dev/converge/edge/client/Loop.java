@@ -60,6 +60,9 @@ final class Loop implements Transport.Listener {
   /** Called under the lock, while the store still has the data that the event refers to. */
   private final Consumer<News> listener;
 
+  /** Called under the lock after the user's groups have changed. */
+  private final Runnable onGroups;
+
   private final SyncLog log;
   private final ScheduledThreadPoolExecutor timer = Threads.single("converge-sync");
   private final Platform platform;
@@ -81,7 +84,8 @@ final class Loop implements Transport.Listener {
       DeviceStore store,
       Transport transport,
       @Nullable BearerToken supplied,
-      Consumer<News> listener) {
+      Consumer<News> listener,
+      Runnable onGroups) {
     this.settings = config.settings();
     this.platform = config.platform();
     this.start = platform.steadyMillis();
@@ -90,6 +94,7 @@ final class Loop implements Transport.Listener {
     this.transport = transport;
     this.arrivals = new ReceivedStates(store, types::find);
     this.listener = listener;
+    this.onGroups = onGroups;
     this.state = load();
     this.log = new SyncLog(LoggerFactory.getLogger(EdgeClient.class), state.self().device());
     this.tokenWatch =
@@ -211,7 +216,11 @@ final class Loop implements Transport.Listener {
       store.save(save, command);
       inputs.add(new Input.Stored());
     }
+    boolean hasNewAccess = !Objects.equals(state.facts().access(), next.state().facts().access());
     state = next.state();
+    if (hasNewAccess) {
+      onGroups.run();
+    }
     if (state.phase().isQuiet() && !hasScrubFailed) {
       scrub();
     }
