@@ -5,6 +5,8 @@ import { demand } from './errors.js';
 const DIGITS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 /** A last digit of 0 would leave no room between a rank and its prefix. */
 const RANK = /^[0-9A-Za-z]*[1-9A-Za-z]$/;
+/** So many used-up digits indicate a run in one direction. A counter leaves no gaps, so it must not start by chance. */
+const RUN = 2;
 
 /** @param {string} rank @param {number} at */
 const digit = (rank, at) => DIGITS.indexOf(rank[at] ?? '0');
@@ -22,8 +24,8 @@ function leading(rank, edge) {
  * @param {string} rank @param {number} used the number of leading digits that are at their limit @param {number} step
  */
 function count(rank, used, step) {
-  const digits = Array.from({ length: 2 * used + 1 }, (_, at) => digit(rank, at));
-  for (let at = 2 * used, carry = step; carry; at--) {
+  const digits = Array.from({ length: 2 * used }, (_, at) => digit(rank, at));
+  for (let at = 2 * used - 1, carry = step; carry; at--) {
     const sum = (digits[at] ?? 0) + carry;
     digits[at] = (sum + 62) % 62;
     carry = Math.floor(sum / 62);
@@ -35,14 +37,14 @@ function count(rank, used, step) {
 /** @param {string} rank may be empty */
 function above(rank) {
   const used = leading(rank, 'z');
-  return used ? count(rank, used, 1) : DIGITS.charAt((digit(rank, 0) + 62) >> 1);
+  return used >= RUN ? count(rank, used, 1) : rank.slice(0, used) + DIGITS.charAt((digit(rank, used) + 62) >> 1);
 }
 
 /** @param {string} rank */
 function below(rank) {
   const used = leading(rank, '0');
-  if (used) return count(rank, used, -1);
-  return rank[0] === '1' ? '0z' : DIGITS.charAt(digit(rank, 0) >> 1);
+  if (used >= RUN) return count(rank, used, -1);
+  return rank.slice(0, used) + (rank[used] === '1' ? '0V' : DIGITS.charAt(digit(rank, used) >> 1));
 }
 
 /**

@@ -35,6 +35,7 @@ test('the groups are stored, and a change is reported even if it affects no stat
   await client.leave({ type: 'tags' });
   await world.until(client.sync());
   assert.equal(client.groups, groups);
+  /** @type {readonly string[]} */
   let reported = groups;
   client.on('change', () => {
     reported = client.groups;

@@ -21,6 +21,8 @@ export class MemoryGateway {
   refuses = () => false;
   /** @type {Map<string, string>} the user of each device that has one */
   users = new Map();
+  /** @type {string[] | undefined} the user's groups; states name none, so a device would delete them */
+  groups;
   /** @type {Map<string, { t: string, k: string, at: number, state: Json }>} */
   #entities = new Map();
   /** @type {Map<string, Session>} */
@@ -94,7 +96,7 @@ export class MemoryGateway {
       want: hello.want,
       limits: { items: 500, item: 1 << 18, message: 1 << 20 },
       remember: 1e12,
-      can: ['presence'],
+      can: this.groups ? ['groups', 'presence'] : ['presence'],
     };
   }
 
@@ -147,7 +149,8 @@ export class MemoryGateway {
       if (items.length || session.news.size || !delay || hello !== session.hello) {
         const news = [...session.news.values()];
         session.news.clear();
-        return [...news, { frame: 'changes', ask, items, from: `${this.#position}` }];
+        const access = this.groups && { groups: this.groups };
+        return [...news, { frame: 'changes', ask, items, access, from: `${this.#position}` }];
       }
       await new Promise((resolve) => {
         const wake = () => resolve(this.#polls.delete(wake));

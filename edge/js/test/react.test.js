@@ -19,6 +19,7 @@ import {
   useClient,
   useDocument,
   useFile,
+  useGroups,
   usePresence,
   useQuery,
   useQueue,
@@ -128,6 +129,25 @@ async function twoTabs(t, lazy) {
   await first.sync();
   return { first, second: await gateway.open(options) };
 }
+
+test('useGroups follows the groups in a tab that does not sync itself', async (t) => {
+  const gateway = new MemoryGateway(t);
+  gateway.groups = ['owner:b1', 'user:ada'];
+  Object.assign(globalThis, { indexedDB, IDBKeyRange });
+  t.after(() => Reflect.deleteProperty(globalThis, 'indexedDB'));
+  const { locks, BroadcastChannel } = new MemoryDevice().options();
+  const options = { name: t.name, locks, BroadcastChannel };
+  const [first, second] = [await gateway.open(options), await gateway.open(options)];
+  const { now } = mount(t, second, useGroups);
+  await first.sync();
+  await eventually(now, ['owner:b1', 'user:ada']);
+  gateway.groups = ['user:ada'];
+  await first.sync();
+  await eventually(now, ['user:ada']);
+  assert.equal(second.status.isLeader, false);
+  await first.signOut();
+  await eventually(now, []);
+});
 
 test('useQuery keeps the rows of a lazy type while only its limit changes', async (t) => {
   const { first } = await twoTabs(t, ['job']);

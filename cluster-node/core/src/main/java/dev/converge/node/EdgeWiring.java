@@ -3,6 +3,7 @@ package dev.converge.node;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.http.entity.EntityApi;
+import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.sync.DeviceServices;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
@@ -29,6 +30,7 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             partitions,
             types.hosted(),
             types.rules(),
+            ReservedGroups.of(storage.system().settings().config()),
             storage.executor(),
             lifetime.ended());
     UserGroups groups =

@@ -34,7 +34,7 @@ class ConsoleDocumentsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    node = new RuledNode(folder);
+    node = new RuledNode(folder, SharingTest.settings());
     List<String> jobs = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       jobs.add(JOB.formatted(i, "w".repeat(300)));
@@ -92,6 +92,28 @@ class ConsoleDocumentsTest {
     assertThat(page.texts("#list tbody a")).containsExactly("job-28");
     assertThat(page.each(":focus", "it.name")).containsExactly("filter");
     assertThat(page.texts("main b, [role=alert]")).isEmpty();
+  }
+
+  @Test
+  void anEntityShowsWhoCanReadItAndWhy() throws Exception {
+    node.put(OPERATOR, "board/roadmap", "'owner':'ann','public':true");
+    node.put(
+        OPERATOR, "invitation/i1", "'board':'roadmap','email':'b@example.com','user':'<b>bob'");
+    node.post(
+        OPERATOR,
+        "/v1/entities/list/roadmap",
+        "{'command':'splice','index':0,'values':[1],'author':'a'}");
+
+    ConsolePage page = console("#/show?type=list&id=roadmap");
+    page.see("#readers", "It has the readers of board roadmap.");
+    page.see("#readers tbody", "<b>bob, granted by invitation i1 ann, granted by board roadmap");
+    page.see("#readers tbody", "public Anyone with the link");
+    page.checkAccessibility();
+    page.evaluate("document.querySelector('#readers').scrollIntoView()");
+    page.saveScreenshots("readers");
+    page.press("invitation i1");
+    page.see("#readers tbody", "Whoever signs in with the verified address b@example.com");
+    assertThat(page.texts("main b")).isEmpty();
   }
 
   @Test

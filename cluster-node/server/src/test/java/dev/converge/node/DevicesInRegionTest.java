@@ -48,7 +48,7 @@ class DevicesInRegionTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws Exception {
     region = new RuledRegion(folder, "eu");
-    region.workers.start(1, 2);
+    region.workers.settings(SharingTest.settings()).start(1, 2);
   }
 
   @AfterAll
@@ -97,6 +97,32 @@ class DevicesInRegionTest {
         assertThat(fields.findValue("count").asInt()).isEqualTo(25);
       }
     }
+  }
+
+  @Test
+  void claimsAddressesAndPublicLinksReachTheHostOfAnotherWorker() throws Exception {
+    String ida = region.tokenOf("ida", SharingTest.claims("ida@example.com"));
+    String board = region.workers.idAt(2, "board-");
+    String link = "/v1/public/board/" + board;
+    String create = "{\"command\":\"patch\",\"fields\":{\"owner\":\"ida\",\"public\":true}}";
+    assertThat(region.send(1, ida, "GET", link, "").statusCode()).isEqualTo(404);
+    assertThat(region.send(1, ida, "POST", "/v1/entities/board/" + board, create).statusCode())
+        .isEqualTo(200);
+    for (int worker : List.of(1, 2)) {
+      assertThat(region.send(worker, "none", "GET", link, "").body()).contains("\"ida\"");
+      String path = "/v1/entities/board/" + board + "/readers";
+      assertThat(region.send(worker, RuledNode.OPERATOR, "GET", path, "").body())
+          .containsPattern("\"user\": ?\"ida\"");
+    }
+
+    RuledDevice phone = region.device("ida-phone", 1, ida);
+    phone.sync();
+    assertThat(phone.groups).contains("email:ida@example.com");
+    // The session stays at the first worker, so the second relays the caller to it.
+    phone.through(region.at(2, ida));
+    assertThat(phone.write(phone.patch("board", region.workers.idAt(2, "own-"), "'owner':'ida'")))
+        .extracting(Verdict::rule)
+        .containsExactly((String) null);
   }
 
   @Test

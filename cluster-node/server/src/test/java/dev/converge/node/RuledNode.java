@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
@@ -136,6 +137,11 @@ final class RuledNode implements AutoCloseable {
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Returns the token of a user who may write, with further claims. */
+  String signed(String user, Map<String, ?> claims) throws Exception {
+    return issuer.token(user, claims);
   }
 
   /** Makes a user a member of a team, and returns the user's token. */

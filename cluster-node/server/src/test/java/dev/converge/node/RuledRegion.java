@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A region of four partitions with the rules of {@link RuledNode}, for devices. */
@@ -53,6 +54,10 @@ final class RuledRegion implements AutoCloseable {
 
   String tokenOf(String user) throws Exception {
     return issuer.token(user, "write");
+  }
+
+  String tokenOf(String user, Map<String, ?> claims) throws Exception {
+    return issuer.token(user, claims);
   }
 
   RuledDevice.Route at(int worker, String token) {

@@ -45,13 +45,14 @@ class StrangerOverHttpTest {
   private static final String SPLICE =
       "{'command':'splice','index':0,'text':'secret text','author':'bob'}";
 
-  /** Routes without a role, which serve no data. */
+  /** Routes without a role. They serve no data, except public links: see {@link SharingTest}. */
   private static final Set<String> PUBLIC =
       routes(
           """
           GET /, GET /console.js, GET /console.css, GET /console/{file}, GET /manual/{file},
           GET /client/{file}, GET /notes, GET /notes/{file}, GET /health/live, GET /health/ready,
-          POST /v1/session, DELETE /v1/session, POST /v1/replicas/introduce
+          POST /v1/session, DELETE /v1/session, POST /v1/replicas/introduce,
+          GET /v1/public/{type}/{id}, GET /v1/public/{type}/{id}/files/{sha256}
           """);
 
   private static final Set<String> CLOSED =
@@ -70,7 +71,8 @@ class StrangerOverHttpTest {
           GET /v1/nodes/{node}/data, POST /v1/nodes/{node}/data/{key},
           GET /v1/nodes/{node}/entities/{type}/{id}, POST /v1/nodes/{node}/entities/{type}/{id},
           GET /v1/nodes/{node}/entities/{type}/{id}/history, POST /v1/nodes/{node}/faults/partition,
-          DELETE /v1/nodes/{node}/faults/partition/{peer}, GET /v1/region
+          DELETE /v1/nodes/{node}/faults/partition/{peer}, GET /v1/region,
+          GET /v1/entities/{type}/{id}/readers
           """);
 
   /** Routes that have a test of their own below. */
@@ -245,6 +247,14 @@ class StrangerOverHttpTest {
     }
     assertThat(described(node.get(OPERATOR, "/v1/openapi.json"), "open", "node"))
         .containsExactlyInAnyOrderElementsOf(PUBLIC);
+  }
+
+  @Test
+  void withoutTheSettingsThereAreNoPublicLinksAndNoEmailGroups() throws Exception {
+    assertThat(node.send(OPERATOR, "GET", "/v1/public/job/mine", "").body())
+        .contains("has no public links");
+    String token = node.signed("zoe", Map.of("email", "zoe@example.com", "email_verified", true));
+    assertThat(node.get(token, "/v1/session").get("groups")).hasToString("[\"user:zoe\"]");
   }
 
   @Test

@@ -46,6 +46,8 @@ final class FuzzedRequests {
           "/v1/types/@/indexes",
           "/v1/entities/cart/@/history",
           "/v1/entities/cart/@/export",
+          "/v1/entities/@/@/readers",
+          "/v1/public/@/@",
           "/v1/entities/cart/@/repair",
           "/v1/entities/profile/@/erase",
           "/v1/conflicts",

@@ -45,6 +45,7 @@ final class GroupFile implements AutoCloseable {
           "CREATE TABLE IF NOT EXISTS granted (user_id TEXT NOT NULL, grp TEXT NOT NULL,"
               + " source TEXT NOT NULL, PRIMARY KEY (user_id, grp, source)) WITHOUT ROWID",
           "CREATE INDEX IF NOT EXISTS granted_by_source ON granted (source)",
+          "CREATE INDEX IF NOT EXISTS granted_by_group ON granted (grp)",
           "CREATE TABLE IF NOT EXISTS deleted (entity TEXT PRIMARY KEY) WITHOUT ROWID",
           "CREATE TABLE IF NOT EXISTS unreadable (entity TEXT PRIMARY KEY) WITHOUT ROWID");
 

@@ -38,7 +38,8 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
               All.REQUEST.tagged(2, All.class),
               Changed.REQUEST.tagged(3, Changed.class),
               Outside.REQUEST.tagged(4, Outside.class),
-              Sums.REQUEST.tagged(5, Sums.class)));
+              Sums.REQUEST.tagged(5, Sums.class),
+              OfGroups.REQUEST.tagged(6, OfGroups.class)));
 
   /** Returns the format of the result. */
   Wire<T> result();
@@ -56,6 +57,30 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
 
     @Override
     public Wire<GroupReads.Grants> result() {
+      return RESULT;
+    }
+  }
+
+  /** A group that the entity with the key {@code source} grants to a user. */
+  record Grant(String group, String user, String source) {
+    static final Comparator<Grant> ORDER =
+        Comparator.comparing(Grant::group).thenComparing(Grant::user).thenComparing(Grant::source);
+  }
+
+  /** See {@link GroupReads#grantsOf}. Only operators ask it, and release 3 refuses it. */
+  record OfGroups(Set<String> groups, int limit) implements GroupQuery<List<Grant>> {
+    private static final Wire<OfGroups> REQUEST =
+        Wire.of(OfGroups.class, TEXT_SET.at("groups"), COUNT.at("limit"));
+    private static final Wire<List<Grant>> RESULT =
+        Wire.of(Grant.class, TEXT.at("group"), TEXT.at("user"), TEXT.at("source")).list();
+
+    @Override
+    public List<Grant> run(GroupReads reads) throws SQLException {
+      return reads.grantsOf(groups, limit);
+    }
+
+    @Override
+    public Wire<List<Grant>> result() {
       return RESULT;
     }
   }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -44,6 +45,19 @@ final class GroupReads {
     return new Grants(
         sql.texts("SELECT grp FROM granted WHERE user_id = ?", user),
         GroupFile.positions(sql.text("SELECT granted_at FROM progress")));
+  }
+
+  /** Returns the first grants of these groups, by group and user. */
+  List<GroupQuery.Grant> grantsOf(Set<String> groups, int limit) throws SQLException {
+    List<GroupQuery.Grant> found = new ArrayList<>();
+    for (String group : new TreeSet<>(groups)) {
+      sql.query(
+          "SELECT user_id, source FROM granted WHERE grp = ? ORDER BY user_id, source LIMIT ?",
+          row -> found.add(new GroupQuery.Grant(group, row.getString(1), row.getString(2))),
+          group,
+          limit - found.size());
+    }
+    return found;
   }
 
   /** Returns a new set of the groups that an entity is in. */

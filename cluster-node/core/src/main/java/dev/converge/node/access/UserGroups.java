@@ -12,6 +12,7 @@ import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partitions;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The groups of users and the entities of groups, from an index in each partition, on whichever
@@ -51,6 +53,7 @@ public final class UserGroups implements AutoCloseable {
   public record Member(User user, VersionVector at) {}
 
   private final AccessRules rules;
+  private final ReservedGroups reserved;
   private final PartitionLayout layout;
   private final GroupFollowers followers;
   private final GroupIndex index;
@@ -66,6 +69,7 @@ public final class UserGroups implements AutoCloseable {
       Partitions partitions,
       Collection<HostedType<?, ?, ?>> hosted,
       AccessRules rules,
+      ReservedGroups reserved,
       Executor executor,
       CompletableFuture<Throwable> ended) {
     private GroupFollowers followers(Optional<Path> sharedDir) {
@@ -75,6 +79,7 @@ public final class UserGroups implements AutoCloseable {
 
   private UserGroups(Setup setup, GroupFollowers followers, GroupIndex index) {
     this.rules = setup.rules();
+    this.reserved = setup.reserved();
     this.layout = setup.partitions().layout();
     this.followers = followers;
     this.index = index;
@@ -107,6 +112,11 @@ public final class UserGroups implements AutoCloseable {
     return rules;
   }
 
+  /** Returns the groups that documents cannot grant. */
+  public ReservedGroups reserved() {
+    return reserved;
+  }
+
   public GroupNotifier notifier() {
     return index.notifier();
   }
@@ -130,7 +140,8 @@ public final class UserGroups implements AutoCloseable {
   public CompletionStage<Member> member(User user, List<TimedPositions> seen) {
     return Polling.until(() -> has(seen), PAUSE, System.nanoTime() + WAIT_NANOS)
         .thenCompose(has -> has ? grants(user.id()) : CompletableFuture.failedFuture(behind()))
-        .thenApply(grants -> new Member(user.with(grants.groups()), grants.at()));
+        .thenApply(
+            grants -> new Member(user.with(reserved.removedFrom(grants.groups())), grants.at()));
   }
 
   static void requireContact(AccessRules rules) {
@@ -190,6 +201,20 @@ public final class UserGroups implements AutoCloseable {
               KeyPage::and);
     }
     return all.thenApply(found -> found.keys().stream().limit(limit).map(Keys::idOf).toList());
+  }
+
+  /** Lists the users to whom documents grant any of these groups, sorted by group and user. */
+  public CompletionStage<List<GroupQuery.Grant>> grantsOf(Set<String> groups, int limit) {
+    GroupQuery.OfGroups query = new GroupQuery.OfGroups(reserved.removedFrom(groups), limit);
+    CompletionStage<List<GroupQuery.Grant>> all = completedFuture(List.of());
+    for (int number : layout.partitionsOf("")) {
+      all =
+          all.thenCombine(
+              catchUp(number).thenCompose(upTo -> read(number, query)),
+              (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+    }
+    return all.thenApply(
+        found -> found.stream().sorted(GroupQuery.Grant.ORDER).limit(limit).toList());
   }
 
   /** Works like {@link GroupFollower#catchUp}. */

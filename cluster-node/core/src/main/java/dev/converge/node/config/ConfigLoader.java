@@ -304,6 +304,7 @@ public final class ConfigLoader {
     if (hasRules) {
       AccessSettings.checkCallers(security, whoMayWhat);
     }
+    PublicLinkSettings.read(security.section("public-links"), converge.section("access").names());
     security.finish();
     Section tracingSection = converge.section("tracing");
     TracingConfig tracing = TracingConfig.of(tracingSection);

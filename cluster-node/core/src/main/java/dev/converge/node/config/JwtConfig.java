@@ -79,9 +79,12 @@ public record JwtConfig(
         Set.of("aud", "client_id")::contains,
         "must be one of aud, client_id",
         "aud");
-    if (jwt.has("groups")) {
-      var unused = claim(jwt, "groups");
+    for (String key : List.of("groups", "email", "email-verified")) {
+      if (jwt.has(key)) {
+        var unused = claim(jwt, key);
+      }
     }
+    jwt.texts("claims", text -> !text.isBlank(), "must be a list of names of claims");
     if (jwt.has("device-lifetime")) {
       jwt.duration(
           "device-lifetime",

@@ -18,6 +18,9 @@ public record CallerShare(CallerLimits limits, String caller) {
   /** Shorter than the timeouts of the clients. */
   static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
+  /** The one caller that all readers of public links count as, so that they have one share. */
+  public static final String PUBLIC_LINKS = "with a public link";
+
   private static final List<String> LEVELS = List.of("write", "read", "consistency");
 
   private static final String DATA = "data ";

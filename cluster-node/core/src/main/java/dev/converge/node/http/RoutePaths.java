@@ -5,5 +5,8 @@ public final class RoutePaths {
   public static final String SYNC = "/v1/sync";
   public static final String METRICS = "/metrics";
 
+  /** The prefix of the routes of public links, which is followed by {@code {type}}. */
+  public static final String PUBLIC = "/v1/public/";
+
   private RoutePaths() {}
 }

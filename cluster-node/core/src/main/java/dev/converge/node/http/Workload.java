@@ -52,6 +52,9 @@ public enum Workload {
     if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
       return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
     }
+    if (pattern.startsWith(RoutePaths.PUBLIC)) {
+      return ENTITY;
+    }
     if (pattern.equals("/v1/data") && method.equals("GET")) {
       return STORE_SCAN;
     }

@@ -74,6 +74,11 @@ public final class RateLimit {
     return Duration.ofNanos(wait[0]);
   }
 
+  /** Returns how long until there is one, without taking it; nothing if there is one now. */
+  public Duration delay(String who, long now) {
+    return Duration.ofNanos(rate.delay(whole.getOrDefault(who, now), now));
+  }
+
   /** Drops callers with full credit, which are equivalent to new ones. */
   private void forget(long now) {
     whole.values().removeIf(time -> time - now <= 0);

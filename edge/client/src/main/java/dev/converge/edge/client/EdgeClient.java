@@ -114,7 +114,8 @@ public final class EdgeClient implements AutoCloseable {
                     Capabilities.HISTORY,
                     Capabilities.PATCH,
                     Capabilities.PROBLEMS));
-    this.loop = new Loop(config, types, self, store, transport, supplied, this::onNews, this::onGroups);
+    this.loop =
+        new Loop(config, types, self, store, transport, supplied, this::onNews, this::onGroups);
     ViewCache views = new ViewCache(loop);
     this.reads = new Reads(loop, views, types, config.levels(), callbacks);
     this.writes =

@@ -1,6 +1,7 @@
 package dev.converge.node.http.admission;
 
 import dev.converge.node.http.Call;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.Router;
@@ -139,8 +140,14 @@ public final class Connections {
     inUse.add(caller, more);
   }
 
-  /** Returns the part of a limit that a caller may fill: the last twentieth is kept for others. */
+  /**
+   * Returns the part of a limit that a caller may fill: the last twentieth is kept for others.
+   * Public links, which anybody can call, leave half of it.
+   */
   public int limitFor(String caller, int limit) {
+    if (caller.equals(CallerShare.PUBLIC_LINKS)) {
+      return limit - limit / 2;
+    }
     return inUse.of(caller) > FEW ? limit - limit / 20 : limit;
   }
 

@@ -3,6 +3,7 @@ package dev.converge.node.http.auth;
 import com.typesafe.config.Config;
 import dev.converge.node.config.AccessConfig;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.PublicLinkSettings;
 import dev.converge.node.config.RateConfig;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.ClientContext;
@@ -35,6 +36,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Authorization;
 import org.apache.pekko.http.javadsl.model.headers.OAuth2BearerToken;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides TLS for connections, authenticates callers, and authorizes them for a route: by its
@@ -70,6 +72,7 @@ public final class AccessGuard {
   private final Optional<Credentials> devices;
   private final RequestRates rates;
   private final BrowserSessions sessions;
+  private final PublicLinks links;
 
   /**
    * Creates a guard.
@@ -83,7 +86,15 @@ public final class AccessGuard {
       Optional<Role> withoutToken,
       RequestRates rates,
       BrowserSessions sessions) {
-    this(tls, Optional.empty(), credentials, Optional.empty(), withoutToken, rates, sessions);
+    this(
+        tls,
+        Optional.empty(),
+        credentials,
+        Optional.empty(),
+        withoutToken,
+        rates,
+        sessions,
+        PublicLinkSettings.OFF);
   }
 
   private AccessGuard(
@@ -93,7 +104,9 @@ public final class AccessGuard {
       Optional<Credentials> devices,
       Optional<Role> withoutToken,
       RequestRates rates,
-      BrowserSessions sessions) {
+      BrowserSessions sessions,
+      PublicLinkSettings links) {
+    this.links = new PublicLinks(links, System::nanoTime);
     this.callers = callers;
     this.devices = devices;
     this.rates = rates;
@@ -120,7 +133,8 @@ public final class AccessGuard {
         devices,
         withoutToken(config),
         new RequestRates(node.httpAccess().rates()),
-        new BrowserSessions(node.http().port()));
+        new BrowserSessions(node.http().port()),
+        PublicLinkSettings.of(settings));
   }
 
   /** Returns the role of callers without credentials; empty if they may do nothing. */
@@ -157,7 +171,14 @@ public final class AccessGuard {
       HttpRequest request, Router.Match match, Consumer<Principal> known) {
     Router.Route route = match.route();
     if (route.access() == Access.OPEN) {
-      return NO_ACCESS;
+      // The response to OPTIONS is the same for all ids, and its match names no type.
+      String type = route.pattern().startsWith(RoutePaths.PUBLIC) ? match.path().get("type") : null;
+      if (type == null) {
+        return NO_ACCESS;
+      }
+      Principal reader = links.admit(RequestRates.address(request), type);
+      known.accept(reader);
+      return CompletableFuture.completedFuture(reader);
     }
     if (route.access() == Access.NODE) {
       checkNode(request);
@@ -176,6 +197,13 @@ public final class AccessGuard {
               rates.count(request, who);
               return who;
             });
+  }
+
+  /** Counts a public link that has led nowhere, which may be a guess. */
+  public void completed(HttpRequest request, @Nullable Principal who, int status) {
+    if (status == 404 && who != null && who.hasPublicLink()) {
+      links.missed(RequestRates.address(request));
+    }
   }
 
   private Problem invalidToken(HttpRequest request, Throwable error) {

@@ -1,6 +1,7 @@
 package dev.converge.node.http.auth;
 
 import dev.converge.node.config.RateConfig;
+import dev.converge.node.http.CallerShare;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.load.RateLimit;
@@ -44,6 +45,9 @@ public final class RequestRates {
 
   /** Returns the rate-limit key: the caller's name, or the address if anonymous. */
   public static String caller(HttpRequest request, @Nullable Principal who) {
+    if (who != null && who.hasPublicLink()) {
+      return CallerShare.PUBLIC_LINKS;
+    }
     return who == null || who.isAnybody() ? "from " + address(request) : "by " + who.name();
   }
 
@@ -91,7 +95,7 @@ public final class RequestRates {
         .withHeader(RawHeader.create("WWW-Authenticate", "Bearer error=\"invalid_token\""));
   }
 
-  private static Problem tooOften(String detail, Duration wait) {
+  static Problem tooOften(String detail, Duration wait) {
     long seconds = wait.plusMillis(999).toSeconds();
     return new Problem(ProblemType.TOO_MANY_REQUESTS, detail)
         .withHeader(RawHeader.create("Retry-After", String.valueOf(Math.max(1, seconds))));

@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.rules.RuleCheck;
@@ -39,6 +40,8 @@ public final class EntityApi implements RouteGroup {
     new EntityRoutes(host, types, rules, Optional.of(export)).addTo(router, context.forwarding());
     new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())
         .addTo(router);
+    new PublicRoutes(host, types, rules).addTo(router, HostedAt.entity(partitions.layout()));
+    new ReaderRoutes(host, types, rules).addTo(router);
     new ConflictRoutes(host, types, rules).addTo(router, partitions.layout());
     new HookRoutes(entities.hooks(), entities.names())
         .addTo(router, context.forwarding().isEnabled() ? context.blocking() : Runnable::run);

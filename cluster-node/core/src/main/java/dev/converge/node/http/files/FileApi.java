@@ -12,6 +12,7 @@ import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.Responses;
+import dev.converge.node.http.RoutePaths;
 import dev.converge.node.http.Router;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.http.server.RouteContext;
@@ -33,6 +34,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 public final class FileApi implements RouteGroup {
   private static final String PATH = "/v1/entities/{type}/{id}/files/{sha256}";
+  private static final String PUBLIC_PATH = RoutePaths.PUBLIC + "{type}/{id}/files/{sha256}";
   private static final String OFFSET = "Upload-Offset";
 
   private final Optional<FileService> files;
@@ -55,6 +57,7 @@ public final class FileApi implements RouteGroup {
     HostedAt host = HostedAt.entity(context.forwarding().layout());
     router
         .add("GET", PATH, Access.READ, host, call -> handle(call, context, this::read))
+        .add("GET", PUBLIC_PATH, Access.OPEN, host, call -> handle(call, context, this::read))
         .add("PATCH", PATH, Access.WRITE, host, call -> handle(call, context, this::write))
         // HttpURLConnection cannot send PATCH.
         .add("PUT", PATH, Access.WRITE, host, call -> handle(call, context, this::write));

@@ -56,7 +56,7 @@ public final class Readers {
   }
 
   /** Returns the problem for an entity that a user cannot read, whether or not it exists. */
-  static Problem notFound(EntityType<?, ?, ?> type, String id) {
+  public static Problem notFound(EntityType<?, ?, ?> type, String id) {
     return Problem.notFound(
         "%s '%s' not found: it does not exist, or the access rules do not let you read it"
             .formatted(type.name(), id));
@@ -64,7 +64,9 @@ public final class Readers {
 
   /** Completes once this node has the memberships that the request's session has seen. */
   CompletionStage<Void> awaitSession(Call call) {
-    Optional<ClientContext> context = ClientContext.of(call);
+    // A caller with a public link has no session, and must not be able to make a request wait.
+    Optional<ClientContext> context =
+        call.who().hasPublicLink() ? Optional.empty() : ClientContext.of(call);
     return context.isEmpty() || ReadParameter.of(call).filter("local"::equals).isPresent()
         ? CompletableFuture.allOf()
         : entities.awaitSession(
@@ -167,6 +169,10 @@ public final class Readers {
    */
   public ReadableEntities readable(User user, EntityType<?, ?, ?> type, List<String> prefixes) {
     return new ReadableEntities(rules, groups, entities, user, type, deciding(type), prefixes);
+  }
+
+  public UserGroups groups() {
+    return groups;
   }
 
   /** Returns the executor for the methods of {@link ReadableEntities}. */

@@ -164,6 +164,7 @@ public final class HttpServer {
               } else {
                 metrics.answered(match.route().method(), match.route().pattern(), status, nanos);
               }
+              access.completed(request, state.who, status);
               audit.completed(request, match, state.who, status);
             });
   }

@@ -85,6 +85,11 @@ public record Principal(
     return name.isEmpty();
   }
 
+  /** Returns whether the caller reads with a public link: anonymously, under the access rules. */
+  public boolean hasPublicLink() {
+    return isAnybody() && user.isPresent();
+  }
+
   /** Returns whether the caller's access has expired. */
   public boolean hasEnded(Instant now) {
     return until.isPresent() && !now.isBefore(until.get());

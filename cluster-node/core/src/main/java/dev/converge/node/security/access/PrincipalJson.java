@@ -1,6 +1,11 @@
 package dev.converge.node.security.access;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.json.Json;
@@ -8,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -17,6 +23,10 @@ import java.util.Set;
  * <p>For Converge's own modules; not part of the API.
  */
 public final class PrincipalJson {
+  /** Escapes other characters, because UTF-8 could not carry an unpaired surrogate. */
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
   private PrincipalJson() {}
 
   public static JsonNode write(Principal who) {
@@ -26,6 +36,10 @@ public final class PrincipalJson {
     who.until().ifPresent(until -> node.put("until", until.toString()));
     who.device().ifPresent(device -> node.put("device", device));
     who.user().ifPresent(user -> node.put("user", user.id()).set("groups", array(user.groups())));
+    // Release 3 ignores the field, and has no rule that could use it.
+    who.user()
+        .filter(user -> !user.claims().isEmpty())
+        .ifPresent(user -> node.put("claims", writeClaims(user.claims())));
     return who.isSubject() ? node.put("subject", true) : node;
   }
 
@@ -41,8 +55,36 @@ public final class PrincipalJson {
         new Scopes(strings(node, "keys"), strings(node, "types")),
         text(node, "until").map(Instant::parse),
         text(node, "device"),
-        text(node, "user").map(id -> new User(id, Set.copyOf(strings(node, "groups")))),
+        text(node, "user")
+            .map(
+                id ->
+                    new User(
+                        id,
+                        Set.copyOf(strings(node, "groups")),
+                        text(node, "claims").map(PrincipalJson::readClaims).orElse(Map.of()))),
         node.path("subject").asBoolean());
+  }
+
+  /** Returns a user's claims as a JSON object. */
+  public static String writeClaims(Map<String, Object> claims) {
+    try {
+      return MAPPER.writeValueAsString(claims);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(e.getOriginalMessage(), e);
+    }
+  }
+
+  /**
+   * Parses the output of {@link #writeClaims}. A second round trip gives equal values.
+   *
+   * @throws IllegalArgumentException if it is not a JSON object
+   */
+  public static Map<String, Object> readClaims(String json) {
+    try {
+      return MAPPER.readValue(json, new TypeReference<Map<String, Object>>() {});
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(e.getOriginalMessage(), e);
+    }
   }
 
   private static ArrayNode array(Collection<String> strings) {

@@ -5,16 +5,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.converge.node.config.JwtConfig;
 import dev.converge.node.security.access.Credentials.RefusedException;
 import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.PrincipalJson;
+import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.User;
 import dev.converge.node.security.template.ScopeTemplates;
+import java.text.Normalizer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A mapping from a verified token's claims to a principal. Pure. */
@@ -26,6 +34,12 @@ final class Claims {
   private static final List<String> NAMES = List.of("sub", "client_id", "azp");
 
   private static final int LONGEST_NAME = 255;
+
+  /** The spellings of true among providers: a boolean, a string or a number. */
+  private static final Set<String> TRUE = Set.of("true", "1");
+
+  /** The result of {@link #find} for a claim that is null; an empty list of its own identity. */
+  private static final List<Object> NULL = Collections.unmodifiableList(new ArrayList<>());
 
   private final JwtConfig config;
   private final JwtRules rules;
@@ -82,12 +96,49 @@ final class Claims {
       throw new RefusedException(
           "access rules require the claim sub, which the token of '%s' lacks".formatted(name));
     }
-    if (rules.groupsClaim.isEmpty()) {
-      return User.of(name, List.of());
+    Set<String> groups = new HashSet<>();
+    if (rules.groupsClaim.isPresent()) {
+      String claim = rules.groupsClaim.get();
+      checkOverage(name, claims, List.of(claim));
+      groups.addAll(texts(claims, claim, null).orElse(List.of()));
+      groups.removeIf(rules.reserved::has);
     }
-    String claim = rules.groupsClaim.get();
-    checkOverage(name, claims, List.of(claim));
-    return User.of(name, texts(claims, claim, null).orElse(List.of()));
+    verifiedAddress(claims).ifPresent(address -> groups.add(ReservedGroups.EMAIL + address));
+    checkOverage(name, claims, rules.userClaims);
+    return User.of(name, groups).withClaims(listed(claims));
+  }
+
+  /** Returns the user's e-mail address in lower case, if the provider vouches for it. */
+  private Optional<String> verifiedAddress(Map<String, Object> claims) {
+    String isVerified = String.valueOf(find(claims, rules.verifiedClaim)).toLowerCase(Locale.ROOT);
+    // In lower case, the Kelvin sign would be a k, and thus part of somebody else's address.
+    return rules.emailClaim.isPresent()
+            && TRUE.contains(isVerified)
+            && find(claims, rules.emailClaim.get()) instanceof String address
+            && address.indexOf('@') > 0
+            && UTF_8.newEncoder().canEncode(address)
+            && Normalizer.isNormalized(address, Normalizer.Form.NFC)
+        ? Optional.of(address.toLowerCase(Locale.ROOT))
+        : Optional.empty();
+  }
+
+  /** Returns the claims for the rules, exactly as another worker will read them. */
+  private Map<String, Object> listed(Map<String, Object> claims) throws RefusedException {
+    Map<String, Object> listed = new HashMap<>();
+    for (String path : rules.userClaims) {
+      Object value = find(claims, path);
+      if (value != null && value != NULL) {
+        listed.put(path, value instanceof Date time ? time.toInstant().getEpochSecond() : value);
+      }
+    }
+    try {
+      return listed.isEmpty()
+          ? listed
+          : PrincipalJson.readClaims(PrincipalJson.writeClaims(listed));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(
+          "the token's claims " + rules.userClaims + " cannot be read: " + e.getMessage());
+    }
   }
 
   /** Refuses a token from which the issuer has left out a claim because of its size. */
@@ -177,7 +228,7 @@ final class Claims {
   private static @Nullable Object find(Map<?, ?> claims, String path) {
     Object whole = claims.get(path);
     if (whole == null && claims.containsKey(path)) {
-      return List.of();
+      return NULL;
     }
     for (int dot = path.indexOf('.'); whole == null && dot > 0; dot = path.indexOf('.', dot + 1)) {
       if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> inner) {

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
 import dev.converge.node.config.AccessSettings;
+import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.template.ScopeTemplates;
 import java.time.Duration;
@@ -31,6 +32,15 @@ public final class JwtRules {
   /** The claim that lists a user's groups. */
   final Optional<String> groupsClaim;
 
+  /** The claims that become {@code user.claims}. */
+  final List<String> userClaims;
+
+  /** The claim whose address gives a group, if {@link #verifiedClaim} is true. */
+  final Optional<String> emailClaim;
+
+  final String verifiedClaim;
+  final ReservedGroups reserved;
+
   /** The types that have access rules; empty if the node has none. */
   final Set<String> ruledTypes;
 
@@ -38,9 +48,13 @@ public final class JwtRules {
   private final Optional<Role> defaultRole;
   private final Optional<Duration> deviceLifetime;
 
-  private JwtRules(Config jwt, Set<String> ruledTypes) {
+  private JwtRules(Config jwt, Set<String> ruledTypes, ReservedGroups reserved) {
+    this.reserved = reserved;
     this.ruledTypes = ruledTypes;
     groupsClaim = jwt.hasPath("groups") ? Optional.of(jwt.getString("groups")) : Optional.empty();
+    userClaims = strings(jwt, "claims");
+    emailClaim = jwt.hasPath("email") ? Optional.of(jwt.getString("email")) : Optional.empty();
+    verifiedClaim = jwt.getString("email-verified");
     requiresScopes = jwt.getBoolean("require-scopes");
     audienceClaim = jwt.getString("audience-claim");
     userKeys = templates(jwt, "user-keys", false);
@@ -69,7 +83,8 @@ public final class JwtRules {
         ConfigFactory.parseResources(JwtRules.class.getClassLoader(), "reference-converge.conf");
     return new JwtRules(
         settings.withOnlyPath(PATH).withFallback(defaults.withOnlyPath(PATH)).getConfig(PATH),
-        AccessSettings.types(settings));
+        AccessSettings.types(settings),
+        ReservedGroups.of(settings));
   }
 
   private static List<String> strings(Config jwt, String key) {

@@ -4,6 +4,7 @@ import dev.converge.crdt.binary.BinaryReader;
 import dev.converge.crdt.binary.BinaryWriter;
 import dev.converge.crdt.binary.DecodingLimits;
 import dev.converge.node.security.access.Principal;
+import dev.converge.node.security.access.PrincipalJson;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
 import dev.converge.node.security.access.User;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -45,8 +47,13 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
       user.groups().forEach(out::writeString);
     }
     out.writeBytes(message);
-    if (who.isSubject()) {
-      out.writeByte(1); // at the end, where release 3 ignores it
+    // These parts are at the end, where release 3 ignores them.
+    Map<String, Object> claims = who.user().map(User::claims).orElse(Map.of());
+    if (who.isSubject() || !claims.isEmpty()) {
+      out.writeByte(who.isSubject() ? 1 : 0);
+    }
+    if (!claims.isEmpty()) {
+      out.writeString(PrincipalJson.writeClaims(claims));
     }
     return out.toByteArray();
   }
@@ -61,19 +68,23 @@ record RelayedMessage(long id, String node, String session, Principal who, byte[
     long id = in.readNatural();
     String node = in.readString();
     String session = in.readString();
-    Principal who =
-        new Principal(
-            in.readString(),
-            Role.valueOf(in.readString()),
-            new Scopes(strings(in), strings(in)),
-            optional(in).map(Instant::parse),
-            optional(in),
-            format == WITH_USER
-                ? Optional.of(new User(in.readString(), Set.copyOf(strings(in))))
-                : Optional.empty());
+    String name = in.readString();
+    Role role = Role.valueOf(in.readString());
+    Scopes scopes = new Scopes(strings(in), strings(in));
+    Optional<Instant> until = optional(in).map(Instant::parse);
+    Optional<String> device = optional(in);
+    Optional<User> user =
+        format == WITH_USER
+            ? Optional.of(new User(in.readString(), Set.copyOf(strings(in))))
+            : Optional.empty();
     byte[] message = in.readBytes();
     boolean isSubject = in.remaining() > 0 && in.readByte() == 1;
-    return new RelayedMessage(id, node, session, who.withSubject(isSubject), message);
+    if (in.remaining() > 0) {
+      Map<String, Object> claims = PrincipalJson.readClaims(in.readString());
+      user = user.map(it -> it.withClaims(claims));
+    }
+    Principal who = new Principal(name, role, scopes, until, device, user, isSubject);
+    return new RelayedMessage(id, node, session, who, message);
   }
 
   private static List<String> strings(BinaryReader in) {

@@ -146,6 +146,13 @@ public final class Issuer implements AutoCloseable {
         claims().subject(subject).claim("realm_access", Map.of("roles", List.of(role))).build());
   }
 
+  /** Returns a token for a writer with further claims. */
+  public String token(String subject, Map<String, ?> more) throws JOSEException {
+    JWTClaimsSet.Builder claims = claims().subject(subject);
+    more.forEach(claims::claim);
+    return sign(claims.build());
+  }
+
   ECKey key() {
     return key.toECKey();
   }

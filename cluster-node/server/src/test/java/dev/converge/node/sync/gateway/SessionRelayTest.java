@@ -15,10 +15,12 @@ import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.PrincipalJson;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.access.Scopes;
+import dev.converge.node.security.access.User;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -114,5 +116,23 @@ class SessionRelayTest {
     assertThat(longer).startsWith(bytes).hasSize(bytes.length + 1);
     assertThat(RelayedMessage.decode(longer).who()).isEqualTo(subject);
     assertThat(PrincipalJson.read(PrincipalJson.write(subject))).isEqualTo(subject);
+  }
+
+  @Test
+  void claimsFollowWhatRelease3Reads() {
+    User plain = User.of("ann", List.of("email:ann@example.com"));
+    User user = plain.withClaims(Map.of("org", Map.of("levels", List.of(1, 2.5, "é\ud800"))));
+    byte[] before = new RelayedMessage(7, "n", "s", callerOf(plain), new byte[0]).encode();
+    byte[] bytes = new RelayedMessage(7, "n", "s", callerOf(user), new byte[0]).encode();
+
+    assertThat(bytes).startsWith(before);
+    assertThat(RelayedMessage.decode(bytes).who()).isEqualTo(callerOf(user));
+    assertThat(PrincipalJson.read(PrincipalJson.write(callerOf(user)))).isEqualTo(callerOf(user));
+    assertThat(PrincipalJson.write(callerOf(plain)).has("claims")).isFalse();
+  }
+
+  private static Principal callerOf(User user) {
+    return new Principal(
+        "ann", Role.WRITE, Scopes.ALL, Optional.empty(), Optional.empty(), Optional.of(user), true);
   }
 }

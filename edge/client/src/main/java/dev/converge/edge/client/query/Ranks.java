@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Strings that order the items of a list, so that a move writes one field of one item (fractional
- * indexing). A rank is the digits of a fraction between 0 and 1 in base 62. It is ASCII, so it sorts
- * alike in queries on devices, in the indexes of nodes and with {@link String#compareTo}. The
+ * indexing). A rank is the digits of a fraction between 0 and 1 in base 62. It is ASCII, so it
+ * sorts alike in queries on devices, in the indexes of nodes and with {@link String#compareTo}. The
  * JavaScript client gives the same results. Thread-safe.
  *
  * <pre>{@code
@@ -20,6 +20,12 @@ public final class Ranks {
 
   /** A last digit of 0 would leave no room between a rank and its prefix. */
   private static final Pattern RANK = Pattern.compile("[0-9A-Za-z]*[1-9A-Za-z]");
+
+  /**
+   * So many used-up digits indicate a run in one direction. A counter leaves no gaps, so it must
+   * not start by chance.
+   */
+  private static final int RUN = 2;
 
   private Ranks() {}
 
@@ -67,15 +73,18 @@ public final class Ranks {
 
   private static String above(String rank) {
     int used = leading(rank, 'z');
-    return used > 0 ? count(rank, used, 1) : middle(digit(rank, 0), BASE);
+    return used >= RUN
+        ? count(rank, used, 1)
+        : rank.substring(0, used) + middle(digit(rank, used), BASE);
   }
 
   private static String below(String rank) {
     int used = leading(rank, '0');
-    if (used > 0) {
+    if (used >= RUN) {
       return count(rank, used, -1);
     }
-    return rank.charAt(0) == '1' ? "0z" : middle(0, digit(rank, 0));
+    return rank.substring(0, used)
+        + (rank.charAt(used) == '1' ? "0V" : middle(0, digit(rank, used)));
   }
 
   /**
@@ -88,7 +97,7 @@ public final class Ranks {
   private static String count(String rank, int used, int step) {
     StringBuilder reversed = new StringBuilder();
     int carry = step;
-    for (int at = 2 * used; at >= 0; at--) {
+    for (int at = 2 * used - 1; at >= 0; at--) {
       int sum = digit(rank, at) + carry;
       int digit = Math.floorMod(sum, BASE);
       carry = Math.floorDiv(sum, BASE);

@@ -36,7 +36,8 @@ class RanksTest {
     } else if (vector.has("rank")) {
       assertThat(rankBetween(a, b)).isEqualTo(vector.get("rank").asText());
     } else {
-      repeat(vector.get("run").asText(), vector.get("times").asInt(), vector.get("longest").asInt());
+      repeat(
+          vector.get("run").asText(), vector.get("times").asInt(), vector.get("longest").asInt());
     }
   }
 
@@ -69,7 +70,8 @@ class RanksTest {
     }
     assertThat(ranks)
         .doesNotHaveDuplicates()
-        .isSortedAccordingTo((a, b) -> JsonOrder.compare(new TextNode(a), new TextNode(b)))
-        .allMatch(rank -> rank.length() <= 12);
+        .isSortedAccordingTo((a, b) -> JsonOrder.compare(new TextNode(a), new TextNode(b)));
+    assertThat(ranks.stream().mapToInt(String::length).average().orElseThrow()).isLessThan(4);
+    assertThat(ranks.stream().mapToInt(String::length).max().orElseThrow()).isLessThanOrEqualTo(12);
   }
 }

@@ -10,6 +10,7 @@ import { Findings } from './health-page.js';
 import { History } from './history.js';
 import { ClusterMap } from './map.js';
 import { Overview } from './overview.js';
+import { ReadersPanel } from './readers.js';
 import { href, paramsOf, subjectOf } from './route.js';
 import { startTour, Tour } from './tour.js';
 import { button, icon, pageHead, submits } from './ui.js';
@@ -118,6 +119,6 @@ export function SubjectPage({ params }) {
       `${subject.kind === 'key' ? 'Store key' : 'Entity'} of type ${subject.type}`,
       h('a', { class: 'button', href: href('', paramsOf(subject)) }, 'Open in cluster view'),
     ),
-    subject.kind === 'entity' ? h(History, { subject, params }, state) : state,
+    subject.kind === 'entity' ? h(History, { subject, params }, state, h(ReadersPanel, { subject })) : state,
   );
 }

@@ -49,6 +49,7 @@ export function useLiveCluster({ session, index, types }) {
     mayScan: wantsScans || isSmall,
     allowScans: () => setWantsScans(true),
     mayRevoke: session.role === 'operate' && !isScoped,
+    maySeeReaders: Boolean(own.data?.accessRules) && session.role === 'operate' && !isScoped,
     mayWrite: session.role !== 'read',
     mayCut: hasFaults && session.role === 'operate' && !isScoped,
   };

@@ -130,6 +130,8 @@ export type Partition = {
   heldBackBy?: string[];
 };
 export type Status = {
+  /** The hash of the node's access rules, if it has any. */
+  accessRules?: string;
   /** The worker that responded for a region. Readiness and the certificate are its own. */
   worker?: string;
   replica: string;
@@ -216,6 +218,7 @@ export type Cluster = {
   mayWrite: boolean;
   mayCut: boolean;
   mayRevoke: boolean;
+  maySeeReaders: boolean;
   hasDevices: boolean;
   hasNotes: boolean;
   /** Outlives the first page, which therefore catches up when it is opened again. */
@@ -235,4 +238,19 @@ export type Copy = {
   value?: unknown;
   version?: Version;
   final?: boolean;
+};
+
+export type Reader = {
+  group: string;
+  kind: 'user' | 'email' | 'public' | 'group';
+  /** Each user with the document that grants the group. */
+  grants: { user: string; type: string; id: string }[];
+};
+
+export type Readers = {
+  hasRules: boolean;
+  /** The entities through which it gets its readers, nearest first. */
+  from: { type: string; id: string }[];
+  readers: Reader[];
+  complete: boolean;
 };
