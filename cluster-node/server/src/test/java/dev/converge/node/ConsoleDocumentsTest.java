@@ -102,7 +102,7 @@ class ConsoleDocumentsTest {
     node.post(
         OPERATOR,
         "/v1/entities/list/roadmap",
-        "{'command':'splice','index':0,'values':[1],'author':'a'}");
+        "{'command':'splice','index':0,'elements':[1],'author':'a'}");
 
     ConsolePage page = console("#/show?type=list&id=roadmap");
     page.see("#readers", "It has the readers of board roadmap.");

@@ -16,6 +16,7 @@ import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteItem.Corrected;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.security.access.PrincipalJson;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.partition.Commands.Refusal;
 import dev.converge.node.sync.partition.DeviceTypes;
@@ -25,6 +26,7 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.remote.Wire;
 import dev.converge.pekko.threads.Failures;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,16 +57,28 @@ record ForwardedWrite(
           FIXED64.at("tried"),
           Wire.constant("").at("sum"));
 
-  static final Wire<ForwardedWrite> WIRE =
-      Wire.of(
-              ForwardedWrite.class,
-              ITEM.at("item"),
-              Wire.of(User.class, TEXT.at("id"), TEXT_SET.at("groups")).nullableAt("user"),
-              Wire.of(Refusal.class, TEXT.at("rule"), TEXT.at("why")).nullableAt("refusal"))
-          .as(write -> write, ForwardedWrite::withoutRefusedCommand);
+  /** The format of release 3, which has no room for a user's claims. */
+  static final Wire<ForwardedWrite> WIRE = wire(Wire.constant(Map.of()));
+
+  static final Wire<ForwardedWrite> WITH_CLAIMS =
+      wire(TEXT.as(PrincipalJson::readClaims, PrincipalJson::writeClaims));
 
   private static final Wire<List<Violation>> VIOLATIONS =
       Wire.of(Violation.class, TEXT.at("path"), TEXT.at("message")).list();
+
+  private static Wire<ForwardedWrite> wire(Wire<Map<String, Object>> claims) {
+    return Wire.of(
+            ForwardedWrite.class,
+            ITEM.at("item"),
+            Wire.of(User.class, TEXT.at("id"), TEXT_SET.at("groups"), claims.at("claims"))
+                .nullableAt("user"),
+            Wire.of(Refusal.class, TEXT.at("rule"), TEXT.at("why")).nullableAt("refusal"))
+        .as(write -> write, ForwardedWrite::withoutRefusedCommand);
+  }
+
+  boolean hasClaims() {
+    return user != null && !user.claims().isEmpty();
+  }
 
   /** Runs the attempt at the host. Never fails. */
   CompletableFuture<Optional<Verdict>> run(DeviceTypes types, EntityCommands commands) {

@@ -135,15 +135,12 @@ public final class PartitionServices {
       SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
           .withTimeout(GatewayPartition.SAFE_LIMIT.plusSeconds(5));
 
-  /** A late copy of a refused write could take effect, so the device alone repeats writes. */
   static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE =
-      new Service<>(
-          "sync-write/1",
-          Delivery.ONCE,
-          Region.DEFAULT_TIMEOUT.plusSeconds(2),
-          ForwardedWrite.WIRE.list(),
-          writes -> reply(ForwardedWrite.verdicts(writes)),
-          SyncServices.ERRORS);
+      writeService("sync-write/1", ForwardedWrite.WIRE);
+
+  /** Used only for users with claims, so that other writes still reach a host of release 3. */
+  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE_WITH_CLAIMS =
+      writeService("sync-write/2", ForwardedWrite.WITH_CLAIMS);
 
   /** A worker that has missed more changed entities than this finds them in the scope index. */
   private static final int MOST_CHANGES = 20_000;
@@ -157,6 +154,18 @@ public final class PartitionServices {
     this.region = region;
     this.node = node;
     this.types = types;
+  }
+
+  /** A late copy of a refused write could take effect, so the device alone repeats writes. */
+  private static Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> writeService(
+      String name, Wire<ForwardedWrite> format) {
+    return new Service<>(
+        name,
+        Delivery.ONCE,
+        Region.DEFAULT_TIMEOUT.plusSeconds(2),
+        format.list(),
+        writes -> reply(ForwardedWrite.verdicts(writes)),
+        SyncServices.ERRORS);
   }
 
   private static <R> Wire<Reply<R>> reply(Wire<R> body) {
@@ -175,6 +184,7 @@ public final class PartitionServices {
     serve(READ, (local, it) -> read(local, typeOf(it.type()), it));
     serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(done -> Empty.VALUE));
     serve(WRITE, (local, writes) -> write(commands, writes));
+    serve(WRITE_WITH_CLAIMS, (local, writes) -> write(commands, writes));
   }
 
   private <Q, R> void serve(
