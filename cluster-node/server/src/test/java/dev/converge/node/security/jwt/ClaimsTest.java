@@ -64,7 +64,14 @@ class ClaimsTest {
   @Test
   void rulesGetOnlyTheListedClaimsAndAnotherWorkerGetsEqualOnes() throws Exception {
     Map<String, Object> token =
-        new HashMap<>(Map.of("org", Map.of("seats", 5L), "iat", Date.from(Instant.ofEpochSecond(7)), "name", "Ann"));
+        new HashMap<>(
+            Map.of(
+                "org",
+                Map.of("seats", 5L),
+                "iat",
+                Date.from(Instant.ofEpochSecond(7)),
+                "name",
+                "Ann"));
     token.put("empty", List.of());
     token.put("none", null);
     Principal who = caller("jwt.claims = [org.seats, iat, empty, none, missing]", token);
