@@ -5,18 +5,23 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.entity.HostedType;
+import dev.converge.node.security.access.AccessDeniedException;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
+import dev.converge.pekko.wire.Keys;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +38,7 @@ final class CelAccessRules implements AccessRules {
     this.isLagging = isLagging;
     this.granting =
         book.types().stream()
-            .filter(type -> book.rulesOf(type).hasGrants())
+            .filter(type -> book.rulesOf(type).has(RuleKind.GRANTS))
             .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -58,19 +63,28 @@ final class CelAccessRules implements AccessRules {
   }
 
   @Override
-  public String decidingType(String type) {
-    return book.decidingType(type);
+  public Optional<Parent> parent(String type) {
+    return Optional.ofNullable(book.parentOf(type));
   }
 
   @Override
-  public Set<String> readers(String type, String id, Object state) {
-    String deciding = decidingType(type);
+  public boolean isParent(String type) {
+    return book.isParent(type);
+  }
+
+  @Override
+  public boolean hasOwnReadersBelow(String type) {
+    return book.hasOwnReadersBelow(type);
+  }
+
+  @Override
+  public Chain.Link link(String type, String id, @Nullable Object state) {
     try {
-      return book.readers(type, id, states.of(deciding, state));
+      return book.link(type, id, state == null ? Content.ABSENT : states.of(type, state));
     } catch (UserCodeException e) {
-      book.rulesOf(deciding)
+      book.rulesOf(type)
           .report(RuleKind.READERS, id, new RuleException("failed: " + e.getMessage()));
-      return Set.of();
+      return Chain.Link.none(Keys.key(type, id));
     }
   }
 
@@ -82,18 +96,29 @@ final class CelAccessRules implements AccessRules {
   }
 
   @Override
-  public CompletionStage<Set<String>> readersOf(String type, String id, EntitySource from) {
-    String deciding = decidingType(type);
-    return states.read(deciding, id, from).thenApply(it -> book.readers(type, id, it));
+  public CompletionStage<Chain> chain(String type, String id, EntitySource from) {
+    return ancestors(from).load(Keys.key(type, id));
+  }
+
+  @Override
+  public CompletionStage<Chain> chain(Chain.Link entity, EntitySource from) {
+    return entity.parent() == null
+        ? completedFuture(Chain.of(entity))
+        : ancestors(from).above(entity);
+  }
+
+  @Override
+  public AccessDeniedException denied(String type, String id) {
+    return book.denied(type, id);
   }
 
   @Override
   public CompletionStage<Boolean> mayReadHistory(
       String type, String id, User user, EntitySource from) {
-    String deciding = decidingType(type);
-    return states
-        .read(deciding, id, from)
-        .thenApply(content -> book.mayReadHistory(type, id, user, content));
+    Ancestors read = ancestors(from);
+    String key = Keys.key(type, id);
+    EntityRules rules = new EntityRules(book, type, id, read::get);
+    return read.load(key).thenApply(chain -> rules.mayReadHistory(user, read.get(key)));
   }
 
   @Override
@@ -111,24 +136,58 @@ final class CelAccessRules implements AccessRules {
       HostedType<C, E, S> type, String id, @Nullable User user, EntitySource from) {
     String name = type.type().name();
     EntityRef<C, E, S> ref = from.get(type.type(), id);
-    if (user == null && book.schemaOf(name).isEmpty()) {
+    if (user == null && !book.checksAll(name)) {
       return ref;
     }
-    Supplier<CompletionStage<CommandGuard<S>>> guards;
-    if (user != null && book.followsAnother(name)) {
-      guards =
-          () ->
-              states
-                  .read(decidingType(name), id, from)
-                  .thenApply(followed -> this.<S>guardOf(name, id, user, followed));
-    } else {
-      guards = () -> completedFuture(this.<S>guardOf(name, id, user, null));
+    if (user == null || book.parentOf(name) == null) {
+      CommandGuard<S> guard = guardOf(name, id, user, none -> Content.ABSENT);
+      return Guardable.guard(ref, () -> completedFuture(guard));
     }
-    return Guardable.guard(ref, guards);
+    return new ChildRef<>(
+        ref, Keys.key(name, id), () -> ancestors(from), read -> guardOf(name, id, user, read::get));
+  }
+
+  @Override
+  public <T> CompletionStage<T> guardBatch(
+      List<String> keys,
+      @Nullable User user,
+      EntitySource from,
+      Function<List<@Nullable CommandGuard<?>>, CompletionStage<T>> attempt) {
+    // Nothing is read before the first attempt, which waits for what the batch's author has seen.
+    Ancestors read = ancestors(from);
+    List<String> children =
+        keys.stream().filter(key -> book.parentOf(Keys.typeOf(key)) != null).toList();
+    return Ancestors.retrying(
+        Ancestors.RETRIES_PER_WRITE * keys.size(),
+        missing -> read.loadAll(children).thenCompose(done -> read.load(missing)),
+        () -> attempt.apply(guardsOf(keys, user, read)));
+  }
+
+  private List<@Nullable CommandGuard<?>> guardsOf(
+      List<String> keys, @Nullable User user, Ancestors read) {
+    BatchGuards batch = user == null ? null : new BatchGuards(book, states, isLagging, read, user);
+    List<@Nullable CommandGuard<?>> guards = new ArrayList<>();
+    for (String key : keys) {
+      String type = Keys.typeOf(key);
+      if (batch != null) {
+        guards.add(batch.add(key));
+      } else {
+        guards.add(
+            book.checksAll(type)
+                ? guardOf(type, Keys.idOf(key), null, none -> Content.ABSENT)
+                : null);
+      }
+    }
+    return guards;
+  }
+
+  private Ancestors ancestors(EntitySource from) {
+    return new Ancestors(book, states, from);
   }
 
   private <S> CommandGuard<S> guardOf(
-      String type, String id, @Nullable User user, @Nullable Content followed) {
-    return new WriteGuard<>(book, states, isLagging, type, id, user, followed);
+      String type, String id, @Nullable User user, Function<String, Content> ancestors) {
+    EntityRules rules = new EntityRules(book, type, id, ancestors);
+    return new WriteGuard<>(rules, states, isLagging, user, (old, next) -> {});
   }
 }

@@ -2,6 +2,9 @@ package dev.converge.node.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelVariableResolver;
@@ -34,11 +37,21 @@ final class Expression {
   private final LongSupplier wallMillis;
   private final boolean usesClaims;
 
-  /** The values of a rule's variables. */
-  record Input(String id, JsonNode old, JsonNode doc, List<String> changed, @Nullable User user) {
-    /** Creates the input of a rule that concerns no write. */
-    Input(String id, JsonNode doc, @Nullable User user) {
-      this(id, doc, doc, List.of(), user);
+  /**
+   * The values of a rule's variables.
+   *
+   * @param parent a JSON null if the entity has none
+   */
+  record Input(
+      String id,
+      JsonNode old,
+      JsonNode doc,
+      List<String> changed,
+      @Nullable User user,
+      JsonNode parent) {
+    /** Creates the input of a rule that depends only on the entity. */
+    Input(String id, JsonNode doc) {
+      this(id, doc, doc, List.of(), null, NullNode.getInstance());
     }
   }
 
@@ -52,6 +65,18 @@ final class Expression {
   /** Returns whether the result depends on the entity's state. */
   boolean usesState() {
     return usage.uses("doc") || usage.uses("old") || usage.uses("changed");
+  }
+
+  /** Returns {@code doc} with the values that another one has in the fields that are read. */
+  JsonNode withFieldsOf(JsonNode other, JsonNode doc) {
+    Optional<Set<String>> read = usage.fieldsOf("doc");
+    if (read.isEmpty() || !doc.isObject()) {
+      return other;
+    }
+    ObjectNode mixed = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) doc);
+    mixed.remove(read.get());
+    read.get().stream().filter(other::has).forEach(name -> mixed.set(name, other.get(name)));
+    return mixed;
   }
 
   /** Returns whether changing these fields of {@code doc} can change the result. */
@@ -74,6 +99,7 @@ final class Expression {
     }
     if (!addFields("doc", input.doc(), arguments)
         || !addFields("old", input.old(), arguments)
+        || (usage.uses("parent") && !addFields("parent", input.parent(), arguments))
         || (usage.uses("changed") && !addTexts(input.changed(), arguments))) {
       return null;
     }
@@ -131,6 +157,9 @@ final class Expression {
       Object claims = usesClaims ? value(MAPPER.valueToTree(user.claims())) : Map.of();
       List<String> groups = new ArrayList<>(user.groups());
       values.put("user", Map.of("id", user.id(), "groups", groups, "claims", claims));
+    }
+    if (usage.uses("parent")) {
+      values.put("parent", projected("parent", input.parent()));
     }
     if (usage.uses("now")) {
       values.put("now", Instant.ofEpochMilli(wallMillis.getAsLong()));

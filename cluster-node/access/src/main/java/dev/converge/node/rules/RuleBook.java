@@ -12,9 +12,13 @@ import dev.converge.node.config.Problem;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.entity.SealedFields;
 import dev.converge.node.security.access.AccessDeniedException;
+import dev.converge.node.security.access.AccessRules.Parent;
+import dev.converge.node.security.access.Chain.Link;
 import dev.converge.node.security.access.InvalidDocumentException;
 import dev.converge.node.security.access.InvalidDocumentException.Violation;
-import dev.converge.node.security.access.User;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.wire.Keys;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -34,11 +38,14 @@ final class RuleBook {
   private static final TypeRules NO_RULES = new TypeRules("", Map.of());
 
   private final Map<String, TypeRules> rules = new HashMap<>();
-  private final Map<String, String> likes = new HashMap<>();
+  private final Map<String, Parent> parents = new HashMap<>();
+  private final Set<String> parentTypes = new HashSet<>();
+  private final Set<String> related = new HashSet<>();
   private final Map<String, DocumentSchema> schemas = new HashMap<>();
   private final Set<String> writtenWhole = new HashSet<>();
   private final Set<String> types;
   private final String hash;
+  private final PartitionLayout layout;
 
   /** Compiles the settings. The result must not be used if it reports a problem. */
   RuleBook(
@@ -47,6 +54,7 @@ final class RuleBook {
       LongSupplier wallMillis,
       Consumer<Problem> problems) {
     types = Collections.unmodifiableSet(new TreeSet<>(settings.rules().keySet()));
+    layout = settings.layout();
     hash = types.isEmpty() ? "" : hashOf(settings.rules());
     if (!types.isEmpty()) {
       RuleCompiler compiler = new RuleCompiler(wallMillis);
@@ -56,14 +64,20 @@ final class RuleBook {
         if (document != null && document.resolver() == Resolver.LAST_WRITER_WINS) {
           writtenWhole.add(type);
         }
-        Source like = entry.getValue().get(AccessSettings.LIKE);
-        if (like == null) {
-          SealedFields sealed = sealed(document);
-          rules.put(
-              type, new TypeRules(type, compile(compiler, entry.getValue(), sealed, problems)));
-        } else {
-          likes.put(type, like.text());
+        String parent = AccessSettings.parentOf(entry.getValue());
+        boolean isLike = entry.getValue().containsKey(AccessSettings.LIKE);
+        if (parent != null) {
+          parents.put(type, new Parent(parent, isLike, settings.cascading().contains(type)));
+          parentTypes.add(parent);
         }
+        if (parent != null && !isLike) {
+          related.addAll(List.of(type, parent));
+        }
+        SealedFields ofParent = parent == null ? null : sealed(documents.get(parent));
+        rules.put(
+            type,
+            new TypeRules(
+                type, compile(compiler, entry.getValue(), sealed(document), ofParent, problems)));
       }
     }
     for (Map.Entry<String, Source> entry : settings.schemas().entrySet()) {
@@ -81,13 +95,14 @@ final class RuleBook {
       RuleCompiler compiler,
       Map<String, Source> sources,
       SealedFields sealed,
+      @Nullable SealedFields ofParent,
       Consumer<Problem> problems) {
     Map<RuleKind, Expression> compiled = new EnumMap<>(RuleKind.class);
     for (RuleKind kind : RuleKind.values()) {
       Source source = sources.get(kind.key());
       if (source != null) {
         try {
-          compiled.put(kind, compiler.compile(kind, source.text(), sealed));
+          compiled.put(kind, compiler.compile(kind, source.text(), sealed, ofParent));
         } catch (RuleException e) {
           problems.accept(source.problem(String.valueOf(e.getMessage())));
         }
@@ -119,12 +134,45 @@ final class RuleBook {
     return types;
   }
 
-  String decidingType(String type) {
-    return likes.getOrDefault(type, type);
+  @Nullable Parent parentOf(String type) {
+    return parents.get(type);
   }
 
-  boolean followsAnother(String type) {
-    return likes.containsKey(type);
+  boolean isParent(String type) {
+    return parentTypes.contains(type);
+  }
+
+  boolean hasOwnReadersBelow(String type) {
+    for (Map.Entry<String, Parent> entry : parents.entrySet()) {
+      String child = entry.getKey();
+      if (entry.getValue().type().equals(type)
+          && !child.equals(type)
+          && (!inherits(child, entry.getValue()) || hasOwnReadersBelow(child))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A type that is its own parent has {@code readers} only for the entities at the top. */
+  private boolean inherits(String type, Parent parent) {
+    return !rulesOf(type).has(RuleKind.READERS) || parent.type().equals(type);
+  }
+
+  boolean isLike(String type) {
+    Parent parent = parents.get(type);
+    return parent != null && parent.isLike();
+  }
+
+  /** Returns whether a type is on either side of the setting {@code parent}. */
+  boolean isRelated(String type) {
+    return related.contains(type);
+  }
+
+  /** Returns whether a type's writes are checked even for callers who are exempt from the rules. */
+  boolean checksAll(String type) {
+    return schemas.containsKey(type)
+        || (layout.isPartitioned() && rulesOf(type).has(RuleKind.PARENT_ID));
   }
 
   /** Returns whether a type with rules stores each write as a whole document. */
@@ -141,76 +189,61 @@ final class RuleBook {
     return Optional.ofNullable(schemas.get(type));
   }
 
-  /**
-   * Checks a user before the command is looked at. Even a deleted document is reserved, because its
-   * history, its files and the entities that follow it are still there.
-   *
-   * @param deciding the entity that decides for this type
-   * @param exists whether the entity itself has events
-   * @throws AccessDeniedException if the user may not write at all
-   */
-  void admit(String type, String id, User user, Content deciding, boolean exists) {
-    boolean isAdmitted =
-        followsAnother(type)
-            ? rulesOf(decidingType(type)).mayWriteLike(user, id, deciding)
-            : !exists
-                || rulesOf(type).mayRead(user, id, deciding)
-                || rulesOf(type).mayRecreate(user, id, deciding);
-    if (!isAdmitted) {
-      throw followsAnother(type) && user.isInAny(readers(type, id, deciding))
-          ? AccessDeniedException.of(type, id, decidingType(type) + ".update")
-          : denied(type, id);
+  /** Returns what an entity's content says about access. */
+  Link link(String type, String id, Content content) {
+    String key = Keys.key(type, id);
+    TypeRules own = rulesOf(type);
+    Parent parent = parents.get(type);
+    if (parent == null) {
+      return new Link(key, content.status(), own.readers(id, content), null);
+    }
+    boolean inherits = inherits(type, parent);
+    if (content.status() == Status.ABSENT
+        && !(parent.isLike() || (inherits && own.findsParentById()))) {
+      return Link.none(key);
+    }
+    try {
+      String above = parent.isLike() ? id : own.parentId(id, content);
+      if (above.isEmpty()) {
+        return new Link(key, content.status(), own.readers(id, content), null);
+      }
+      if (!sharePartitionKey(id, above)) {
+        throw new RuleException("gives an id with another partition key");
+      }
+      Set<String> readers = inherits ? null : own.readers(id, content);
+      return new Link(key, content.status(), readers, Keys.key(parent.type(), above));
+    } catch (RuleException e) {
+      own.report(RuleKind.PARENT_ID, id, e);
+      return Link.none(key);
     }
   }
 
-  /**
-   * Checks the outcome of an {@linkplain #admit admitted} write: the rule first, so that the
-   * schema's errors reach only those who may write.
-   *
-   * @param user null for a caller who is not subject to the rules
-   * @param old absent if the write creates the entity
-   * @throws AccessDeniedException if the rule does not hold
-   * @throws InvalidDocumentException if the write violates the schema
-   */
-  void check(String type, String id, @Nullable User user, Content old, Content next) {
-    List<String> changed = next.changedSince(old);
-    if (user == null || followsAnother(type)) {
-      validate(type, old, next, changed);
-      return;
+  Link link(String key, Content content) {
+    return link(Keys.typeOf(key), Keys.idOf(key), content);
+  }
+
+  private boolean sharePartitionKey(String id, String other) {
+    return !layout.isPartitioned() || layout.keyOf(id).equals(layout.keyOf(other));
+  }
+
+  /** Refuses a child that its parent's partition might not hold. */
+  void requirePartitionKey(String type, String id, Content content) {
+    String parent;
+    try {
+      parent = rulesOf(type).parentId(id, content);
+    } catch (RuleException e) {
+      return; // it has no parent, which only an exempt caller may cause
     }
-    requireRule(type, id, user, old, next, changed);
-    validate(type, old, next, changed);
-    if (next.status() == Status.LIVE) {
-      rulesOf(type).requireGroups(id, old, next, changed);
-    }
-  }
-
-  /** Returns the groups that may read an entity, given the entity that decides for its type. */
-  Set<String> readers(String type, String id, Content deciding) {
-    return isOrphan(type, deciding) ? Set.of() : rulesOf(decidingType(type)).readers(id, deciding);
-  }
-
-  /** Works like {@link #readers} for the history of an entity. */
-  boolean mayReadHistory(String type, String id, User user, Content deciding) {
-    return !isOrphan(type, deciding)
-        && rulesOf(decidingType(type)).mayReadHistory(user, id, deciding);
-  }
-
-  /** A deleted document keeps its readers, who must learn of the deletion; its followers do not. */
-  private boolean isOrphan(String type, Content deciding) {
-    return followsAnother(type) && deciding.status() == Status.DELETED;
-  }
-
-  /** Checks only the condition for a write to a type with rules of its own. */
-  void requireRule(
-      String type, String id, User user, Content old, Content next, List<String> changed) {
-    if (!rulesOf(type).allows(user, id, old, next, changed)) {
-      RuleKind kind = next.status() == Status.LIVE ? RuleKind.UPDATE : RuleKind.DELETE;
-      throw denied(type, id, user, old, kind);
+    if (!parent.isEmpty() && !sharePartitionKey(id, parent)) {
+      throw new CommandRefusedException(
+          ("%s '%s' has the partition key '%s', but its parent '%s' has '%s'; a child must share"
+                  + " its parent's key, so give it an id that starts with '%5$s/'")
+              .formatted(type, id, layout.keyOf(id), parent, layout.keyOf(parent)));
     }
   }
 
-  private void validate(String type, Content old, Content next, List<String> changed) {
+  /** Checks the outcome of a write against the schema. */
+  void validate(String type, Content old, Content next, List<String> changed) {
     DocumentSchema schema = schemas.get(type);
     if (schema != null && next.status() == Status.LIVE) {
       List<Violation> violations =
@@ -221,15 +254,18 @@ final class RuleBook {
     }
   }
 
-  /** Names the rule that refused, if the user may know that the entity exists. */
-  AccessDeniedException denied(String type, String id, User user, Content old, RuleKind kind) {
-    return rulesOf(type).mayRead(user, id, old)
-        ? AccessDeniedException.of(type, id, type + "." + kind.key())
-        : denied(type, id);
-  }
-
   /** The same for every cause, so that it does not tell whether the entity exists. */
-  static AccessDeniedException denied(String type, String id) {
-    return AccessDeniedException.ofWrite(type, id);
+  AccessDeniedException denied(String type, String id) {
+    Parent parent = parents.get(type);
+    String hint = "";
+    if (parent != null) {
+      hint = "; its parent must be an existing %s that you may read".formatted(parent.type());
+      if (layout.isPartitioned() && !parent.isLike()) {
+        hint +=
+            ", with the same partition key '%s', so start a child's id with its parent's key and '/'"
+                .formatted(layout.keyOf(id));
+      }
+    }
+    return AccessDeniedException.ofWrite(type, id, hint);
   }
 }

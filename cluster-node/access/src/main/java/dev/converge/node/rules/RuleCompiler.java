@@ -18,9 +18,11 @@ import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import dev.converge.node.entity.SealedFields;
-import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles CEL expressions. Creating one loads the CEL library. Single-threaded. */
 final class RuleCompiler {
@@ -37,7 +39,7 @@ final class RuleCompiler {
           .setOptions(options)
           .addLibraries(CelExtensions.strings())
           .build();
-  private final Map<RuleKind, CelCompiler> compilers = new EnumMap<>(RuleKind.class);
+  private final Map<List<String>, CelCompiler> compilers = new HashMap<>();
   private final LongSupplier wallMillis;
 
   RuleCompiler(LongSupplier wallMillis) {
@@ -48,11 +50,15 @@ final class RuleCompiler {
    * Compiles a rule.
    *
    * @param sealed the fields of the type that a node cannot read
+   * @param ofParent the same for the type of its parent; null if it has none
    */
-  Expression compile(RuleKind kind, String text, SealedFields sealed) throws RuleException {
-    CelValidationResult result = compilers.computeIfAbsent(kind, this::compiler).compile(text);
+  Expression compile(
+      RuleKind kind, String text, SealedFields sealed, @Nullable SealedFields ofParent)
+      throws RuleException {
+    List<String> variables = kind.variables(ofParent != null);
+    CelValidationResult result = compilers.computeIfAbsent(variables, this::compiler).compile(text);
     if (result.hasError()) {
-      throw new RuleException(describe(kind, result));
+      throw new RuleException(describe(variables, result));
     }
     try {
       CelAbstractSyntaxTree ast = result.getAst();
@@ -61,20 +67,20 @@ final class RuleCompiler {
         throw kind.wrongResult();
       }
       Usage usage = new Usage(ast);
-      usage.check(sealed);
+      usage.check(sealed, ofParent == null ? SealedFields.NONE : ofParent);
       return new Expression(runtime.createProgram(ast), usage, wallMillis);
     } catch (CelException e) {
       throw new RuleException("is not a valid CEL expression: " + e.getMessage());
     }
   }
 
-  private CelCompiler compiler(RuleKind kind) {
+  private CelCompiler compiler(List<String> variables) {
     CelCompilerBuilder builder =
         CelCompilerFactory.standardCelCompilerBuilder()
             .setOptions(options)
             .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
             .addLibraries(CelExtensions.strings());
-    for (String name : kind.variables()) {
+    for (String name : variables) {
       builder = builder.addVar(name, typeOf(name));
     }
     return builder.build();
@@ -90,7 +96,7 @@ final class RuleCompiler {
     };
   }
 
-  private static String describe(RuleKind kind, CelValidationResult result) {
+  private static String describe(List<String> variables, CelValidationResult result) {
     if (result.getErrors().isEmpty()) {
       return "is not a valid CEL expression: " + result.getErrorString();
     }
@@ -100,6 +106,6 @@ final class RuleCompiler {
             first.getSourceLocation().getLine(),
             first.getSourceLocation().getColumn() + 1,
             first.getMessage(),
-            String.join(", ", kind.variables()));
+            String.join(", ", variables));
   }
 }

@@ -8,6 +8,7 @@ import java.util.Locale;
 enum RuleKind {
   READERS("id doc"),
   GRANTS("id doc"),
+  PARENT_ID("id doc"),
   CREATE("id doc changed user now"),
   UPDATE("id old doc changed user now"),
   DELETE("id old user now"),
@@ -22,17 +23,20 @@ enum RuleKind {
 
   /** Returns the name of the setting. */
   String key() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '.');
   }
 
-  List<String> variables() {
-    return List.of(variables.split(" "));
+  /** Returns the variables, among which the rules for writes to a child have its parent. */
+  List<String> variables(boolean hasParent) {
+    boolean isForWrites = variables.endsWith(" now");
+    return List.of((hasParent && isForWrites ? variables + " parent" : variables).split(" "));
   }
 
   CelKind result() {
     return switch (this) {
       case READERS -> CelKind.LIST;
       case GRANTS -> CelKind.MAP;
+      case PARENT_ID -> CelKind.STRING;
       case CREATE, UPDATE, DELETE, RECREATE, HISTORY -> CelKind.BOOL;
     };
   }
@@ -42,6 +46,7 @@ enum RuleKind {
     return new RuleException(
         switch (this) {
           case READERS -> "must give a list of groups";
+          case PARENT_ID -> "must give an id, or an empty string for no parent";
           case GRANTS -> "must give a map from user ids to lists of groups";
           case CREATE, UPDATE, DELETE, RECREATE, HISTORY -> "must give true or false";
         });

@@ -15,6 +15,7 @@ import dev.converge.node.entity.Document.Status;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.wire.Keys;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -116,6 +117,10 @@ public final class RulesTestKit {
     return entities.getOrDefault(new Name(known(type), id), Content.ABSENT);
   }
 
+  private EntityRules rulesOf(String type, String id) {
+    return new EntityRules(book, type, id, key -> stored(Keys.typeOf(key), Keys.idOf(key)));
+  }
+
   /** A user's rights on the stored entities. Asking changes nothing. */
   public final class Caller {
     private final User withToken;
@@ -136,12 +141,12 @@ public final class RulesTestKit {
 
     /** Returns whether the user is a reader of an entity. */
     public boolean mayRead(String type, String id) {
-      return user().isInAny(book.readers(type, id, stored(book.decidingType(type), id)));
+      return rulesOf(type, id).mayRead(user(), stored(type, id));
     }
 
     /** Returns whether the user may read an entity's history. */
     public boolean mayReadHistory(String type, String id) {
-      return book.mayReadHistory(type, id, user(), stored(book.decidingType(type), id));
+      return rulesOf(type, id).mayReadHistory(user(), stored(type, id));
     }
 
     /**
@@ -179,13 +184,11 @@ public final class RulesTestKit {
       User user = user();
       Content old = stored(type, id);
       try {
-        book.admit(
-            type, id, user, stored(book.decidingType(type), id), old.status() != Status.ABSENT);
+        EntityRules rules = rulesOf(type, id);
+        rules.admit(user, old, old.status() != Status.ABSENT);
         boolean isDeleted = old.status() == Status.DELETED;
-        book.check(type, id, user, isDeleted ? Content.ABSENT : old, next);
-        return !isDeleted
-            || book.followsAnother(type)
-            || book.rulesOf(type).mayRecreate(user, id, old);
+        rules.check(user, isDeleted ? Content.ABSENT : old, next);
+        return !isDeleted || book.isLike(type) || rules.mayRecreate(user, old);
       } catch (CommandRefusedException e) {
         return false;
       }

@@ -7,6 +7,7 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Keys;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -17,15 +18,17 @@ import java.util.concurrent.CompletionStage;
 final class States {
   private static final Content UNSEEN = Content.live(Content.EMPTY);
 
+  private final RuleBook book;
   private final Map<String, HostedType<?, ?, ?>> types;
 
   /** Rendering a long text for every key stroke is wasted on rules that use only the id. */
   private final Set<String> rendered = new HashSet<>();
 
   States(RuleBook book, Map<String, HostedType<?, ?, ?>> types) {
+    this.book = book;
     this.types = types;
     for (String type : book.types()) {
-      if (book.rulesOf(type).usesState()) {
+      if (book.rulesOf(type).usesState() || (book.isParent(type) && book.isRelated(type))) {
         rendered.add(type);
       }
     }
@@ -45,14 +48,17 @@ final class States {
     return hosted == null || !rendered.contains(type) ? UNSEEN : Content.live(hosted.state(state));
   }
 
-  /** Reads the present content of an entity; an erased one is absent. */
-  CompletionStage<Content> read(String type, String id, EntitySource from) {
-    HostedType<?, ?, ?> hosted = types.get(type);
-    if (hosted == null) {
+  /**
+   * Reads the present content of an entity. An erased one is absent, and so is one that is like
+   * another, since no rule depends on it.
+   */
+  CompletionStage<Content> read(String key, EntitySource from) {
+    HostedType<?, ?, ?> hosted = types.get(Keys.typeOf(key));
+    if (hosted == null || book.isLike(Keys.typeOf(key))) {
       return completedFuture(Content.ABSENT);
     }
     // Inside the stage, so that a closed partition fails it instead of throwing.
-    return completedFuture(id)
+    return completedFuture(Keys.idOf(key))
         .thenCompose(same -> present(hosted, same, from))
         .exceptionallyCompose(
             error ->
@@ -63,8 +69,15 @@ final class States {
 
   private <C, E, S> CompletionStage<Content> present(
       HostedType<C, E, S> hosted, String id, EntitySource from) {
+    String type = hosted.type().name();
+    // Elsewhere, rules apply to the empty state of a type that is no document.
+    boolean mustExist = book.isRelated(type);
     return from.get(hosted.type(), id)
         .get()
-        .thenApply(answer -> of(hosted.type().name(), answer.state()));
+        .thenApply(
+            answer ->
+                mustExist && answer.version().isEmpty()
+                    ? Content.ABSENT
+                    : of(type, answer.state()));
   }
 }

@@ -1,9 +1,12 @@
 package dev.converge.node.rules;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.cel.common.values.NullValue;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.rules.Expression.Input;
 import dev.converge.node.security.access.AccessDeniedException;
-import dev.converge.node.security.access.User;
+import dev.converge.node.store.Key;
+import dev.converge.node.store.StoreLimitException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,8 +38,8 @@ final class TypeRules {
     this.failures = new FailureLog(type);
   }
 
-  boolean hasGrants() {
-    return rules.containsKey(RuleKind.GRANTS);
+  boolean has(RuleKind kind) {
+    return rules.containsKey(kind);
   }
 
   /** Returns whether any rule depends on the entity's state. */
@@ -62,56 +65,43 @@ final class TypeRules {
     }
   }
 
-  boolean mayRead(User user, String id, Content content) {
-    return user.isInAny(readers(id, content));
-  }
-
-  /** The history of a deleted document is only for those who could bring the document back. */
-  boolean mayReadHistory(User user, String id, Content content) {
-    return mayRead(user, id, content)
-        && holds(RuleKind.HISTORY, new Input(id, content.doc(), user))
-        && (content.status() != Status.DELETED || mayRecreate(user, id, content));
-  }
-
   /**
-   * Returns whether a user may use the id of a deleted document again, if {@code create} holds too.
-   * The groups that the document granted count here, or its owner could never restore it.
+   * Returns the id of an entity's parent.
+   *
+   * @return empty if it has none
    */
-  boolean mayRecreate(User user, String id, Content deleted) {
-    if (deleted.status() != Status.DELETED) {
-      return false;
+  String parentId(String id, Content content) throws RuleException {
+    Expression rule = rules.get(RuleKind.PARENT_ID);
+    Object value = rule == null ? "" : rule.evaluate(new Input(id, content.doc()));
+    if (value instanceof NullValue || value.equals("")) {
+      return "";
     }
-    User former =
-        user.with(grants(id, Content.live(deleted.doc())).getOrDefault(user.id(), Set.of()));
-    return mayRead(former, id, deleted)
-        && holds(recreation(), new Input(id, deleted.doc(), former));
+    if (!(value instanceof String parent)) {
+      throw RuleKind.PARENT_ID.wrongResult();
+    }
+    try {
+      Key.check(parent);
+    } catch (StoreLimitException e) {
+      throw new RuleException("must give a valid id: " + e.getMessage());
+    }
+    return parent;
+  }
+
+  /** Returns whether an entity has a parent even before it exists. */
+  boolean findsParentById() {
+    Expression rule = rules.get(RuleKind.PARENT_ID);
+    return rule != null && !rule.usesState();
+  }
+
+  /** Returns an entity's fields as they would be under the parent that other fields name. */
+  JsonNode underParentOf(JsonNode other, JsonNode doc) {
+    Expression rule = rules.get(RuleKind.PARENT_ID);
+    return rule == null ? doc : rule.withFieldsOf(other, doc);
   }
 
   /** Returns the rule that a recreation needs for the old fields. */
   RuleKind recreation() {
     return rules.containsKey(RuleKind.RECREATE) ? RuleKind.RECREATE : RuleKind.DELETE;
-  }
-
-  /** Returns whether a user may write to an entity of another type that is like this one. */
-  boolean mayWriteLike(User user, String id, Content content) {
-    return content.status() == Status.LIVE
-        && mayRead(user, id, content)
-        && holds(RuleKind.UPDATE, new Input(id, content.doc(), user));
-  }
-
-  /**
-   * Returns whether the condition for a write holds. The user must also be a reader of a live
-   * entity, which the caller checks earlier.
-   *
-   * @param old absent if the write creates the entity
-   */
-  boolean allows(User user, String id, Content old, Content next, List<String> changed) {
-    Input input = new Input(id, old.doc(), next.doc(), changed, user);
-    if (old.status() == Status.ABSENT) {
-      return next.status() == Status.LIVE && holds(RuleKind.CREATE, input);
-    }
-    return (old.status() == Status.LIVE || mayRead(user, id, old))
-        && holds(next.status() == Status.LIVE ? RuleKind.UPDATE : RuleKind.DELETE, input);
   }
 
   /**
@@ -140,12 +130,18 @@ final class TypeRules {
     }
   }
 
+  /** Returns whether changing these fields can change the id of the parent. */
+  boolean mayMove(List<String> changed) {
+    Expression rule = rules.get(RuleKind.PARENT_ID);
+    return rule != null && rule.dependsOn(changed);
+  }
+
   /** Logs that a rule has failed. */
   void report(RuleKind kind, String id, RuleException failure) {
     failures.report(kind, id, failure);
   }
 
-  private boolean holds(RuleKind kind, Input input) {
+  boolean holds(RuleKind kind, Input input) {
     Expression rule = rules.get(kind);
     if (rule == null) {
       return false;
@@ -174,7 +170,7 @@ final class TypeRules {
     if (rule == null) {
       return Set.of();
     }
-    Input input = new Input(id, content.doc(), null);
+    Input input = new Input(id, content.doc());
     List<Object> arguments = rule.arguments(input);
     Set<String> readers = arguments == null ? null : recentReaders.get(arguments);
     if (readers == null) {
@@ -191,7 +187,7 @@ final class TypeRules {
     if (rule == null) {
       return Map.of();
     }
-    if (!(rule.evaluate(new Input(id, content.doc(), null)) instanceof Map<?, ?> byUser)) {
+    if (!(rule.evaluate(new Input(id, content.doc())) instanceof Map<?, ?> byUser)) {
       throw RuleKind.GRANTS.wrongResult();
     }
     Map<String, Set<String>> grants = new HashMap<>();

@@ -65,13 +65,14 @@ final class Usage {
   }
 
   /** Rejects fields that could never make a rule hold. */
-  void check(SealedFields sealed) throws RuleException {
+  void check(SealedFields own, SealedFields ofParent) throws RuleException {
     for (String field : checked("user")) {
       if (!List.of("id", "groups", "claims").contains(field)) {
         throw new RuleException("uses user." + field + ", but user has only id, groups and claims");
       }
     }
-    for (String variable : List.of("doc", "old")) {
+    for (String variable : List.of("doc", "old", "parent")) {
+      SealedFields sealed = variable.equals("parent") ? ofParent : own;
       for (String field : checked(variable)) {
         if (sealed.contains(field)) {
           throw new RuleException(

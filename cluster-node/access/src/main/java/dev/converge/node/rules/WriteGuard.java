@@ -7,6 +7,7 @@ import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.CommandGuard;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,16 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Applies the rules and the schema to one caller's write.
  *
  * @param caller null for a caller who is not subject to the rules
- * @param followed the entity that decides for a user, if the type is like another one
+ * @param outcomes gets the contents before and after a write that is allowed; the last call counts
  */
 record WriteGuard<S>(
-    RuleBook book,
+    EntityRules rules,
     States states,
     BooleanSupplier isLagging,
-    String type,
-    String id,
     @Nullable User caller,
-    @Nullable Content followed)
+    BiConsumer<Content, Content> outcomes)
     implements CommandGuard<S> {
   @Override
   public Optional<CommandUser> user() {
@@ -33,6 +32,9 @@ record WriteGuard<S>(
 
   @Override
   public Check<S> admit(S state, boolean exists) {
+    RuleBook book = rules.book();
+    String type = rules.type();
+    boolean hasOwnRules = !book.isLike(type);
     Content old = exists ? states.of(type, state) : Content.ABSENT;
     if (caller != null) {
       if (isLagging.getAsBoolean()) {
@@ -41,7 +43,7 @@ record WriteGuard<S>(
                 + " retry, or use another node",
             null);
       }
-      book.admit(type, id, caller, followed == null ? old : followed, exists);
+      rules.admit(caller, old, exists);
     }
     return new Check<>() {
       private @Nullable S checked;
@@ -59,7 +61,7 @@ record WriteGuard<S>(
             && state instanceof Document.State present
             && earlier.status() == Status.LIVE
             && !earlier.equals(present)
-            && !book.mayReadHistory(type, id, caller, followed == null ? old : followed)) {
+            && !rules.mayReadHistory(caller, old)) {
           return (S) new Document.State(Status.LIVE, present.fields(), earlier.deletions());
         }
         return seen;
@@ -67,9 +69,11 @@ record WriteGuard<S>(
 
       @Override
       public void persisting(Supplier<S> after) {
-        if (followed == null || book.schemaOf(type).isPresent()) {
+        if (hasOwnRules || book.schemaOf(type).isPresent()) {
           S next = after.get();
-          book.check(type, id, caller, baseOf(next), states.of(type, next));
+          Content content = states.of(type, next);
+          rules.check(caller, baseOf(next), content);
+          outcomes.accept(old, content);
           checked = next;
         }
       }
@@ -78,13 +82,13 @@ record WriteGuard<S>(
       // otherwise satisfy a rule with the part that is certain to lose.
       @Override
       public void resolved(S merged) {
-        if (caller != null
-            && followed == null
-            && !merged.equals(checked)
-            && !merged.equals(state)) {
-          Content before = baseOf(merged);
+        if (caller != null && hasOwnRules && !merged.equals(checked)) {
           Content next = states.of(type, merged);
-          book.requireRule(type, id, caller, before, next, next.changedSince(before));
+          if (!merged.equals(state)) {
+            Content before = baseOf(merged);
+            rules.requireRule(caller, before, next, next.changedSince(before));
+          }
+          outcomes.accept(old, next);
         }
       }
 
@@ -93,15 +97,13 @@ record WriteGuard<S>(
         if (!isRecreated(state, after)) {
           return old;
         }
-        if (caller != null
-            && followed == null
-            && !book.rulesOf(type).mayRecreate(caller, id, old)) {
+        if (caller != null && hasOwnRules && !rules.mayRecreate(caller, old)) {
           if (!sawLive) {
-            throw book.denied(type, id, caller, old, book.rulesOf(type).recreation());
+            throw rules.denied(caller, old, type + "." + book.rulesOf(type).recreation().key());
           }
           // An update that raced with the deletion, and happens to set every field.
           Content next = states.of(type, after);
-          book.requireRule(type, id, caller, old, next, next.changedSince(old));
+          rules.requireRule(caller, old, next, next.changedSince(old));
         }
         return Content.ABSENT;
       }
@@ -109,8 +111,8 @@ record WriteGuard<S>(
       @Override
       public void unchanged() {
         // Success would tell a missing entity from one that the user may not read.
-        if (caller != null && followed == null && !exists) {
-          throw RuleBook.denied(type, id);
+        if (caller != null && hasOwnRules && !exists) {
+          throw book.denied(type, rules.id());
         }
       }
     };

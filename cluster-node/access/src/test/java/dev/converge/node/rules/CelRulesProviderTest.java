@@ -67,7 +67,7 @@ class CelRulesProviderTest {
     String counter = "access.counter.like = note\n";
     String hash = compile(note + counter).hash();
 
-    assertThat(hash).matches("[0-9a-f]{16}");
+    assertThat(hash).as("the hash in earlier releases").isEqualTo("a6bee9bb8d664962");
     assertThat(compile(counter + note + "documents.note.schema.type = object").hash())
         .isEqualTo(hash);
     assertThat(compile(note).hash()).isNotEqualTo(hash);

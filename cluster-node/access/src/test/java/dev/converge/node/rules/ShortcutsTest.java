@@ -28,7 +28,8 @@ class ShortcutsTest {
   @Test
   void readersDependOnTheIdAndOnEveryFieldThatTheRuleReads() throws RuleException {
     String text = "[id, has(doc.a) ? 'a:' + doc.a : 'none', 'b:' + doc.b]";
-    Expression rule = new RuleCompiler(() -> 0).compile(RuleKind.READERS, text, SealedFields.NONE);
+    Expression rule =
+        new RuleCompiler(() -> 0).compile(RuleKind.READERS, text, SealedFields.NONE, null);
     TypeRules rules = new TypeRules("job", Map.of(RuleKind.READERS, rule));
 
     for (int i = 0; i < 1_500; i++) {
@@ -42,8 +43,16 @@ class ShortcutsTest {
   }
 
   private static TypeRules updateIf(String text) throws RuleException {
-    Expression rule = new RuleCompiler(() -> 0).compile(RuleKind.UPDATE, text, SealedFields.NONE);
+    Expression rule =
+        new RuleCompiler(() -> 0).compile(RuleKind.UPDATE, text, SealedFields.NONE, null);
     return new TypeRules("job", Map.of(RuleKind.UPDATE, rule));
+  }
+
+  private static boolean allows(
+      TypeRules rules, User user, String id, Content old, Content next, List<String> changed) {
+    return rules.holds(
+        RuleKind.UPDATE,
+        new Expression.Input(id, old.doc(), next.doc(), changed, user, json("null")));
   }
 
   private static Content doc(String text) {
@@ -63,17 +72,17 @@ class ShortcutsTest {
     List<String> changed = List.of("Aa");
     List<BooleanSupplier> others =
         List.of(
-            () -> rules.allows(user, "BB", good, good, changed),
-            () -> rules.allows(user, "Aa", bad, good, changed),
-            () -> rules.allows(user, "Aa", good, bad, changed),
-            () -> rules.allows(user, "Aa", good, doc("{'a':'Aa','b':null}"), changed),
-            () -> rules.allows(user, "Aa", good, good, List.of("BB")),
-            () -> rules.allows(new User("BB", Set.of("Aa")), "Aa", good, good, changed),
-            () -> rules.allows(new User("Aa", Set.of("BB")), "Aa", good, good, changed));
+            () -> allows(rules, user, "BB", good, good, changed),
+            () -> allows(rules, user, "Aa", bad, good, changed),
+            () -> allows(rules, user, "Aa", good, bad, changed),
+            () -> allows(rules, user, "Aa", good, doc("{'a':'Aa','b':null}"), changed),
+            () -> allows(rules, user, "Aa", good, good, List.of("BB")),
+            () -> allows(rules, new User("BB", Set.of("Aa")), "Aa", good, good, changed),
+            () -> allows(rules, new User("Aa", Set.of("BB")), "Aa", good, good, changed));
 
     for (BooleanSupplier other : others) {
-      assertThat(rules.allows(user, "Aa", good, good, changed)).isTrue();
-      assertThat(rules.allows(user, "Aa", good, good, changed)).isTrue();
+      assertThat(allows(rules, user, "Aa", good, good, changed)).isTrue();
+      assertThat(allows(rules, user, "Aa", good, good, changed)).isTrue();
       assertThat(other.getAsBoolean()).isFalse();
       assertThat(other.getAsBoolean()).isFalse();
     }
@@ -86,17 +95,17 @@ class ShortcutsTest {
     Content high = doc("{'a':2}");
     for (String text : List.of("old.a < doc.a", "old['a'] == 1 && doc['a'] == 2")) {
       TypeRules rules = updateIf(text);
-      assertThat(rules.allows(user, "x", low, high, List.of())).isTrue();
-      assertThat(rules.allows(user, "x", low, low, List.of())).isFalse();
-      assertThat(rules.allows(user, "x", high, high, List.of())).isFalse();
+      assertThat(allows(rules, user, "x", low, high, List.of())).isTrue();
+      assertThat(allows(rules, user, "x", low, low, List.of())).isFalse();
+      assertThat(allows(rules, user, "x", high, high, List.of())).isFalse();
     }
 
     TypeRules rules = updateIf("changed.all(f, f.startsWith('a'))");
     String name = "a".repeat(200);
-    assertThat(rules.allows(user, "x", low, low, List.of(name))).isTrue();
-    assertThat(rules.allows(user, "x", low, low, List.of("b" + name))).isFalse();
-    assertThat(rules.allows(user, "x", low, low, Collections.nCopies(50, "a"))).isTrue();
-    assertThat(rules.allows(user, "x", low, low, Collections.nCopies(50, "b"))).isFalse();
+    assertThat(allows(rules, user, "x", low, low, List.of(name))).isTrue();
+    assertThat(allows(rules, user, "x", low, low, List.of("b" + name))).isFalse();
+    assertThat(allows(rules, user, "x", low, low, Collections.nCopies(50, "a"))).isTrue();
+    assertThat(allows(rules, user, "x", low, low, Collections.nCopies(50, "b"))).isFalse();
   }
 
   @Test

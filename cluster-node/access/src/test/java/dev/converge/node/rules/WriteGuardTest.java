@@ -34,14 +34,21 @@ import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.ReplicatedEntity;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.command.CommandGuard;
+import dev.converge.pekko.wire.Keys;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -104,7 +111,11 @@ class WriteGuardTest {
             "converge.access.guests.readers", "['lead:a']",
             "converge.access.guests.update", "doc != old");
     LoadedConfig config =
-        ConfigLoader.load(ConfigFactory.parseMap(own).withFallback(WorkOrders.SETTINGS));
+        ConfigLoader.load(
+            ConfigFactory.parseMap(own)
+                .withFallback(
+                    WorkOrders.SETTINGS.withFallback(
+                        ConfigFactory.parseString(ParentsTest.BOARDS))));
     node = ConvergeNode.builder(config).serve(GUEST_BOOK).withoutHttp().start();
     entities = node.entities()::get;
     rules =
@@ -327,6 +338,81 @@ class WriteGuardTest {
     assertThat(join(plain.run(sign, RunOptions.DEFAULT.by("ops"))).state()).isEqualTo("ops[]");
     assertThat(join(asAnn.run(sign)).state()).isEqualTo("ann[lead:a, user:ann]");
     assertDenied(() -> join(asAnn.run(sign)));
+  }
+
+  private static EntityAnswer<Object> put(
+      @Nullable User user, String type, String id, String fields) {
+    return run(user, type, id, patch(fields), RunOptions.DEFAULT);
+  }
+
+  @Test
+  void aMoveReadsBothParentsAndKeepsThePartitionKey() {
+    User user =
+        User.of(
+            "ann", List.of("viewer:t/a", "editor:t/a", "viewer:t/b", "editor:t/b", "viewer:t/c"));
+    for (String board : List.of("t/a", "t/b", "t/c", "u/a")) {
+      put(null, "board", board, "'owner':'x'");
+    }
+    put(user, "card", "t/1", "'board':'t/a'");
+    put(user, "comment", "t/m", "'card':'t/1','author':'ann'");
+    assertThat(put(user, "card", "t/1", "'board':'t/b'").written().get(0).sequence()).isEqualTo(2);
+    assertThat(join(rules.chain("comment", "t/m", entities)).ancestors())
+        .containsExactly("card|t/1", "board|t/b");
+
+    assertThatThrownBy(() -> put(user, "card", "t/1", "'board':'t/c'"))
+        .hasMessageEndingWith("card.update under the new parent");
+    for (User caller : Arrays.asList(user, null)) {
+      assertThatThrownBy(() -> put(caller, "card", "t/1", "'board':'u/a'"))
+          .hasMessageContainingAll("card 't/1' has the partition key 't'", "starts with 'u/'");
+    }
+    assertThatThrownBy(() -> put(user, "card", "v", "'board':'t/a'"))
+        .hasMessageContaining("with the same partition key 'v'");
+  }
+
+  /** Calls the guards as the runtime does, for parts that replace their documents. */
+  @SuppressWarnings("unchecked") // all parts are documents
+  private static int batch(User user, String... keysAndFields) {
+    List<String> keys = new ArrayList<>();
+    List<EntityAnswer<Object>> before = new ArrayList<>();
+    List<Object> after = new ArrayList<>();
+    for (int i = 0; i < keysAndFields.length; i += 2) {
+      String key = keysAndFields[i];
+      keys.add(key);
+      before.add(join(ref(null, Keys.typeOf(key), Keys.idOf(key)).get()));
+      after.add(put(null, "contract", UUID.randomUUID().toString(), keysAndFields[i + 1]).state());
+    }
+    AtomicInteger attempts = new AtomicInteger();
+    return join(
+        rules.guardBatch(
+            keys,
+            user,
+            entities,
+            guards -> {
+              attempts.incrementAndGet();
+              for (int i = 0; i < keys.size(); i++) {
+                Object next = after.get(i);
+                ((CommandGuard<Object>) guards.get(i))
+                    .admit(before.get(i).state(), !before.get(i).version().isEmpty())
+                    .persisting(() -> next);
+              }
+              return CompletableFuture.completedFuture(attempts.get());
+            }));
+  }
+
+  @Test
+  void aPartOfABatchSeesTheParentsAndNewGrantsOfEarlierPartsOnly() {
+    String owned = "'owner':'bob'";
+    String onBoard = "'board':'n/b'";
+    String comment = "'card':'n/c','author':'bob'";
+    assertThat(batch(BOB, "board|n/b", owned, "card|n/c", onBoard, "comment|n/m", comment)).isOne();
+    assertDenied(() -> batch(BOB, "card|n/c", onBoard, "board|n/b", owned));
+    assertDenied(() -> batch(BOB, "board|n/b", owned + ",'archived':1", "card|n/c", onBoard));
+
+    put(null, "board", "n/b", "'owner':'ann'");
+    User viewer = BOB.with(List.of("viewer:n/b"));
+    assertDenied(() -> batch(viewer, "board|n/b", owned, "card|n/c", onBoard));
+    User editor = viewer.with(List.of("editor:n/b"));
+    assertThat(batch(editor, "card|n/c", onBoard, "card|n/d", onBoard)).isEqualTo(2);
   }
 
   @Test

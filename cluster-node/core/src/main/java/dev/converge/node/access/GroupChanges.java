@@ -11,6 +11,16 @@ import java.util.Set;
  * @param departed the ids of the entities that have left a group
  */
 public record GroupChanges(Set<String> groups, Set<String> users, Set<String> departed) {
+  /**
+   * In {@link #departed}, stands for descendants that the index has not reached. No id is empty.
+   */
+  static final String UNKNOWN = "";
+
+  /** Returns whether an entity of this id may have left a group. */
+  public boolean mayHaveDeparted(String id) {
+    return departed.contains(id) || departed.contains(UNKNOWN);
+  }
+
   GroupChanges() {
     this(new HashSet<>(), new HashSet<>(), new HashSet<>());
   }

@@ -9,10 +9,12 @@ import dev.converge.pekko.journal.JournalGroup;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The SQLite file with one partition's (group, entity) and (user, group, source) entries.
+ * The SQLite file with one partition's (group, entity) and (user, group, source) entries, and the
+ * {@link Links} from which the former are derived.
  *
  * <p>An entry carries the number of the <em>step</em> in which its entity last changed, and each
  * step the log positions that it reached. A cursor from any node thus maps to the last step that it
@@ -22,7 +24,7 @@ import java.util.function.Supplier;
  * getters block.
  */
 final class GroupFile implements AutoCloseable {
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
   /** The value of {@link #buildAfter} once all entities are indexed; no key looks like it. */
   static final String BUILT = "*";
@@ -46,7 +48,15 @@ final class GroupFile implements AutoCloseable {
               + " source TEXT NOT NULL, PRIMARY KEY (user_id, grp, source)) WITHOUT ROWID",
           "CREATE INDEX IF NOT EXISTS granted_by_source ON granted (source)",
           "CREATE INDEX IF NOT EXISTS granted_by_group ON granted (grp)",
-          "CREATE TABLE IF NOT EXISTS deleted (entity TEXT PRIMARY KEY) WITHOUT ROWID",
+          "CREATE TABLE IF NOT EXISTS link (entity TEXT PRIMARY KEY, status TEXT NOT NULL,"
+              + " readers TEXT, parent TEXT) WITHOUT ROWID",
+          "CREATE INDEX IF NOT EXISTS link_by_parent ON link (parent, entity)",
+          "CREATE INDEX IF NOT EXISTS link_deleted ON link (entity) WHERE status = 'DELETED'",
+          "CREATE TABLE IF NOT EXISTS rewrite (number INTEGER PRIMARY KEY, parent TEXT NOT NULL,"
+              + " after TEXT NOT NULL, depth INTEGER NOT NULL, step INTEGER NOT NULL)",
+          "CREATE TABLE IF NOT EXISTS rewritten (grp TEXT NOT NULL, number INTEGER NOT NULL,"
+              + " PRIMARY KEY (grp, number)) WITHOUT ROWID",
+          "CREATE INDEX IF NOT EXISTS rewritten_by_number ON rewritten (number)",
           "CREATE TABLE IF NOT EXISTS unreadable (entity TEXT PRIMARY KEY) WITHOUT ROWID");
 
   /** The changes of one transaction. */
@@ -57,6 +67,11 @@ final class GroupFile implements AutoCloseable {
   /** The queries of one snapshot. */
   interface Query<T> {
     T run(GroupReads reads) throws SQLException;
+
+    /** Returns the groups whose entries must be complete. */
+    default Set<String> groups() {
+      return Set.of();
+    }
   }
 
   /**

@@ -9,25 +9,36 @@ import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.storage.NodeStorage;
 import dev.converge.pekko.EntityType;
+import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.threads.ThreadScheduler;
+import dev.converge.pekko.wire.Keys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The indexes of groups in the partitions that are open here, and their threads. Thread-safe. */
 final class GroupFollowers implements AutoCloseable {
   private static final long PENDING_BYTES = 8 << 20;
+
+  /** Callers retry after this, so that the requests of a large team do not pile up. */
+  private static final Duration REWRITE_WAIT = Duration.ofSeconds(1);
+
+  private static final long REWRITE_PAUSE_MILLIS = 50;
 
   private final NodeConfig config;
   private final AccessRules rules;
@@ -115,10 +126,41 @@ final class GroupFollowers implements AutoCloseable {
     return false;
   }
 
+  /** Queries an index, once no descendants are being rewritten in the query's groups. */
   <T> CompletionStage<T> read(int partition, GroupFile.Query<T> query) {
+    return read(partition, query, System.nanoTime() + REWRITE_WAIT.toNanos());
+  }
+
+  private <T> CompletionStage<T> read(int partition, GroupFile.Query<T> query, long deadline) {
+    Set<String> groups = isOfTopTypes(query) ? Set.of() : query.groups();
+    GroupFile.Query<Optional<T>> ifComplete =
+        reads ->
+            reads.links().isRewriting(groups) ? Optional.empty() : Optional.of(query.run(reads));
     return CompletableFuture.allOf()
         .thenApply(now -> of(partition))
-        .thenApplyAsync(follower -> follower.read(query), queries);
+        .thenApplyAsync(follower -> follower.read(ifComplete), queries)
+        .thenCompose(
+            result -> {
+              if (result.isPresent()) {
+                return CompletableFuture.completedFuture(result.get());
+              }
+              if (System.nanoTime() - deadline >= 0) {
+                throw new EntityUnavailableException(
+                    "this node is still indexing the descendants of a parent whose readers have"
+                        + " changed; retry",
+                    null);
+              }
+              return new CompletableFuture<Boolean>()
+                  .completeOnTimeout(true, REWRITE_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                  .thenCompose(later -> read(partition, query, deadline));
+            });
+  }
+
+  /** A list of a type without parents is complete during any rewrite. */
+  private boolean isOfTopTypes(GroupFile.Query<?> query) {
+    return query instanceof GroupQuery.All all
+        && Stream.concat(all.want().keys().stream(), all.want().prefixes().stream())
+            .allMatch(key -> rules.parent(Keys.typeOf(key)).isEmpty());
   }
 
   /** Returns the executor for {@link GroupFollower#read}. */

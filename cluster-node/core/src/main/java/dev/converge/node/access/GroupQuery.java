@@ -142,14 +142,19 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
     private static final Wire<Proposals> RESULT = Wire.of(Proposals.class, LISTING.at("listing"));
 
     @Override
-    public Proposals run(GroupReads reads) throws SQLException {
+    public Set<String> groups() {
       Set<String> all = new HashSet<>(listed);
       all.addAll(unlisted);
+      return all;
+    }
+
+    @Override
+    public Proposals run(GroupReads reads) throws SQLException {
       KeyPage changed = reads.changed(listed, position, want, after, limit);
       return new Proposals(
           changed
               .and(reads.all(unlisted, want, after, limit))
-              .and(reads.all(all, lacking, after, limit)),
+              .and(reads.all(groups(), lacking, after, limit)),
           !changed.keys().isEmpty() && reads.isBuiltAfter(position));
     }
 

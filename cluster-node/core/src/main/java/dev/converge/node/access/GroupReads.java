@@ -41,6 +41,10 @@ final class GroupReads {
     this.sql = sql;
   }
 
+  Links links() {
+    return new Links(sql);
+  }
+
   Grants grants(String user) throws SQLException {
     return new Grants(
         sql.texts("SELECT grp FROM granted WHERE user_id = ?", user),

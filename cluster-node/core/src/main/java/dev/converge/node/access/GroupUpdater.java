@@ -5,7 +5,11 @@ import dev.converge.engine.fold.UserCode;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.derived.PendingChanges;
 import dev.converge.node.derived.Updater;
+import dev.converge.node.entity.Document.Status;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRules.Parent;
+import dev.converge.node.security.access.Chain;
+import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Partition;
@@ -23,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,20 +42,19 @@ final class GroupUpdater implements Updater {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupUpdater.class);
 
+  /** The work in a slice of {@link Rewrites}, which takes a few milliseconds. */
+  private static final int SLICE = 600;
+
   /** Far longer than a session can be silent. A new session compares sums instead. */
   private static final Duration DEPARTURES_KEPT = Duration.ofHours(1);
 
   /**
    * The result of the rules for a state.
    *
-   * @param readers null if the state cannot be read
+   * @param link null if the state cannot be read
    */
   private record Judged(
-      String key,
-      @Nullable Set<String> readers,
-      Map<String, Set<String>> grants,
-      boolean isDeleted,
-      boolean isComplete) {}
+      String key, @Nullable Link link, Map<String, Set<String>> grants, boolean isComplete) {}
 
   private final GroupFile file;
   private final Partition partition;
@@ -61,6 +65,11 @@ final class GroupUpdater implements Updater {
 
   /** The last unreadable entity that this process has tried again; null once it has tried all. */
   private @Nullable String retriedTo = "";
+
+  /** Whether a rewrite was planned since the last slice. The file may hold one from the start. */
+  private boolean hasPlanned = true;
+
+  private boolean isRewriting;
 
   private OptionalLong prunedAt = OptionalLong.empty();
 
@@ -114,7 +123,11 @@ final class GroupUpdater implements Updater {
       update(page.keys(), Map.of(), file.upTo());
       retriedTo = page.end();
     }
-    return retriedTo == null ? Remaining.NOTHING : Remaining.REQUIRED;
+    rewriteSome();
+    if (retriedTo != null) {
+      return Remaining.REQUIRED;
+    }
+    return isRewriting ? Remaining.BACKGROUND : Remaining.NOTHING;
   }
 
   @Override
@@ -163,8 +176,7 @@ final class GroupUpdater implements Updater {
       VersionVector reached,
       String buildAfter)
       throws SQLException {
-    List<Judged> deciding = new ArrayList<>();
-    List<String> following = new ArrayList<>();
+    List<Judged> judged = new ArrayList<>();
     Set<String> erased = new HashSet<>();
     for (String key : keys) {
       EntityType<?, ?, ?> type = types.get(Keys.typeOf(key));
@@ -173,14 +185,12 @@ final class GroupUpdater implements Updater {
       }
       if (partition.database().isErased(key)) {
         erased.add(key);
-        deciding.add(new Judged(key, Set.of(), Map.of(), false, true));
-      } else if (rules.decidingType(type.name()).equals(type.name())) {
-        deciding.add(judge(type, key, known.get(key)));
+        judged.add(new Judged(key, Link.none(key), Map.of(), true));
       } else {
-        following.add(key);
+        judged.add(judge(type, key, known.get(key)));
       }
     }
-    if (deciding.isEmpty() && following.isEmpty() && buildAfter.equals(file.buildAfter())) {
+    if (judged.isEmpty() && buildAfter.equals(file.buildAfter())) {
       file.skipTo(reached);
       return;
     }
@@ -189,12 +199,8 @@ final class GroupUpdater implements Updater {
             reached,
             buildAfter,
             writes -> {
-              for (Judged entity : deciding) {
+              for (Judged entity : judged) {
                 store(entity, writes);
-              }
-              for (String key : following) {
-                String decider = Keys.key(rules.decidingType(Keys.typeOf(key)), Keys.idOf(key));
-                writes.setReaders(key, writes.readersOfFollowers(decider));
               }
             }));
     if (!erased.isEmpty()) {
@@ -208,6 +214,11 @@ final class GroupUpdater implements Updater {
       throw new CancellationException();
     }
     String id = Keys.idOf(key);
+    // Such an entity has no children and no rules of its own, so its state need not be read.
+    if (rules.parent(type.name()).filter(Parent::isLike).filter(it -> !it.cascades()).isPresent()) {
+      Link link = rules.link(type.name(), id, null);
+      return new Judged(key, new Link(key, Status.LIVE, null, link.parent()), Map.of(), true);
+    }
     Reading<?> reading = known == null ? null : known.reading();
     try {
       if (reading == null) {
@@ -215,12 +226,11 @@ final class GroupUpdater implements Updater {
       }
       Object state = reading.state();
       return state == null
-          ? new Judged(key, Set.of(), Map.of(), false, reading.isComplete())
+          ? new Judged(key, Link.none(key), Map.of(), reading.isComplete())
           : new Judged(
               key,
-              rules.readers(type.name(), id, state),
+              rules.link(type.name(), id, state),
               rules.grants(type.name(), id, state),
-              AccessRules.isDeleted(state),
               reading.isComplete());
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
@@ -235,28 +245,38 @@ final class GroupUpdater implements Updater {
           type.name(),
           id,
           e.toString());
-      return new Judged(key, null, Map.of(), false, false);
+      return new Judged(key, null, Map.of(), false);
     }
   }
 
   private void store(Judged entity, GroupWrites writes) throws SQLException {
     String type = Keys.typeOf(entity.key());
-    String id = Keys.idOf(entity.key());
     writes.setUnreadable(entity.key(), !entity.isComplete());
     if (rules.grantingTypes().contains(type)) {
       writes.grant(entity.key(), entity.grants());
     }
-    // The former readers of an unreadable entity are notified of its problem.
-    Set<String> judged = entity.readers();
-    Set<String> readers = judged == null ? writes.readers(entity.key()) : judged;
-    boolean hasChanged = writes.setReaders(entity.key(), readers);
-    for (EntityType<?, ?, ?> other : types.values()) {
-      if (!other.name().equals(type) && rules.decidingType(other.name()).equals(type)) {
-        hasChanged |= judged != null && writes.setDeleted(entity.key(), entity.isDeleted());
-        if (hasChanged && partition.entities().ids(other, id, "", 1).contains(id)) {
-          writes.setReaders(other.key(id), writes.readersOfFollowers(entity.key()));
-        }
-      }
+    Link link = entity.link();
+    if (link == null) {
+      // The former readers of an unreadable entity are notified of its problem.
+      writes.setReaders(entity.key(), writes.readers(entity.key()));
+    } else if (rules.isParent(type) || rules.parent(type).isPresent()) {
+      hasPlanned |= writes.setLink(link, rules.hasOwnReadersBelow(type));
+    } else {
+      writes.setReaders(entity.key(), Chain.of(link).readers());
+    }
+  }
+
+  /** Each update runs one slice, so the requests of other users never wait for more. */
+  private void rewriteSome() throws SQLException {
+    if (hasPlanned || isRewriting) {
+      AtomicBoolean hasMore = new AtomicBoolean();
+      listener.accept(
+          file.write(
+              file.upTo(),
+              file.buildAfter(),
+              writes -> hasMore.set(writes.rewriteSome(SLICE, hasPlanned))));
+      isRewriting = hasMore.get(); // only now, since the commit may fail
+      hasPlanned = false;
     }
   }
 }

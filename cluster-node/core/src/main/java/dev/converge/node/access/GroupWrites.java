@@ -2,6 +2,8 @@ package dev.converge.node.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.converge.node.security.access.Chain;
+import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.wire.Keys;
 import java.nio.charset.CharsetEncoder;
 import java.sql.SQLException;
@@ -28,34 +30,51 @@ final class GroupWrites {
     return new GroupReads(sql).readers(key);
   }
 
-  /** Returns the groups of the entities that follow one; none if it is a deleted document. */
-  Set<String> readersOfFollowers(String key) throws SQLException {
-    return isDeleted(key) ? Set.of() : readers(key);
-  }
-
-  private boolean isDeleted(String key) throws SQLException {
-    return !sql.texts("SELECT entity FROM deleted WHERE entity = ?", key).isEmpty();
-  }
-
-  /** Notes whether a document is deleted; returns whether that has changed. */
-  boolean setDeleted(String key, boolean isDeleted) throws SQLException {
-    if (isDeleted == isDeleted(key)) {
+  /**
+   * Marks a parent or child as changed, and plans the rewrite of its descendants if that is needed.
+   *
+   * @param hasOwnReaders see {@link Rewrites#plan}
+   * @return whether it has planned one
+   */
+  boolean setLink(Link found, boolean hasOwnReaders) throws SQLException {
+    Set<String> own = found.readers();
+    String key = found.key();
+    Link link = new Link(key, found.status(), own == null ? null : storable(own), found.parent());
+    Links links = new Links(sql);
+    Link old = links.of(key);
+    Chain after = links.chain(link);
+    setReaders(key, after.readers());
+    if (link.equals(old)) {
       return false;
     }
-    sql.update(
-        isDeleted ? "INSERT INTO deleted VALUES (?)" : "DELETE FROM deleted WHERE entity = ?", key);
-    return true;
+    Chain before = links.hasChildren(key) ? links.chain(old) : null;
+    links.put(link);
+    if (before != null) {
+      changes.groups().addAll(new Rewrites(sql, this).plan(before, after, hasOwnReaders, step));
+    }
+    return before != null;
   }
 
-  /** Marks an entity as changed, in exactly these groups; returns whether they are other ones. */
-  boolean setReaders(String key, Set<String> readers) throws SQLException {
+  /**
+   * Continues the planned rewrites; returns whether work is left.
+   *
+   * @param isNew whether one was planned since the last call
+   */
+  boolean rewriteSome(int entries, boolean isNew) throws SQLException {
+    boolean hasMore = new Rewrites(sql, this).run(entries);
+    if (hasMore && isNew) {
+      changes.departed().add(GroupChanges.UNKNOWN);
+    }
+    return hasMore;
+  }
+
+  /** Marks an entity as changed, in exactly these groups. */
+  void setReaders(String key, Set<String> readers) throws SQLException {
     Set<String> left = readers(key);
-    boolean hasEntered = false;
     for (String group : storable(readers)) {
       if (left.remove(group)) {
         sql.update("UPDATE entry SET step = ? WHERE grp = ? AND entity = ?", step, group, key);
       } else {
-        hasEntered = true;
         sql.update("REPLACE INTO entry VALUES (?, ?, ?, 0)", group, key, step);
       }
       changes.groups().add(group);
@@ -66,7 +85,33 @@ final class GroupWrites {
       changes.groups().add(group);
       changes.departed().add(Keys.idOf(key));
     }
-    return hasEntered || !left.isEmpty();
+  }
+
+  /**
+   * Puts an unchanged entity into exactly these groups, as of an earlier step.
+   *
+   * @return the number of entries that it has written
+   */
+  int rewrite(String key, Set<String> readers, long asOf) throws SQLException {
+    Set<String> present = readers(key);
+    Set<String> differing = new HashSet<>(readers);
+    differing.addAll(present);
+    differing.removeIf(group -> present.contains(group) && readers.contains(group));
+    for (String group : differing) {
+      boolean leaves = present.contains(group);
+      sql.update(
+          "INSERT INTO entry VALUES (?, ?, ?, ?) ON CONFLICT (grp, entity) DO UPDATE"
+              + " SET step = max(step, excluded.step), left_at = excluded.left_at",
+          group,
+          key,
+          asOf,
+          leaves ? System.currentTimeMillis() : 0);
+      changes.groups().add(group);
+      if (leaves) {
+        changes.departed().add(Keys.idOf(key));
+      }
+    }
+    return differing.size();
   }
 
   /** Replaces the groups that an entity grants, by user. */

@@ -7,6 +7,7 @@
  * GroupServices, GroupLog      the hosts' side of RegionGroups
  * GroupFollower, GroupUpdater  keep the GroupFile of one partition up to date
  * GroupReads, GroupWrites      the SQL
+ * Links, Rewrites              parents and children, and the groups of descendants
  * GroupNotifier                wakes the users whose groups have changed
  * </pre>
  */

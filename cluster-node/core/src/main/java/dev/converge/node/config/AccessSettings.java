@@ -9,6 +9,7 @@ import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.OnCreateCreate;
 import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
 import dev.converge.node.config.NodeConfig.Resolver;
+import dev.converge.pekko.partition.PartitionLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The access rules of {@code converge.access} and the schemas of {@code converge.documents}, not
@@ -31,13 +33,30 @@ import java.util.TreeSet;
  * @param rules the rules by type and key, such as {@code readers} or {@code like}; both sorted
  * @param schemas the JSON Schemas by document type
  * @param maxLag how long a node without a majority serves users; empty for no limit
+ * @param cascading the document types with {@code on-parent-deleted = delete}
+ * @param layout decides which entities can be parent and child
  */
 public record AccessSettings(
     Map<String, Map<String, Source>> rules,
     Map<String, Source> schemas,
-    Optional<Duration> maxLag) {
+    Optional<Duration> maxLag,
+    Set<String> cascading,
+    PartitionLayout layout) {
   /** The key that names the type whose rules a type follows. */
   public static final String LIKE = "like";
+
+  /** The key that names the type of an entity's parent. */
+  public static final String PARENT_TYPE = "parent.type";
+
+  /** The key of the expression for the id of an entity's parent. */
+  public static final String PARENT_ID = "parent.id";
+
+  private static final String PARENT = "parent";
+  private static final String READERS = "readers";
+  private static final String ON_PARENT_DELETED = "on-parent-deleted";
+
+  /** As in {@code Chain}, whose package depends on this one. */
+  private static final int MAX_ANCESTORS = 4;
 
   private static final String PATH = "converge.access";
   private static final String MAX_LAG = "max-lag";
@@ -46,6 +65,11 @@ public record AccessSettings(
       "must be a JSON Schema object or the path of its file";
   private static final List<String> EXPRESSIONS =
       List.of("readers", "grants", "create", "update", "delete", "recreate", "history");
+
+  private enum OnParentDeleted {
+    HIDE,
+    DELETE
+  }
 
   /** The text of a setting, with its full key and its file and line. */
   public record Source(String key, String where, String text) {
@@ -67,11 +91,16 @@ public record AccessSettings(
     List<Problem> problems = new ArrayList<>();
     Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
     Section access = converge.section("access");
+    Map<String, Map<String, Source>> rules = rules(access, node.documents());
     AccessSettings settings =
         new AccessSettings(
-            rules(access, node.documents()),
+            rules,
             schemas(converge.section("documents"), node.documents().keySet()),
-            maxLag(access));
+            maxLag(access),
+            cascading(converge.section("documents"), rules, node.documents().keySet()),
+            rules.values().stream().anyMatch(type -> type.containsKey(PARENT_ID))
+                ? PartitionSettings.from(raw)
+                : PartitionLayout.SINGLE);
     if (!settings.rules().isEmpty()) {
       checkCallers(converge.section("security"), node.access());
     }
@@ -114,8 +143,9 @@ public record AccessSettings(
     return hasRules;
   }
 
-  /** Validates a document type's {@code schema}. The file is not read: most commands need none. */
-  static void checkSchema(Section document) {
+  /** Validates a document type's keys. A schema's file is not read: most commands need none. */
+  static void checkDocument(Section document) {
+    var unusedChoice = document.choice(ON_PARENT_DELETED, OnParentDeleted.values());
     if (document.has(SCHEMA) && document.json(SCHEMA).isEmpty()) {
       var unused = document.path(SCHEMA, SCHEMA_VALUES);
     }
@@ -154,19 +184,67 @@ public record AccessSettings(
         types.put(type, rulesOf(access.section(type), type, documents));
       }
     }
-    types.forEach(
-        (type, rules) -> {
-          Source like = rules.get(LIKE);
-          if (like == null && !rules.containsKey("readers")) {
-            access.problem(type, "must have readers, or follow another type with like");
-          } else if (like != null && rules.size() > 1) {
-            access.problem(type, "must have either like or rules of its own, not both");
-          } else if (like != null
-              && !types.getOrDefault(like.text(), Map.of()).containsKey("readers")) {
-            access.problem(
-                type, "is like '%s', which has no readers of its own".formatted(like.text()));
-          }
-        });
+    for (String type : types.keySet()) {
+      relationProblem(type, types).ifPresent(problem -> access.problem(type, problem));
+    }
+    return types;
+  }
+
+  private static Optional<String> relationProblem(
+      String type, Map<String, Map<String, Source>> types) {
+    Map<String, Source> rules = types.getOrDefault(type, Map.of());
+    String parent = parentOf(rules);
+    if (parent == null) {
+      return rules.containsKey(READERS)
+          ? Optional.empty()
+          : Optional.of("must have readers or a parent, or follow another type with like");
+    }
+    if (rules.containsKey(LIKE) && rules.size() > 1) {
+      return Optional.of("must have either like or rules of its own, not both");
+    }
+    Map<String, Source> above = types.get(parent);
+    if (above == null || above.containsKey(LIKE)) {
+      String relation = rules.containsKey(LIKE) ? "is like" : "has the parent type";
+      return Optional.of(
+          "%s '%s', which has no readers of its own and no parent".formatted(relation, parent));
+    }
+    if (parent.equals(type) && !rules.containsKey(READERS)) {
+      return Optional.of("is its own parent, and so needs readers for the entities at the top");
+    }
+    String top = type;
+    for (int level = 0; level <= MAX_ANCESTORS; level++) {
+      String next = parentOf(types.getOrDefault(top, Map.of()));
+      if (next == null || next.equals(top)) {
+        return Optional.empty();
+      }
+      top = next;
+    }
+    return Optional.of(
+        "has more than %d levels of parent types, or they form a cycle; name a higher type"
+            .formatted(MAX_ANCESTORS));
+  }
+
+  /** Returns the type that a type's rules name in {@code like} or as its parent. */
+  public static @Nullable String parentOf(Map<String, Source> rules) {
+    Source parent = rules.getOrDefault(LIKE, rules.get(PARENT_TYPE));
+    return parent == null ? null : parent.text();
+  }
+
+  private static Set<String> cascading(
+      Section documents, Map<String, Map<String, Source>> rules, Set<String> declared) {
+    Set<String> types = new TreeSet<>();
+    for (String type : documents.names()) {
+      Section document = documents.section(type);
+      if (document.choice(ON_PARENT_DELETED, OnParentDeleted.values()) == OnParentDeleted.DELETE) {
+        types.add(type);
+        String parent = parentOf(rules.getOrDefault(type, Map.of()));
+        if (parent == null || !declared.contains(parent)) {
+          document.problem(
+              ON_PARENT_DELETED,
+              "requires a document type as converge.access.%s.parent".formatted(type));
+        }
+      }
+    }
     return types;
   }
 
@@ -180,6 +258,16 @@ public record AccessSettings(
     }
     if (section.has(LIKE)) {
       rules.put(LIKE, source(section, LIKE, "must be the name of a type with rules"));
+    }
+    if (section.has(PARENT)) {
+      Section parent = section.section(PARENT);
+      if (!parent.has("type") || !parent.has("id")) {
+        section.problem(
+            PARENT, "must have a type and an id, as in { type = board, id = \"doc.board\" }");
+      }
+      rules.put(PARENT_TYPE, source(parent, "type", "must be the name of a type with rules"));
+      rules.put(PARENT_ID, source(parent, "id", "must be a CEL expression in quotes"));
+      parent.finish();
     }
     section.finish();
     DocumentTypeConfig document = documents.get(type);

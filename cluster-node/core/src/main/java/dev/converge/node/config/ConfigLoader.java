@@ -440,7 +440,7 @@ public final class ConfigLoader {
               rules.choice("on-delete-update", OnDeleteUpdate.values()),
               rules.choice("on-create-create", OnCreateCreate.values()),
               sealed(rules)));
-      AccessSettings.checkSchema(rules);
+      AccessSettings.checkDocument(rules);
       rules.finish();
     }
     return documents;

@@ -8,6 +8,9 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.Filter;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.KeySelection;
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.security.access.Chain;
+import dev.converge.node.security.access.Chain.Link;
 import dev.converge.pekko.journal.JournalGroup;
 import dev.converge.pekko.partition.PartitionLayout;
 import java.nio.file.Path;
@@ -16,9 +19,13 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +141,89 @@ class GroupFileTest {
     }
   }
 
+  /** Parents change at random between slices of two entries, and the file is reopened. */
+  @Test
+  void aGroupThatIsNotBeingRewrittenIsExactAndItsCursorMissesNothing(@TempDir Path folder)
+      throws Exception {
+    Random random = new Random(1);
+    List<String> groups = List.of("a", "b", "c", "d", "e");
+    Map<String, Link> links = new HashMap<>();
+    Map<String, Long> cursors = new HashMap<>();
+    Map<String, Set<String>> devices = new HashMap<>();
+    int waits = 0;
+    for (int opening = 0; opening < 4; opening++) {
+      try (GroupFile file = open(folder, "rules")) {
+        for (int i = 0; i < 100; i++) {
+          int number = random.nextInt(24);
+          boolean isTop = number < 3;
+          int parent = random.nextInt(random.nextInt(20) == 0 ? 24 : Math.max(1, number));
+          Link link =
+              new Link(
+                  "job|" + number,
+                  random.nextInt(12) == 0 ? Status.DELETED : Status.LIVE,
+                  isTop || random.nextInt(8) == 0 ? Set.of(groups.get(random.nextInt(5))) : null,
+                  isTop ? null : "job|" + parent);
+          links.put(link.key(), link);
+          write(file, writes -> writes.setLink(link, true));
+          for (int slices = random.nextInt(8); slices > 0; slices--) {
+            file.write(at(held), GroupFile.BUILT, writes -> writes.rewriteSome(2, false));
+          }
+          for (String in : groups) {
+            if (file.read(reads -> reads.links().isRewriting(Set.of(in)))) {
+              waits++;
+              continue;
+            }
+            Set<String> expected = readable(links, in);
+            assertThat(file.read(reads -> reads.all(Set.of(in), JOBS, "", 100)).keys())
+                .containsExactlyInAnyOrderElementsOf(expected);
+            Set<String> device = devices.computeIfAbsent(in, first -> new HashSet<>());
+            List<String> changed = changed(file, in, cursors.getOrDefault(in, 0L));
+            changed.forEach(device::remove);
+            changed.stream().filter(expected::contains).forEach(device::add);
+            cursors.put(in, held);
+            assertThat(device).isEqualTo(expected);
+          }
+        }
+      }
+    }
+    assertThat(waits).as("of 2,000 looks").isBetween(200, 1_600);
+  }
+
+  private static Set<String> readable(Map<String, Link> links, String group) {
+    return links.values().stream()
+        .map(link -> Chain.of(link).complete(key -> links.getOrDefault(key, Link.none(key))))
+        .filter(chain -> chain.readers().contains(group))
+        .map(chain -> chain.links().get(0).key())
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void aSmallMoveDoesNotWaitForALargeOne(@TempDir Path folder) throws Exception {
+    try (GroupFile file = open(folder, "rules")) {
+      write(
+          file,
+          writes -> {
+            for (int i = 0; i < 100; i++) {
+              String parent = i == 0 ? "job|small" : "job|large";
+              writes.setLink(new Link("job|" + i, Status.LIVE, null, parent), false);
+            }
+          });
+      for (String size : List.of("large", "small")) {
+        write(
+            file,
+            writes ->
+                writes.setLink(new Link("job|" + size, Status.LIVE, Set.of(size), null), false));
+        GroupChanges slice =
+            file.write(at(held), GroupFile.BUILT, writes -> writes.rewriteSome(10, true));
+        assertThat(slice.mayHaveDeparted("99")).isTrue();
+      }
+      boolean isLargeLeft = file.read(reads -> reads.links().isRewriting(Set.of("large")));
+      boolean isSmallLeft = file.read(reads -> reads.links().isRewriting(Set.of("small")));
+      assertThat(List.of(isLargeLeft, isSmallLeft)).containsExactly(true, false);
+      assertThat(changed(file, "small", 2)).containsExactly("job|0", "job|small");
+    }
+  }
+
   @Test
   void theFileServesOnlyItsRulesAndItsJournal(@TempDir Path folder) throws Exception {
     try (GroupFile file = open(folder, "rules")) {
@@ -150,14 +240,14 @@ class GroupFileTest {
   }
 
   @Test
-  void anIndexThatDoesNotKnowDeletedDocumentsIsRejected(@TempDir Path folder) throws Exception {
+  void anIndexThatDoesNotKnowParentsIsRejected(@TempDir Path folder) throws Exception {
     open(folder, "rules").close();
     try (Connection file =
             DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("groups.db"));
         Statement sql = file.createStatement()) {
-      sql.execute("DROP TABLE deleted");
-      sql.execute("UPDATE progress SET format = 1");
+      sql.execute("DROP TABLE link");
+      sql.execute("UPDATE progress SET format = 2");
     }
-    assertThatThrownBy(() -> open(folder, "rules")).hasMessageContaining("format version 1");
+    assertThatThrownBy(() -> open(folder, "rules")).hasMessageContaining("format version 2");
   }
 }

@@ -100,6 +100,11 @@ final class ConfigurationPage {
               "The condition for recreating a deleted document, in addition to `create`. Default: `delete`."),
           Map.entry("access.NAME.history", "The condition for reading an entity's history."),
           Map.entry("access.NAME.like", "The type whose entity of the same id decides instead."),
+          Map.entry("access.NAME.parent.type", "The type of an entity's [parent](parents.md)."),
+          Map.entry("access.NAME.parent.id", "The id of an entity's parent; empty for none."),
+          Map.entry(
+              "documents.NAME.on-parent-deleted",
+              "Whether the children of a [deleted parent](parents.md#deleted-parents) are only hidden, or also deleted."),
           Map.entry("documents.NAME.schema", "The [JSON Schema](schemas.md) of the fields."),
           Map.entry("documents.NAME.resolver", "How concurrent writes are resolved."),
           Map.entry(

@@ -241,7 +241,7 @@ final class EntityWrites {
     boolean isLocal =
         execution.options().level() instanceof WriteLevel.Local && execution.session().isEmpty();
     // Others wait for rows or replicas before they reach the entity, and could be reordered.
-    boolean isPipelined = isLocal && !guarded.mayWait(call, type) && pipelines.tryAcquire();
+    boolean isPipelined = isLocal && !RuleCheck.applies(call) && pipelines.tryAcquire();
     Map<String, Pipeline> byId = new HashMap<>();
     List<CompletableFuture<Done>> results = new ArrayList<>();
     PageBudget budget =

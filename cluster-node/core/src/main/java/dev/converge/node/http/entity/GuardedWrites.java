@@ -5,7 +5,6 @@ import dev.converge.engine.conflict.Decision;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.Problem;
-import dev.converge.node.http.ProblemType;
 import dev.converge.node.http.rules.Readers;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.security.access.InvalidDocumentException;
@@ -44,12 +43,6 @@ final class GuardedWrites {
   /** Returns whether the result of a write must be rendered without a state. */
   static boolean isHidden(Call call, EntityAnswer<?> answer) {
     return RuleCheck.applies(call) && answer.version().isEmpty();
-  }
-
-  /** Returns whether a command may wait for something before it reaches its entity. */
-  boolean mayWait(Call call, HostedType<?, ?, ?> type) {
-    String name = type.type().name();
-    return RuleCheck.applies(call) || !rules.rules().decidingType(name).equals(name);
   }
 
   /** Passes the guarded entity to {@code write}; see {@link #isHidden} for the result. */
@@ -183,11 +176,7 @@ final class GuardedWrites {
     return CompletableFuture.failedFuture(error);
   }
 
-  private static Problem denied(EntityType<?, ?, ?> type, String id) {
-    return new Problem(
-        ProblemType.FORBIDDEN,
-        ("the command was rejected: %s '%s' does not exist or you may not read it, and the command"
-                + " does not create it as the access rules require")
-            .formatted(type.name(), id));
+  private Problem denied(EntityType<?, ?, ?> type, String id) {
+    return Problem.of(rules.rules().denied(type.name(), id));
   }
 }

@@ -94,10 +94,7 @@ final class IndexReads {
     if (!RuleCheck.applies(call)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return rules
-        .readers()
-        .user(call.who())
-        .thenApply(user -> Optional.<Candidates>of(rules.readers().readable(user, type, prefixes)));
+    return rules.readers().listable(call.who(), type, prefixes).thenApply(Optional::<Candidates>of);
   }
 
   private List<IndexStatus> indexesOf(EntityType<?, ?, ?> type) {

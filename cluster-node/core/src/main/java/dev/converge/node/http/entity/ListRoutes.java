@@ -7,7 +7,6 @@ import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Responses;
 import dev.converge.node.http.Router;
-import dev.converge.node.http.rules.Readers;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.index.IndexCount;
 import dev.converge.node.json.Json;
@@ -111,10 +110,10 @@ public final class ListRoutes {
       HostedType<?, ?, ?> type,
       List<String> prefixes,
       Function<UserList, ObjectNode> read) {
-    Readers readers = rules.readers();
-    return readers
-        .user(call.who())
-        .thenApply(user -> new UserList(readers.readable(user, type.type(), prefixes)))
+    return rules
+        .readers()
+        .listable(call.who(), type.type(), prefixes)
+        .thenApply(UserList::new)
         .thenApplyAsync(list -> Responses.json(read.apply(list)), blocking);
   }
 

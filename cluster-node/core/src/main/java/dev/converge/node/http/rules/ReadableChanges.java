@@ -1,13 +1,16 @@
 package dev.converge.node.http.rules;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.converge.node.security.access.Principal;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.threads.Failures;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
@@ -15,9 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A user's subscription to an entity. Each state is checked before it is passed on, and a slow
- * subscriber skips to the newest. The last state is checked again when the user's groups or the
- * deciding entity change, so that the subscription also ends if the entity stays unchanged.
- * Thread-safe.
+ * subscriber skips to the newest. The last state is checked again when the user's groups or an
+ * ancestor change, so that the subscription also ends if the entity stays unchanged. Thread-safe.
  */
 final class ReadableChanges<S> implements Flow.Subscription {
   private final Readers readers;
@@ -28,6 +30,9 @@ final class ReadableChanges<S> implements Flow.Subscription {
 
   /** Cancels each source of changes. */
   private final List<Runnable> cancellations = new ArrayList<>();
+
+  /** The subscriptions to the ancestors that the last check has read, by key. */
+  private final Map<String, Upstream<Object>> ancestors = new HashMap<>();
 
   private @Nullable EntityAnswer<S> newest;
   private boolean isUnsent;
@@ -57,11 +62,10 @@ final class ReadableChanges<S> implements Flow.Subscription {
     subscriber.onSubscribe(this);
     try {
       onCancel(readers.watch(who, this::checkAgain));
-      ref.changes().subscribe(new Upstream<EntityAnswer<S>>(this::changed));
-      Optional<EntityRef<?, ?, ?>> decider = readers.decider(type, id);
-      if (decider.isPresent()) {
-        decider.get().changes().subscribe(new Upstream<Object>(state -> checkAgain()));
-      }
+      onCancel(() -> follow(List.of()));
+      Upstream<EntityAnswer<S>> own = new Upstream<>(this::changed);
+      onCancel(own::cancel);
+      ref.changes().subscribe(own);
     } catch (RuntimeException e) {
       end(() -> subscriber.onError(e));
     }
@@ -146,8 +150,9 @@ final class ReadableChanges<S> implements Flow.Subscription {
   private void check(EntityAnswer<S> answer, boolean sends) {
     CompletableFuture.completedFuture(answer)
         .thenCompose(state -> readers.require(who, type, state))
-        .thenRun(
-            () -> {
+        .thenAccept(
+            chain -> {
+              follow(chain.ancestors());
               if (sends) {
                 subscriber.onNext(answer);
               }
@@ -162,6 +167,26 @@ final class ReadableChanges<S> implements Flow.Subscription {
               }
               step();
             });
+  }
+
+  /** A new subscription starts with the present state, so no change after the check is missed. */
+  private void follow(List<String> keys) {
+    List<Runnable> steps = new ArrayList<>();
+    synchronized (this) {
+      for (String key : List.copyOf(ancestors.keySet())) {
+        if (!keys.contains(key)) {
+          steps.add(requireNonNull(ancestors.remove(key))::cancel);
+        }
+      }
+      for (String key : keys) {
+        if (!isOver && !ancestors.containsKey(key)) {
+          Upstream<Object> changes = new Upstream<>(state -> checkAgain());
+          ancestors.put(key, changes);
+          steps.add(() -> readers.ancestor(key).changes().subscribe(changes));
+        }
+      }
+    }
+    steps.forEach(Runnable::run);
   }
 
   private void failed(Throwable error) {
@@ -182,14 +207,19 @@ final class ReadableChanges<S> implements Flow.Subscription {
 
   private final class Upstream<T> implements Flow.Subscriber<T> {
     private final Consumer<T> receiver;
+    private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
 
     Upstream(Consumer<T> receiver) {
       this.receiver = receiver;
     }
 
+    void cancel() {
+      cancelled.complete(true);
+    }
+
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
-      onCancel(subscription::cancel);
+      cancelled.thenRun(subscription::cancel);
       subscription.request(Long.MAX_VALUE);
     }
 
@@ -200,12 +230,16 @@ final class ReadableChanges<S> implements Flow.Subscription {
 
     @Override
     public void onError(Throwable error) {
-      end(() -> failed(error));
+      if (!cancelled.isDone()) {
+        end(() -> failed(error));
+      }
     }
 
     @Override
     public void onComplete() {
-      end(subscriber::onComplete);
+      if (!cancelled.isDone()) {
+        end(subscriber::onComplete);
+      }
     }
   }
 }

@@ -1,15 +1,20 @@
 package dev.converge.node.http.rules;
 
 import dev.converge.node.access.UserGroups;
+import dev.converge.node.http.HostedTypes;
 import dev.converge.node.index.Candidates;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.journal.JournalException;
+import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -22,25 +27,28 @@ public final class ReadableEntities implements Candidates {
   private final AccessRules rules;
   private final UserGroups groups;
   private final Entities entities;
+  private final HostedTypes types;
   private final User user;
   private final EntityType<?, ?, ?> type;
-  private final EntityType<?, ?, ?> deciding;
   private final List<String> prefixes;
+
+  /** Like the user's groups, an ancestor is read once for the request, and not for each child. */
+  private final Map<String, Chain.Link> ancestors = new ConcurrentHashMap<>();
 
   ReadableEntities(
       AccessRules rules,
       UserGroups groups,
       Entities entities,
+      HostedTypes types,
       User user,
       EntityType<?, ?, ?> type,
-      EntityType<?, ?, ?> deciding,
       List<String> prefixes) {
     this.rules = rules;
     this.groups = groups;
     this.entities = entities;
     this.user = user;
     this.type = type;
-    this.deciding = deciding;
+    this.types = types;
     this.prefixes = prefixes;
   }
 
@@ -58,7 +66,7 @@ public final class ReadableEntities implements Candidates {
 
   private List<String> proposed(String prefix, String after, int limit) {
     return groups
-        .ids(user.groups(), deciding.name(), prefix, after, limit)
+        .ids(user.groups(), type.name(), prefix, after, limit)
         .toCompletableFuture()
         .join();
   }
@@ -80,19 +88,27 @@ public final class ReadableEntities implements Candidates {
 
   @Override
   public boolean includes(String id, Object state) {
-    if (deciding == type) {
-      return isReader(id, state);
-    }
     try {
-      return entities.peek(deciding, id).filter(its -> isReader(id, its)).isPresent();
+      Chain chain = Chain.of(rules.link(type.name(), id, state)).complete(this::ancestor);
+      return user.isInAny(chain.readers());
     } catch (RuntimeException e) {
       rethrowUnlessCausedByEntity(e);
       return false;
     }
   }
 
-  private boolean isReader(String id, Object state) {
-    return user.isInAny(rules.readers(type.name(), id, state));
+  private Chain.Link ancestor(String key) {
+    Chain.Link link = ancestors.get(key);
+    if (link == null) {
+      String name = Keys.typeOf(key);
+      String id = Keys.idOf(key);
+      link = rules.link(name, id, entities.peek(types.named(name).type(), id).orElse(null));
+      if (ancestors.size() >= IDS_AT_ONCE) {
+        ancestors.clear();
+      }
+      ancestors.put(key, link);
+    }
+    return link;
   }
 
   /** Returns whether a proposal holds. For an entity that cannot be read, the index decides. */

@@ -11,6 +11,8 @@ import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Problem;
 import dev.converge.node.http.ReadParameter;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRules.Parent;
+import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.Principal;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.Entities;
@@ -21,6 +23,7 @@ import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Keys;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -104,28 +107,27 @@ public final class Readers {
 
   /** Returns the groups that may read one state of an entity. */
   public CompletionStage<Set<String>> of(EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
-    if (!rules.decidingType(type.name()).equals(type.name())) {
-      return rules.readersOf(type.name(), answer.id(), entities::get);
-    }
-    Set<String> readers =
-        answer.version().isEmpty()
-            ? Set.of()
-            : rules.readers(type.name(), answer.id(), answer.state());
-    return completedFuture(readers);
+    return chain(type, answer).thenApply(Chain::readers);
   }
 
-  /** Fails with 404 unless a user may read one state of an entity. */
-  CompletionStage<Void> require(Principal who, EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
-    return of(type, answer)
-        .exceptionallyCompose(error -> this.<Set<String>>fail(who, type, answer.id(), error))
+  private CompletionStage<Chain> chain(EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
+    Object state = answer.version().isEmpty() ? null : answer.state();
+    return rules.chain(rules.link(type.name(), answer.id(), state), entities::get);
+  }
+
+  /** Fails with 404 unless a user may read one state of an entity; returns what has decided. */
+  CompletionStage<Chain> require(Principal who, EntityType<?, ?, ?> type, EntityAnswer<?> answer) {
+    return chain(type, answer)
+        .exceptionallyCompose(error -> this.<Chain>fail(who, type, answer.id(), error))
         .thenCompose(
-            readers ->
+            chain ->
                 user(who)
-                    .thenAccept(
+                    .thenApply(
                         user -> {
-                          if (!user.isInAny(readers)) {
+                          if (!user.isInAny(chain.readers())) {
                             throw notFound(type, answer.id());
                           }
+                          return chain;
                         }));
   }
 
@@ -149,8 +151,11 @@ public final class Readers {
     if (!concernsOneEntity(cause)) {
       return completedFuture(false);
     }
+    // An entity that is like another has readers even without events, which the index lacks.
+    String indexed =
+        rules.parent(type.name()).filter(Parent::isLike).map(Parent::type).orElse(type.name());
     return user(who)
-        .thenCompose(user -> groups.ids(user.groups(), rules.decidingType(type.name()), id, "", 1))
+        .thenCompose(user -> groups.ids(user.groups(), indexed, id, "", 1))
         .thenApply(ids -> !ids.contains(id));
   }
 
@@ -168,7 +173,25 @@ public final class Readers {
    * @param prefixes those of the ids that the user requests and has in scope
    */
   public ReadableEntities readable(User user, EntityType<?, ?, ?> type, List<String> prefixes) {
-    return new ReadableEntities(rules, groups, entities, user, type, deciding(type), prefixes);
+    return new ReadableEntities(rules, groups, entities, types, user, type, prefixes);
+  }
+
+  /**
+   * Works like {@link #readable} for a caller's present groups. It waits for a rewrite of
+   * descendants here, where that takes no thread from other users.
+   */
+  public CompletionStage<ReadableEntities> listable(
+      Principal who, EntityType<?, ?, ?> type, List<String> prefixes) {
+    return user(who)
+        .thenCompose(
+            user -> {
+              ReadableEntities entities = readable(user, type, prefixes);
+              return rules.parent(type.name()).isEmpty() || prefixes.isEmpty()
+                  ? completedFuture(entities)
+                  : groups
+                      .ids(user.groups(), type.name(), prefixes.get(0), "", 1)
+                      .thenApply(indexed -> entities);
+            });
   }
 
   public UserGroups groups() {
@@ -180,19 +203,9 @@ public final class Readers {
     return blocking;
   }
 
-  private EntityType<?, ?, ?> deciding(EntityType<?, ?, ?> type) {
-    String name = rules.decidingType(type.name());
-    return name.equals(type.name()) ? type : types.named(name).type();
-  }
-
-  /** Returns the entity whose readers an entity shares, if its type has the rule {@code like}. */
-  Optional<EntityRef<?, ?, ?>> decider(EntityType<?, ?, ?> type, String id) {
-    EntityType<?, ?, ?> deciding = deciding(type);
-    if (deciding == type) {
-      return Optional.empty();
-    }
-    EntityRef<?, ?, ?> ref = entities.get(deciding, id);
-    return Optional.of(ref);
+  /** Returns an ancestor by its key. */
+  EntityRef<?, ?, ?> ancestor(String key) {
+    return entities.get(types.named(Keys.typeOf(key)).type(), Keys.idOf(key));
   }
 
   /** Calls a listener when a user's groups may have changed; returns what cancels that. */

@@ -100,7 +100,7 @@ public final class RuleCheck {
                 readers()
                     .awaitSession(call)
                     .thenCompose(reached -> readers().require(who, type, answer))
-                    .thenApply(allowed -> answer));
+                    .thenApply(chain -> answer));
   }
 
   /** Returns an entity's changes, which end with a 404 {@code Problem} if access is lost. */

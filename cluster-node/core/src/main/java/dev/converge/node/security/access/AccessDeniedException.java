@@ -14,9 +14,11 @@ public final class AccessDeniedException extends CommandRefusedException {
   /**
    * Returns the refusal of a write by a user who is no reader of the entity. It names the rules for
    * both cases, so that it does not reveal whether the entity exists.
+   *
+   * @param hint is appended, and must not depend on any state
    */
-  public static AccessDeniedException ofWrite(String type, String id) {
-    return of(type, id, "create if the entity is new, and otherwise by readers");
+  public static AccessDeniedException ofWrite(String type, String id, String hint) {
+    return of(type, id, "create if the entity is new, and otherwise by readers" + hint);
   }
 
   /**

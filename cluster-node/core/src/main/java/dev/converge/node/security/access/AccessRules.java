@@ -3,13 +3,17 @@ package dev.converge.node.security.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.entity.command.CommandGuard;
+import dev.converge.pekko.wire.Keys;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,14 @@ import org.jspecify.annotations.Nullable;
 public interface AccessRules {
   /** No rules and no schemas. */
   AccessRules NONE = new AccessRules() {};
+
+  /**
+   * The parents of a type's entities.
+   *
+   * @param isLike whether the parent has the same id, and its rules also decide on writes
+   * @param cascades whether nodes delete the children of a deleted parent
+   */
+  record Parent(String type, boolean isLike, boolean cascades) {}
 
   /** Returns whether any type has rules. Schemas do not count. */
   default boolean isEnabled() {
@@ -40,34 +52,54 @@ public interface AccessRules {
     return Set.of();
   }
 
-  /** Returns the type whose entity of the same id decides: the one in {@code like}, or this one. */
-  default String decidingType(String type) {
-    return type;
+  /** Returns the type of the parents of a type's entities, if it has any. */
+  default Optional<Parent> parent(String type) {
+    return Optional.empty();
+  }
+
+  /** Returns whether the entities of a type can have children. */
+  default boolean isParent(String type) {
+    return false;
+  }
+
+  /** Returns whether a descendant of a type's entities can have other readers than its parent. */
+  default boolean hasOwnReadersBelow(String type) {
+    return false;
   }
 
   /**
-   * Returns the groups that may read an entity. A deleted document keeps the readers of its last
-   * fields. The entities that follow it have none, like one that never existed. Pure; never throws.
+   * Returns what a state says about access. A deleted document keeps the readers and the parent of
+   * its last fields. Pure; never throws.
    *
-   * @param state the state of the entity that {@linkplain #decidingType decides} for this one
+   * @param state null if the entity has no events
    */
-  default Set<String> readers(String type, String id, Object state) {
-    return Set.of();
+  default Chain.Link link(String type, String id, @Nullable Object state) {
+    return Chain.Link.none(Keys.key(type, id));
   }
 
-  /** Returns whether a state is that of a deleted document. */
-  static boolean isDeleted(@Nullable Object state) {
-    return state instanceof Document.State document && document.status() == Document.Status.DELETED;
-  }
-
-  /** Works like {@link #readers} for the groups that an entity grants, by user id. */
+  /** Returns the groups that a state grants, by user id. Pure; never throws. */
   default Map<String, Set<String>> grants(String type, String id, Object state) {
     return Map.of();
   }
 
-  /** Reads the entity that decides for one of any type, and returns its readers. */
+  /** Reads an entity and its ancestors, which tell who may read it, and why. */
+  default CompletionStage<Chain> chain(String type, String id, EntitySource from) {
+    return chain(link(type, id, null), from);
+  }
+
+  /** Reads the present ancestors of one state of an entity. */
+  default CompletionStage<Chain> chain(Chain.Link entity, EntitySource from) {
+    return completedFuture(Chain.of(entity));
+  }
+
+  /** Returns the groups that may read an entity now. */
   default CompletionStage<Set<String>> readersOf(String type, String id, EntitySource from) {
-    return completedFuture(Set.of());
+    return chain(type, id, from).thenApply(Chain::readers);
+  }
+
+  /** Returns the refusal of a write for a user who may not know whether the entity exists. */
+  default AccessDeniedException denied(String type, String id) {
+    return AccessDeniedException.ofWrite(type, id, "");
   }
 
   /** Returns whether a user is a reader of an entity, and the rule {@code history} holds. */
@@ -99,5 +131,21 @@ public interface AccessRules {
   default <C, E, S> EntityRef<C, E, S> guard(
       HostedType<C, E, S> type, String id, @Nullable User user, EntitySource from) {
     return from.get(type.type(), id);
+  }
+
+  /**
+   * Runs a batch under the rules and schemas. A part sees its ancestors as earlier parts leave
+   * them, and the user also has the groups of the documents that earlier parts create.
+   *
+   * @param keys the entities, in the order of the parts
+   * @param attempt runs the batch with a guard or null for each part, and calls the guards in that
+   *     order. It is called again if a guard needs an ancestor that was not read
+   */
+  default <T> CompletionStage<T> guardBatch(
+      List<String> keys,
+      @Nullable User user,
+      EntitySource from,
+      Function<List<@Nullable CommandGuard<?>>, CompletionStage<T>> attempt) {
+    return attempt.apply(Collections.<@Nullable CommandGuard<?>>nCopies(keys.size(), null));
   }
 }

@@ -312,7 +312,8 @@ final class Downstream {
       return read;
     }
     User user = page.user();
-    return read.thenCompose(state -> userStates.shownTo(user, key, state));
+    return read.thenCompose(
+        state -> userStates.shownTo(user, key, state, seen -> page.decided(key, seen)));
   }
 
   private CompletionStage<KeyPage> list(

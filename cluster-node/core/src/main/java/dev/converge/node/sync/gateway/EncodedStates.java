@@ -20,6 +20,7 @@ import dev.converge.node.changes.LogPositions;
 import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.Chain;
 import dev.converge.node.sync.gateway.PatchBases.Version;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
@@ -72,8 +73,8 @@ final class EncodedStates {
    * @param shown the state as HTTP shows it, for conditions; null if the entity is erased
    * @param size the {@link DecodedSize} of the state as JSON
    * @param isComplete false if there is no state, or this node cannot fold all of its events yet
-   * @param readers the groups that its type's own rule lets read this state
-   * @param isDeleted whether it is a deleted document with rules of its own
+   * @param readers those of a user's groups that may read it, once {@link UserStates} has decided
+   * @param link what the state says about access; null without a state or without rules
    */
   record Encoded(
       EntityState state,
@@ -82,24 +83,23 @@ final class EncodedStates {
       int size,
       boolean isComplete,
       Set<String> readers,
-      boolean isDeleted) {
+      Chain.@Nullable Link link) {
     Encoded(
         EntityState state,
         SessionToken seen,
         @Nullable Supplier<JsonNode> shown,
         int size,
         boolean isComplete) {
-      this(state, seen, shown, size, isComplete, Set.of(), false);
+      this(state, seen, shown, size, isComplete, Set.of(), null);
     }
 
-    Encoded withReaders(Set<String> groups, boolean isDeleted) {
-      return new Encoded(state, seen, shown, size, isComplete, groups, isDeleted);
+    Encoded withLink(Chain.Link found) {
+      return new Encoded(state, seen, shown, size, isComplete, readers, found);
     }
 
-    /** Returns a copy for these readers, whose {@link #seen} covers the deciding entity too. */
-    Encoded decidedBy(Encoded decider, Set<String> groups) {
-      return new Encoded(
-          state, seen.merge(decider.seen()), shown, size, isComplete, groups, isDeleted);
+    /** Returns a copy for these readers, whose {@link #seen} covers the ancestors too. */
+    Encoded decidedBy(SessionToken ancestors, Set<String> groups) {
+      return new Encoded(state, seen.merge(ancestors), shown, size, isComplete, groups, link);
     }
 
     /** Returns the notice of an entity that cannot be sent. */
@@ -263,7 +263,7 @@ final class EncodedStates {
       boolean code) {
     return partition
         .read(type.type(), id, level, LIMIT)
-        .thenApply(response -> withReaders(encode(type, id, response, code), response))
+        .thenApply(response -> withLink(encode(type, id, response, code), response))
         .exceptionallyCompose(
             error -> {
               if (!(Failures.cause(error) instanceof EntityErasedException erased)) {
@@ -281,15 +281,11 @@ final class EncodedStates {
             });
   }
 
-  private Encoded withReaders(Encoded encoded, EntityAnswer<?> response) {
+  private Encoded withLink(Encoded encoded, EntityAnswer<?> response) {
     AccessRules rules = node.rules();
     String type = encoded.state().type();
-    return rules.types().contains(type)
-            && rules.decidingType(type).equals(type)
-            && !response.version().isEmpty()
-        ? encoded.withReaders(
-            rules.readers(type, encoded.state().id(), response.state()),
-            AccessRules.isDeleted(response.state()))
+    return rules.types().contains(type) && !response.version().isEmpty()
+        ? encoded.withLink(rules.link(type, encoded.state().id(), response.state()))
         : encoded;
   }
 

@@ -372,8 +372,7 @@ public final class Gateway implements AutoCloseable {
 
   /** Takes users out of the rooms that an update of the groups has closed to them. */
   public void reviewRooms(GroupChanges changes) {
-    roomAccess.review(
-        (user, id) -> changes.users().contains(user) || changes.departed().contains(id));
+    roomAccess.review((user, id) -> changes.users().contains(user) || changes.mayHaveDeparted(id));
   }
 
   /**

@@ -143,6 +143,11 @@ final class Handshakes {
       can.add(Capabilities.GROUPS);
       can.add(Capabilities.GRANTS);
       node.rules().grantingTypes().forEach(type -> can.add(Capabilities.grants(type)));
+      // A parent permits writes as a grant does, so devices must keep the same order.
+      node.rules().types().stream()
+          .flatMap(type -> node.rules().parent(type).stream())
+          .filter(parent -> !parent.isLike())
+          .forEach(parent -> can.add(Capabilities.grants(parent.type())));
     }
     if (!who.isAnybody()) {
       can.add(Capabilities.SUBJECTS);

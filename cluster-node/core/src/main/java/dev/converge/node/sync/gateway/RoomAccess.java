@@ -94,12 +94,7 @@ final class RoomAccess {
   }
 
   private CompletionStage<Boolean> mayRead(User user, String room) {
-    String decider = Keys.key(node.rules().decidingType(Keys.typeOf(room)), Keys.idOf(room));
-    return node.groups()
-        .of(user)
-        .thenCompose(
-            all -> checks.present(decider).thenCompose(one -> checks.shownTo(all, decider, one)))
-        .thenApply(shown -> !shown.state().gone() && !shown.isDeleted());
+    return node.groups().of(user).thenCompose(all -> checks.mayJoin(all, room));
   }
 
   /** Checks the memberships again that {@code which} selects by user id and entity id. */

@@ -55,6 +55,11 @@ final class UserPage {
   /** The partitions whose index was built after the cursor, and lists unchanged entities too. */
   private final Set<Integer> rebuilt = new HashSet<>();
 
+  /**
+   * The entities whose ancestors had events that the index lacked. Reads add to it concurrently.
+   */
+  private final Set<String> aheadOfIndex = ConcurrentHashMap.newKeySet();
+
   private UserPage(
       GatewayNode node,
       OpenSession open,
@@ -144,12 +149,22 @@ final class UserPage {
 
   /**
    * Returns whether a listed entity has to be sent even if the cursor covers its events and those
-   * of the entity that decides for it. Its groups can change without either.
+   * of its ancestors. Its groups can change without either.
    */
   boolean isAlwaysSent(String key) {
     return !unlisted.isEmpty()
         || !rebuilt.contains(node.layout().partitionOf(Keys.idOf(key)))
         || open.comparisons().ahead().contains(key);
+  }
+
+  /**
+   * Notes the ancestors' events that have decided on an entity. If the next event undoes a move
+   * that the index has not seen, the index never lists the descendants again.
+   */
+  void decided(String key, SessionToken ancestors) {
+    if (!indexed.covers(ancestors.positions())) {
+      aheadOfIndex.add(key);
+    }
   }
 
   /** Completes when the user's groups change, or an entity in one of them does. */
@@ -167,6 +182,7 @@ final class UserPage {
               && !indexed.covers(SessionToken.parse(item.seen()).positions());
       open.comparisons().sent(key, isAhead);
     }
+    aheadOfIndex.forEach(key -> open.comparisons().sent(key, true));
     boolean isNew = !groupsHash.equals(held.groupsHash());
     String token =
         isNew

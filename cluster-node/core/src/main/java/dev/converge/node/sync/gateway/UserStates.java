@@ -2,9 +2,14 @@ package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
 import dev.converge.node.access.GroupQuery;
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.security.access.AccessRules.Parent;
+import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.User;
 import dev.converge.node.sync.gateway.EncodedStates.Encoded;
 import dev.converge.node.sync.partition.GatewayNode;
@@ -16,12 +21,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Checks each state that is sent to a user under access rules. An entity that the user may not read
  * looks like one that does not exist. Thread-safe.
  */
 final class UserStates {
+  private static final Frame.Problem BY_ANCESTOR =
+      Frame.Problem.of(Frame.Problem.UNAVAILABLE, "an ancestor of the entity cannot be read");
+
+  private static final Encoded UNREAD =
+      new Encoded(
+          EntityState.shown("", "", "", 0, NullNode.getInstance()),
+          SessionToken.EMPTY,
+          null,
+          0,
+          false);
+
   private final GatewayNode node;
   private final EncodedStates states;
 
@@ -32,39 +49,92 @@ final class UserStates {
 
   /** Returns a state with only the user's groups as its readers, or the notice that it is gone. */
   CompletionStage<Encoded> shownTo(User user, String key, Encoded read) {
-    String type = Keys.typeOf(key);
-    String deciding = node.rules().decidingType(type);
-    // Read after the state, so that it is never older.
-    CompletionStage<Encoded> decider =
-        deciding.equals(type) ? completedFuture(read) : present(Keys.key(deciding, Keys.idOf(key)));
-    return decider.thenCompose(
-        by -> {
-          if (by.state().problem() != null) {
-            return problemFor(user, key, by);
-          }
-          Set<String> shared = new HashSet<>(by.readers());
-          shared.retainAll(user.groups());
-          boolean isHidden = shared.isEmpty() || (by.isDeleted() && !deciding.equals(type));
-          return completedFuture(isHidden ? gone(key, read) : read.decidedBy(by, shared));
-        });
+    return shownTo(user, key, read, ancestors -> {});
+  }
+
+  /**
+   * Works like {@link #shownTo(User, String, Encoded)}.
+   *
+   * @param decidedBy gets the positions of the ancestors' events, if the entity has a parent
+   */
+  CompletionStage<Encoded> shownTo(
+      User user, String key, Encoded read, Consumer<SessionToken> decidedBy) {
+    Chain.Link link = linkOf(key, read);
+    if (read.state().problem() != null && link.parent() == null) {
+      return problemFor(user, key, read);
+    }
+    return decide(user, read, Chain.of(link), SessionToken.EMPTY, decidedBy);
+  }
+
+  private CompletionStage<Encoded> decide(
+      User user, Encoded read, Chain chain, SessionToken seen, Consumer<SessionToken> decidedBy) {
+    String key = chain.links().get(0).key();
+    String missing = chain.missing();
+    if (missing != null) {
+      // Read after the state, so that it is never older.
+      return present(missing)
+          .thenCompose(
+              next ->
+                  next.state().problem() != null
+                      ? problemFor(user, key, next)
+                      : decide(
+                          user,
+                          read,
+                          chain.with(linkOf(missing, next)),
+                          seen.merge(next.seen()),
+                          decidedBy));
+    }
+    if (chain.links().size() > 1) {
+      decidedBy.accept(seen);
+    }
+    Set<String> shared = new HashSet<>(chain.readers());
+    shared.retainAll(user.groups());
+    return completedFuture(shared.isEmpty() ? gone(key, read) : read.decidedBy(seen, shared));
+  }
+
+  private Chain.Link linkOf(String key, Encoded read) {
+    Chain.Link link = read.link();
+    if (link != null) {
+      return link;
+    }
+    return read.state().erased() != null && !isLike(key)
+        ? Chain.Link.none(key)
+        : node.rules().link(Keys.typeOf(key), Keys.idOf(key), null);
+  }
+
+  private boolean isLike(String key) {
+    return node.rules().parent(Keys.typeOf(key)).filter(Parent::isLike).isPresent();
+  }
+
+  /** Returns whether a user may read an entity that is not deleted. */
+  CompletionStage<Boolean> mayJoin(User user, String key) {
+    // The state of a text changes with every key stroke, and does not matter here.
+    CompletionStage<Encoded> own = isLike(key) ? completedFuture(UNREAD) : present(key);
+    return own.thenCompose(read -> shownTo(user, key, read))
+        .thenApply(shown -> !shown.state().gone() && linkOf(key, shown).status() != Status.DELETED);
   }
 
   /** Returns an entity with all that its host has committed before the call. */
-  CompletionStage<Encoded> present(String key) {
+  private CompletionStage<Encoded> present(String key) {
     return node.refresh(Set.of(partitionOf(key)), VersionVector.empty())
         .thenCompose(fresh -> states.latest(key, false));
   }
 
-  /** Tells a problem only to those who could read the deciding entity when it was last indexed. */
+  /**
+   * Tells the problem of an entity or its ancestor only to those who could read that one when it
+   * was last indexed. Other readers of the entity learn only that it is unavailable.
+   */
   private CompletionStage<Encoded> problemFor(User user, String key, Encoded failed) {
-    List<String> decider = List.of(Keys.key(failed.state().type(), failed.state().id()));
+    String cause = Keys.key(failed.state().type(), failed.state().id());
     return node.groups()
-        .read(partitionOf(key), new GroupQuery.Outside(user.groups(), decider))
+        .read(partitionOf(key), new GroupQuery.Outside(user.groups(), List.of(cause, key)))
         .thenApply(
-            outside ->
-                outside.isEmpty()
-                    ? Encoded.failed(key, Objects.requireNonNull(failed.state().problem()))
-                    : gone(key, failed));
+            outside -> {
+              if (!outside.contains(cause)) {
+                return Encoded.failed(key, Objects.requireNonNull(failed.state().problem()));
+              }
+              return outside.contains(key) ? gone(key, failed) : Encoded.failed(key, BY_ANCESTOR);
+            });
   }
 
   /** The notice has the partition's positions, as the entity's own would show that it exists. */

@@ -2,8 +2,10 @@ package dev.converge.node.sync.gateway;
 
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,28 +20,42 @@ final class WriteStages {
   /** Returns consecutive parts of a batch. The writes of a part may run concurrently. */
   static List<List<WriteItem>> of(List<WriteItem> items, AccessRules rules) {
     List<List<WriteItem>> stages = new ArrayList<>();
-    Set<String> deciders = new HashSet<>();
-    Set<String> followed = new HashSet<>();
+    // Both hold keys, and the names of types where only a command's outcome tells the parent's id.
+    Set<String> written = new HashSet<>();
+    Set<String> needed = new HashSet<>();
     boolean hasGranted = true;
     for (WriteItem item : items) {
-      String deciding = rules.decidingType(item.type());
-      String decider = Keys.key(deciding, item.id());
-      // The guard of such a write first reads another entity, so a later write could overtake it.
-      boolean follows = !deciding.equals(item.type());
+      List<String> writes = List.of(item.type(), Keys.key(item.type(), item.id()));
+      Set<String> needs = needs(item.type(), item.id(), rules);
       // An earlier write that has to be sent again must not find the groups changed.
       boolean grants = rules.grantingTypes().contains(item.type());
       if (hasGranted
           || grants
-          || followed.contains(decider)
-          || (follows && deciders.contains(decider))) {
+          || !Collections.disjoint(needed, writes)
+          || !Collections.disjoint(written, needs)) {
         stages.add(new ArrayList<>());
-        deciders.clear();
-        followed.clear();
+        written.clear();
+        needed.clear();
       }
       stages.get(stages.size() - 1).add(item);
-      (follows ? followed : deciders).add(decider);
+      written.addAll(writes);
+      needed.addAll(needs);
       hasGranted = grants;
     }
     return stages;
+  }
+
+  /** The guard of a child first reads its ancestors, so even its own next write could overtake. */
+  private static Set<String> needs(String type, String id, AccessRules rules) {
+    Set<String> needs = new HashSet<>();
+    Parent parent = rules.parent(type).orElse(null);
+    if (parent != null) {
+      needs.add(Keys.key(type, id));
+    }
+    while (parent != null
+        && needs.add(parent.isLike() ? Keys.key(parent.type(), id) : parent.type())) {
+      parent = rules.parent(parent.type()).orElse(null);
+    }
+    return needs;
   }
 }

@@ -137,7 +137,7 @@ public final class EntityCommands implements Commands {
         .thenApply(
             isVisible -> {
               if (!isVisible) {
-                throw AccessDeniedException.ofWrite(item.type(), item.id());
+                throw node.rules().denied(item.type(), item.id());
               }
               return response;
             });

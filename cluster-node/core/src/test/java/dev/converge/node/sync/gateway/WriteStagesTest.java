@@ -7,6 +7,8 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,13 +20,21 @@ class WriteStagesTest {
         public Set<String> grantingTypes() {
           return Set.of("member");
         }
+
+        @Override
+        public Optional<Parent> parent(String type) {
+          Map<String, String> parents = Map.of("card", "board", "comment", "card", "text", "card");
+          return Optional.ofNullable(parents.get(type))
+              .map(parent -> new Parent(parent, type.equals("text"), false));
+        }
       };
 
-  private static WriteItem item(String type) {
+  private static WriteItem item(String name) {
+    String[] parts = (name + "/id").split("/", -1);
     return new WriteItem(
         new WriteName("r", 1),
-        type,
-        "id",
+        parts[0],
+        parts[1],
         Json.object(),
         "",
         List.of(),
@@ -33,6 +43,25 @@ class WriteStagesTest {
         1,
         0,
         "");
+  }
+
+  @Test
+  void aChildKeepsItsOrderWithItsAncestorsAndWithItselfButNotWithItsSiblings() {
+    List<WriteItem> batch =
+        Stream.of(
+                "board",
+                "job",
+                "card/1",
+                "card/2",
+                "text/3",
+                "text/1",
+                "comment/1",
+                "comment/2",
+                "comment/1",
+                "board")
+            .map(WriteStagesTest::item)
+            .toList();
+    assertThat(WriteStages.of(batch, RULES)).extracting(List::size).containsExactly(2, 3, 3, 1, 1);
   }
 
   @Test

@@ -1,0 +1,111 @@
+package dev.converge.node.rules;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import dev.converge.node.security.access.Chain;
+import dev.converge.node.security.access.EntitySource;
+import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.EntityUnavailableException;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The entities that were read for one request. A guard cannot wait for a read, and only the outcome
+ * of a command names a new parent. A guard that lacks an ancestor therefore refuses, and the write
+ * is tried again after the read. Thread-safe.
+ */
+final class Ancestors {
+  /** The old and the new parent of a write, and a few for concurrent moves. */
+  static final int RETRIES_PER_WRITE = 6;
+
+  private final RuleBook book;
+  private final States states;
+  private final EntitySource from;
+  private final Map<String, CompletableFuture<Content>> reads = new ConcurrentHashMap<>();
+
+  /** The refusal of a guard that lacks an ancestor. */
+  private static final class Unread extends CommandRefusedException {
+    private static final long serialVersionUID = 1L;
+
+    private final String key;
+
+    Unread(String key) {
+      super("an ancestor has to be read first");
+      this.key = key;
+    }
+  }
+
+  Ancestors(RuleBook book, States states, EntitySource from) {
+    this.book = book;
+    this.states = states;
+    this.from = from;
+  }
+
+  /** Returns an entity that was read. Otherwise it throws, for {@link #retrying} to handle. */
+  Content get(String key) {
+    CompletableFuture<Content> read = reads.get(key);
+    if (read == null || !read.isDone()) {
+      throw new Unread(key);
+    }
+    return read.join();
+  }
+
+  /** Reads an entity and its ancestors, unless that was done before. */
+  CompletionStage<Chain> load(String key) {
+    return link(key).thenCompose(this::above);
+  }
+
+  /** Reads the ancestors of a link. */
+  CompletionStage<Chain> above(Chain.Link link) {
+    return Chain.of(link).completeAsync(this::link);
+  }
+
+  CompletionStage<Void> loadAll(Collection<String> keys) {
+    return CompletableFuture.allOf(
+        keys.stream()
+            .map(key -> load(key).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  private CompletionStage<Chain.Link> link(String key) {
+    return reads
+        .computeIfAbsent(key, first -> states.read(key, from).toCompletableFuture())
+        .thenApply(content -> book.link(key, content));
+  }
+
+  /**
+   * Makes an attempt, and another one whenever a guard lacks an ancestor.
+   *
+   * @param load reads the ancestor of a key, and whatever else the next attempt is likely to need
+   */
+  static <T> CompletionStage<T> retrying(
+      int retries,
+      Function<String, CompletionStage<?>> load,
+      Supplier<CompletionStage<T>> attempt) {
+    return completedFuture(attempt)
+        .thenCompose(Supplier::get)
+        .exceptionallyCompose(
+            error -> {
+              Throwable cause = error;
+              while (cause != null && !(cause instanceof Unread)) {
+                cause = cause.getCause();
+              }
+              if (!(cause instanceof Unread unread)) {
+                return failedFuture(error);
+              }
+              if (retries == 0) {
+                return failedFuture(
+                    new EntityUnavailableException(
+                        "the entity's parent keeps changing; retry", null));
+              }
+              return load.apply(unread.key)
+                  .thenCompose(read -> retrying(retries - 1, load, attempt));
+            });
+  }
+}

@@ -1,0 +1,214 @@
+package dev.converge.node.rules;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.rules.Expression.Input;
+import dev.converge.node.security.access.AccessDeniedException;
+import dev.converge.node.security.access.Chain;
+import dev.converge.node.security.access.InvalidDocumentException;
+import dev.converge.node.security.access.User;
+import dev.converge.pekko.wire.Keys;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decisions about one entity, shared by nodes and the test kit. Pure.
+ *
+ * @param ancestors returns the content of an ancestor by its key, and may throw if it lacks that
+ */
+record EntityRules(RuleBook book, String type, String id, Function<String, Content> ancestors) {
+  boolean mayRead(User user, Content content) {
+    return user.isInAny(chain(content).readers());
+  }
+
+  /** The history of a deleted document is only for those who could bring the document back. */
+  boolean mayReadHistory(User user, Content content) {
+    if (!mayRead(user, content)) {
+      return false;
+    }
+    if (book.isLike(type)) {
+      EntityRules followed = followed();
+      return followed.mayReadHistory(user, followed.present());
+    }
+    return holds(RuleKind.HISTORY, user, content)
+        && (content.status() != Status.DELETED || mayRecreate(user, content));
+  }
+
+  /**
+   * Returns whether a user may use the id of a deleted document again, if {@code create} holds too.
+   * The groups that the document granted count here, or its owner could never restore it.
+   */
+  boolean mayRecreate(User user, Content deleted) {
+    if (deleted.status() != Status.DELETED) {
+      return false;
+    }
+    User former =
+        user.with(own().grants(id, Content.live(deleted.doc())).getOrDefault(user.id(), Set.of()));
+    return mayRead(former, deleted) && holds(own().recreation(), former, deleted);
+  }
+
+  /**
+   * Checks a user before the command is looked at. Even a deleted document is reserved, because its
+   * history, its files and its children are still there.
+   *
+   * @param exists whether the entity has events
+   * @throws AccessDeniedException if the user may not write at all
+   */
+  void admit(User user, Content old, boolean exists) {
+    if (book.isLike(type)) {
+      EntityRules followed = followed();
+      if (!mayRead(user, old) || !followed.holds(RuleKind.UPDATE, user, followed.present())) {
+        throw denied(user, old, followed.type + ".update");
+      }
+    } else if (exists && !mayRead(user, old) && !mayRecreate(user, old)) {
+      throw book.denied(type, id);
+    }
+  }
+
+  /**
+   * Checks the outcome of an {@linkplain #admit admitted} write: the rule first, so that the
+   * schema's errors reach only those who may write.
+   *
+   * @param user null for a caller who is not subject to the rules
+   * @param old absent if the write creates the entity
+   * @throws AccessDeniedException if the rule does not hold
+   * @throws InvalidDocumentException if the write violates the schema
+   */
+  void check(@Nullable User user, Content old, Content next) {
+    List<String> changed = next.changedSince(old);
+    if (user == null || book.isLike(type)) {
+      if (isPlaced(old, next, changed)) {
+        book.requirePartitionKey(type, id, next);
+      }
+      book.validate(type, old, next, changed);
+      return;
+    }
+    requireRule(user, old, next, changed);
+    book.validate(type, old, next, changed);
+    if (next.status() == Status.LIVE) {
+      own().requireGroups(id, old, next, changed);
+    }
+  }
+
+  /** Checks only the condition for a write to a type with rules of its own. */
+  void requireRule(User user, Content old, Content next, List<String> changed) {
+    if (old.status() == Status.ABSENT) {
+      if (next.status() != Status.LIVE
+          || (isPlaced(old, next, changed) && placeProblem(user, next) != null)
+          || !holds(RuleKind.CREATE, user, old.doc(), next.doc(), changed, parent(next))) {
+        throw book.denied(type, id);
+      }
+      return;
+    }
+    RuleKind kind = next.status() == Status.LIVE ? RuleKind.UPDATE : RuleKind.DELETE;
+    if (old.status() != Status.LIVE && !mayRead(user, old)) {
+      throw book.denied(type, id);
+    }
+    if (isPlaced(old, next, changed)) {
+      requireMove(user, old, next, changed);
+    }
+    if (!holds(kind, user, old.doc(), next.doc(), changed, parent(old))) {
+      throw denied(user, old, type + "." + kind.key());
+    }
+  }
+
+  /**
+   * A rule can reach a parent through {@code parent}, {@code old} or {@code doc}. It must therefore
+   * also hold as if the entity had stayed under each of the two parents.
+   */
+  private void requireMove(User user, Content old, Content next, List<String> changed) {
+    Chain.Link moved = book.link(type, id, next);
+    if (moved.status() == Status.LIVE
+        && Objects.equals(moved.parent(), book.link(type, id, old).parent())) {
+      return;
+    }
+    book.requirePartitionKey(type, id, next);
+    String problem = placeProblem(user, next);
+    if (problem != null) {
+      throw denied(user, old, type + ".parent, because " + problem);
+    }
+    JsonNode stayed = own().underParentOf(old.doc(), next.doc());
+    JsonNode wasThere = own().underParentOf(next.doc(), old.doc());
+    JsonNode target = parent(next);
+    if (!holds(RuleKind.UPDATE, user, old.doc(), stayed, changed, parent(old))) {
+      throw denied(user, old, type + ".update under the old parent");
+    }
+    if (!holds(RuleKind.UPDATE, user, old.doc(), next.doc(), changed, target)
+        || !holds(RuleKind.UPDATE, user, wasThere, next.doc(), changed, target)) {
+      throw denied(user, old, type + ".update under the new parent");
+    }
+  }
+
+  /** Returns whether a write may give the entity its first parent, or another one. */
+  private boolean isPlaced(Content old, Content next, List<String> changed) {
+    return next.status() == Status.LIVE
+        && own().has(RuleKind.PARENT_ID)
+        && (old.status() == Status.ABSENT || own().mayMove(changed));
+  }
+
+  /** Returns why a user may not put the entity under the parent that it names; null if so. */
+  private @Nullable String placeProblem(User user, Content next) {
+    Chain.Link link = book.link(type, id, next);
+    String parent = link.parent();
+    if (parent == null) {
+      return link.status() == Status.LIVE && own().has(RuleKind.READERS)
+          ? null
+          : "the entity would name no valid parent";
+    }
+    Content content = ancestors.apply(parent);
+    if (content.status() != Status.LIVE || !at(parent).mayRead(user, content)) {
+      return Keys.shown(parent) + " does not exist, or you may not read it";
+    }
+    return chain(next).isWhole()
+        ? null
+        : "the entity would be its own ancestor, or have more than %d"
+            .formatted(Chain.MAX_ANCESTORS);
+  }
+
+  /** Names the rule that refused, if the user may know that the entity exists. */
+  AccessDeniedException denied(User user, Content old, String rule) {
+    return mayRead(user, old) ? AccessDeniedException.of(type, id, rule) : book.denied(type, id);
+  }
+
+  private Chain chain(Content content) {
+    return Chain.of(book.link(type, id, content))
+        .complete(key -> book.link(key, ancestors.apply(key)));
+  }
+
+  private JsonNode parent(Content content) {
+    String key = book.parentOf(type) == null ? null : book.link(type, id, content).parent();
+    return key == null ? NullNode.getInstance() : ancestors.apply(key).doc();
+  }
+
+  /** Evaluates a rule for a write that changes nothing. */
+  private boolean holds(RuleKind kind, User user, Content content) {
+    return holds(kind, user, content.doc(), content.doc(), List.of(), parent(content));
+  }
+
+  private boolean holds(
+      RuleKind kind, User user, JsonNode old, JsonNode doc, List<String> changed, JsonNode parent) {
+    return own().holds(kind, new Input(id, old, doc, changed, user, parent));
+  }
+
+  private TypeRules own() {
+    return book.rulesOf(type);
+  }
+
+  /** Returns the rules of the entity that this one is like. */
+  private EntityRules followed() {
+    return at(Keys.key(Objects.requireNonNull(book.parentOf(type)).type(), id));
+  }
+
+  private EntityRules at(String key) {
+    return new EntityRules(book, Keys.typeOf(key), Keys.idOf(key), ancestors);
+  }
+
+  /** Returns the content of an entity that is an ancestor. */
+  private Content present() {
+    return ancestors.apply(Keys.key(type, id));
+  }
+}

@@ -1,0 +1,188 @@
+package dev.converge.node.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import dev.converge.node.config.InvalidConfigException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The meaning of parents, without a node. */
+class ParentsTest {
+  static final String BOARDS =
+      """
+      converge.documents {
+        board { resolver = field-merge, on-create-create = first-wins }
+        card.resolver = field-merge
+        comment {}
+        secret {}
+        folder {}
+      }
+      converge.access {
+        board {
+          readers = "['viewer:' + id]"
+          grants = "{doc.owner: ['viewer:' + id, 'editor:' + id]}"
+          create = "doc.owner == user.id"
+          update = "doc.owner == user.id"
+        }
+        card {
+          parent { type = board, id = "doc.board" }
+          create = "'editor:' + doc.board in user.groups && !has(parent.archived)"
+          update = "'editor:' + doc.board in user.groups && !has(parent.archived)"
+          delete = "parent.owner == user.id"
+          history = "true"
+        }
+        comment { parent { type = card, id = "doc.card" }, create = "doc.author == user.id" }
+        secret { parent { type = card, id = "doc.card" }, readers = "['user:' + doc.to]" }
+        text.like = card
+        folder {
+          parent { type = folder, id = "has(doc.up) ? doc.up : ''" }
+          readers = "['user:' + doc.owner]"
+          create = "parent != null || doc.owner == user.id"
+          update = "true"
+        }
+      }
+      """;
+
+  private final RulesTestKit kit =
+      kit("")
+          .given("board", "a", json("{'owner':'ann'}"))
+          .given("board", "b", json("{'owner':'bob'}"))
+          .given("card", "c", json("{'board':'a'}"))
+          .given("comment", "m", json("{'card':'c'}"))
+          .given("secret", "s", json("{'card':'c','to':'sue'}"));
+  private final RulesTestKit.Caller ann = kit.as("ann");
+  private final RulesTestKit.Caller bob = kit.as("bob");
+
+  ParentsTest() throws InvalidConfigException {}
+
+  private static RulesTestKit kit(String more) throws InvalidConfigException {
+    return RulesTestKit.of(ConfigFactory.parseString(BOARDS + more));
+  }
+
+  private static String json(String text) {
+    return text.replace('\'', '"');
+  }
+
+  @Test
+  void descendantsFollowAMoveUnlessTheyHaveReadersOfTheirOwn() {
+    assertThat(ann.mayRead("comment", "m")).isTrue();
+    assertThat(ann.mayWrite("text", "c", "{}")).isTrue();
+    assertThat(ann.mayRead("secret", "s")).isFalse();
+    assertThat(bob.mayRead("comment", "m")).isFalse();
+
+    kit.given("card", "c", json("{'board':'b'}"));
+    assertThat(ann.mayRead("comment", "m")).isFalse();
+    assertThat(ann.mayRead("text", "c")).isFalse();
+    assertThat(ann.mayReadHistory("text", "c")).isFalse();
+    assertThat(bob.mayRead("comment", "m")).isTrue();
+    assertThat(bob.mayReadHistory("text", "c")).isTrue();
+    assertThat(kit.as("sue").mayRead("secret", "s")).isTrue();
+  }
+
+  @Test
+  void aDeletedOrUnknownAncestorHidesAllBelowIt() {
+    RulesTestKit.Caller viewer = kit.as("sue", "viewer:a", "viewer:unknown");
+    kit.givenDeleted("board", "a", json("{'owner':'ann'}"));
+    assertThat(viewer.mayRead("board", "a")).isTrue();
+    assertThat(viewer.mayRead("comment", "m")).isFalse();
+    assertThat(viewer.mayRead("secret", "s")).isFalse();
+    assertThat(viewer.mayWrite("comment", "n", json("{'card':'c','author':'sue'}"))).isFalse();
+
+    kit.given("board", "a", json("{'owner':'ann'}"));
+    assertThat(viewer.mayRead("comment", "m")).isTrue();
+    for (String card : new String[] {"{'board':'unknown'}", "{'board':7}", "{'board':''}", "{}"}) {
+      kit.given("card", "c", json(card));
+      assertThat(viewer.mayRead("card", "c")).as(card).isFalse();
+      assertThat(viewer.mayRead("comment", "m")).as(card).isFalse();
+    }
+  }
+
+  @Test
+  void onlyAReaderOfTheParentAddsAChildAndRulesSeeTheParent() {
+    assertThat(ann.mayWrite("comment", "n", json("{'card':'c','author':'ann'}"))).isTrue();
+    assertThat(bob.mayWrite("comment", "n", json("{'card':'c','author':'bob'}"))).isFalse();
+    assertThat(ann.mayWrite("comment", "n", json("{'card':'','author':'ann'}"))).isFalse();
+    assertThat(ann.mayDelete("card", "c")).isTrue();
+    assertThat(kit.as("vic", "viewer:a").mayDelete("card", "c")).isFalse();
+
+    assertThat(ann.mayWrite("card", "c", json("{'title':'x'}"))).isTrue();
+    kit.given("board", "a", json("{'owner':'ann','archived':'yes'}"));
+    assertThat(ann.mayWrite("card", "c", json("{'title':'x'}"))).isFalse();
+    assertThat(ann.mayWrite("card", "d", json("{'board':'a'}"))).isFalse();
+    assertThat(ann.mayWrite("text", "c", "{}")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "'editor:' + doc.board in user.groups",
+        "'editor:' + old.board in user.groups",
+        "parent.editors.exists(e, 'editor:' + e in user.groups)"
+      })
+  void aMoveMustPassUnderBothParentsHoweverTheRuleNamesThem(String rule) throws Exception {
+    RulesTestKit boards =
+        kit("converge.access.card.update = \"%s\"".formatted(rule))
+            .given("board", "a", json("{'owner':'x','editors':['a']}"))
+            .given("board", "b", json("{'owner':'x','editors':['b']}"))
+            .given("card", "c", json("{'board':'a'}"));
+    String move = json("{'board':'b'}");
+    assertThat(boards.as("u", "viewer:a", "viewer:b", "editor:a").mayWrite("card", "c", move))
+        .isFalse();
+    assertThat(boards.as("u", "viewer:a", "viewer:b", "editor:b").mayWrite("card", "c", move))
+        .isFalse();
+    assertThat(boards.as("u", "viewer:a", "editor:a", "editor:b").mayWrite("card", "c", move))
+        .isFalse();
+    RulesTestKit.Caller both = boards.as("u", "viewer:a", "viewer:b", "editor:a", "editor:b");
+    assertThat(both.mayWrite("card", "c", move)).isTrue();
+    assertThat(both.mayWrite("card", "c", json("{'board':null}"))).isFalse();
+  }
+
+  @Test
+  void foldersInheritUpToFourLevelsAndNotInACycle() {
+    kit.given("folder", "f0", json("{'owner':'ann'}"));
+    for (int i = 1; i <= 5; i++) {
+      String folder = json("{'up':'f%d','owner':'bob'}".formatted(i - 1));
+      assertThat(ann.mayWrite("folder", "f" + i, folder)).isEqualTo(i <= 4);
+      kit.given("folder", "f" + i, folder);
+      assertThat(ann.mayRead("folder", "f" + i)).isEqualTo(i <= 4);
+      assertThat(bob.mayRead("folder", "f" + i)).isFalse();
+    }
+    assertThat(ann.mayWrite("folder", "f1", json("{'up':'f2'}"))).isFalse();
+    assertThat(ann.mayWrite("folder", "f1", json("{'up':'f1'}"))).isFalse();
+    assertThat(ann.mayWrite("folder", "f3", json("{'up':'f0'}"))).isTrue();
+    assertThat(ann.mayWrite("folder", "f3", json("{'up':null,'owner':'ann'}"))).isTrue();
+
+    kit.given("folder", "f0", json("{'owner':'ann','up':'f1'}"));
+    assertThat(ann.mayRead("folder", "f0")).isFalse();
+    assertThat(ann.mayRead("folder", "f2")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          access.card.parent.id = "string(now)"        | card.parent.id is not a valid CEL
+          access.card.parent.id = "size(id)"           | must give an id
+          access.card.parent.id = null                 | must have a type and an id
+          access.card.parent.type = boards             | has the parent type 'boards', which has no
+          access.card.parent.type = comment            | or they form a cycle
+          access.folder.readers = null                 | needs readers for the entities at the top
+          access.board.delete = "parent.a"             | its variables are id, old, user, now
+          access.secret.readers = "[parent.a]"         | its variables are id, doc
+          documents.board.sealed = [archived]          | uses the sealed field 'archived'
+          documents.board.on-parent-deleted = delete   | requires a document type as converge.access.board.parent
+          documents.card.on-parent-deleted = remove    | hide, delete
+          """)
+  void invalidSettingsAreReported(String setting, String message) {
+    assertThatThrownBy(() -> kit("converge." + setting))
+        .isInstanceOf(InvalidConfigException.class)
+        .hasMessageContaining(message);
+  }
+}

@@ -1,0 +1,121 @@
+package dev.converge.node.access;
+
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.security.access.Chain;
+import dev.converge.node.security.access.Chain.Link;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The links of the parents and children in a {@link GroupFile}. With them, the readers of a moved
+ * entity's descendants follow without reading any state. Not thread-safe.
+ */
+final class Links {
+  private static final String COLUMNS = "entity, status, readers, parent";
+
+  /** No group's name contains a control character. */
+  private static final String SEPARATOR = "\n";
+
+  private final StatementCache sql;
+
+  Links(StatementCache sql) {
+    this.sql = sql;
+  }
+
+  Link of(String key) throws SQLException {
+    List<Link> found = select("SELECT " + COLUMNS + " FROM link WHERE entity = ?", key);
+    return found.isEmpty() ? Link.none(key) : found.get(0);
+  }
+
+  Chain chain(Link entity) throws SQLException {
+    Chain chain = Chain.of(entity);
+    for (String key = chain.missing(); key != null; key = chain.missing()) {
+      chain = chain.with(of(key));
+    }
+    return chain;
+  }
+
+  void put(Link link) throws SQLException {
+    String key = link.key();
+    if (link.status() == Status.ABSENT) {
+      sql.update("DELETE FROM link WHERE entity = ?", key);
+      return;
+    }
+    Set<String> readers = link.readers();
+    String parent = link.parent();
+    sql.update(
+        "REPLACE INTO link VALUES (?, ?, iif(?, ?, NULL), nullif(?, ''))",
+        key,
+        link.status().name(),
+        readers == null ? 0 : 1,
+        readers == null ? "" : String.join(SEPARATOR, readers),
+        parent == null ? "" : parent);
+  }
+
+  boolean hasChildren(String key) throws SQLException {
+    return sql.number("SELECT 1 FROM link WHERE parent = ? LIMIT 1", key) > 0;
+  }
+
+  /** Returns a page of an entity's children, by key. */
+  List<Link> children(String key, String after, int limit) throws SQLException {
+    return select(
+        "SELECT " + COLUMNS + " FROM link WHERE parent = ? AND entity > ? ORDER BY entity LIMIT ?",
+        key,
+        after,
+        limit);
+  }
+
+  /** Returns a page of the deleted documents, by key. */
+  List<Link> deleted(String after, int limit) throws SQLException {
+    return select(
+        "SELECT "
+            + COLUMNS
+            + " FROM link INDEXED BY link_deleted WHERE status = 'DELETED' AND entity > ?"
+            + " ORDER BY entity LIMIT ?",
+        after,
+        limit);
+  }
+
+  /** Returns whether an entity has a child of a type that is not deleted. */
+  boolean hasLiveChild(String key, String typePrefix) throws SQLException {
+    return sql.number(
+            "SELECT 1 FROM link WHERE parent = ?1 AND entity >= ?2 AND entity <= ?2 || x'FF'"
+                + " AND status = 'LIVE' LIMIT 1",
+            key,
+            typePrefix)
+        > 0;
+  }
+
+  /** Returns whether {@link Rewrites} has work left that concerns any of these groups. */
+  boolean isRewriting(Set<String> groups) throws SQLException {
+    if (groups.isEmpty() || sql.number("SELECT max(number) FROM rewrite") == 0) {
+      return false;
+    }
+    List<String> names = new ArrayList<>(groups);
+    names.add(Rewrites.ANY_GROUP);
+    for (String group : names) {
+      if (sql.number("SELECT 1 FROM rewritten WHERE grp = ? LIMIT 1", group) > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<Link> select(String query, Object... values) throws SQLException {
+    List<Link> links = new ArrayList<>();
+    sql.query(query, row -> links.add(link(row)), values);
+    return links;
+  }
+
+  private static Link link(ResultSet row) throws SQLException {
+    String readers = row.getString(3);
+    Set<String> groups = null;
+    if (readers != null) {
+      groups = readers.isEmpty() ? Set.of() : Set.of(readers.split(SEPARATOR, -1));
+    }
+    return new Link(row.getString(1), Status.valueOf(row.getString(2)), groups, row.getString(4));
+  }
+}

@@ -1,0 +1,132 @@
+package dev.converge.node.access;
+
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.security.access.Chain;
+import dev.converge.node.security.access.Chain.Link;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Gives the descendants of a changed entity their new groups, a slice at a time. The work is a
+ * stack in the {@link GroupFile}, so it survives a restart and takes no heap, and a small move does
+ * not wait for an earlier large one. Not thread-safe.
+ *
+ * <p>Queries of the groups that a rewrite can change wait for its end. No cursor of their users
+ * passes the step of the change until then, so rewritten entries can carry that step's number.
+ */
+final class Rewrites {
+  /** Stands for the groups that descendants name themselves. No group's name is empty. */
+  static final String ANY_GROUP = "";
+
+  private final StatementCache sql;
+  private final GroupWrites writes;
+  private final Links links;
+
+  /**
+   * The children of one entity that are still to be rewritten.
+   *
+   * @param depth how far they are below the entity that has changed
+   */
+  private record Task(long number, String parent, String after, int depth, long step) {}
+
+  Rewrites(StatementCache sql, GroupWrites writes) {
+    this.sql = sql;
+    this.writes = writes;
+    this.links = new Links(sql);
+  }
+
+  /**
+   * Plans the rewrite below an entity whose link has changed.
+   *
+   * @param hasOwnReaders whether any descendant may have readers that are not its parent's
+   * @return the groups that it concerns
+   */
+  Set<String> plan(Chain before, Chain after, boolean hasOwnReaders, long step)
+      throws SQLException {
+    Set<String> groups = new HashSet<>(before.readers());
+    groups.addAll(after.readers());
+    if (room(before) == room(after)) {
+      groups.removeIf(group -> before.readers().contains(group) && after.readers().contains(group));
+    } else if (hasOwnReaders) {
+      groups.add(ANY_GROUP);
+    }
+    // Even without a difference: the entity may have left a tree whose rewrite is under way.
+    long number = push(after.links().get(0).key(), 1, step);
+    for (String group : groups) {
+      sql.update("INSERT INTO rewritten VALUES (?, ?)", group, number);
+    }
+    return groups;
+  }
+
+  /** Returns how many levels of descendants can have readers. */
+  private static int room(Chain chain) {
+    return chain.isWhole() && chain.links().get(0).status() == Status.LIVE
+        ? Chain.MAX_ANCESTORS + 1 - chain.links().size()
+        : 0;
+  }
+
+  private long push(String parent, int depth, long step) throws SQLException {
+    sql.update("INSERT INTO rewrite VALUES (NULL, ?, '', ?, ?)", parent, depth, step);
+    return sql.number("SELECT max(number) FROM rewrite");
+  }
+
+  /** Rewrites about this many entries; returns whether work is left. */
+  boolean run(int entries) throws SQLException {
+    int left = entries;
+    for (List<Task> top = top(); !top.isEmpty(); top = top()) {
+      if (left <= 0) {
+        return true;
+      }
+      left -= advance(top.get(0), left);
+    }
+    return false;
+  }
+
+  private List<Task> top() throws SQLException {
+    List<Task> top = new ArrayList<>();
+    sql.query(
+        "SELECT number, parent, after, depth, step FROM rewrite ORDER BY number DESC LIMIT 1",
+        row ->
+            top.add(
+                new Task(
+                    row.getLong(1),
+                    row.getString(2),
+                    row.getString(3),
+                    row.getInt(4),
+                    row.getLong(5))));
+    return top;
+  }
+
+  /** Rewrites the next children, or ends a task that has none. Returns the work that it did. */
+  private int advance(Task task, int budget) throws SQLException {
+    List<Link> children = links.children(task.parent(), task.after(), budget);
+    if (children.isEmpty()) {
+      sql.update("DELETE FROM rewrite WHERE number = ?", task.number());
+      sql.update("DELETE FROM rewritten WHERE number = ?", task.number());
+      return 1;
+    }
+    List<Link> above = links.chain(links.of(task.parent())).links();
+    int work = 1;
+    String last = "";
+    for (Link child : children) {
+      // The parent's chain may end where the child's does, but never earlier.
+      Chain chain = Chain.of(child);
+      for (int i = 0; i < above.size() && chain.missing() != null; i++) {
+        chain = chain.with(above.get(i));
+      }
+      work += 1 + writes.rewrite(child.key(), chain.readers(), task.step());
+      if (task.depth() < Chain.MAX_ANCESTORS && links.hasChildren(child.key())) {
+        push(child.key(), task.depth() + 1, task.step());
+      }
+      last = child.key();
+      if (work >= budget) {
+        break;
+      }
+    }
+    sql.update("UPDATE rewrite SET after = ? WHERE number = ?", last, task.number());
+    return work;
+  }
+}
