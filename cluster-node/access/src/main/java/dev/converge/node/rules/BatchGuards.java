@@ -76,9 +76,7 @@ final class BatchGuards {
       granted =
           old.status() == Status.LIVE
               ? Set.of()
-              : book.rulesOf(Keys.typeOf(key))
-                  .grants(Keys.idOf(key), next)
-                  .getOrDefault(caller.id(), Set.of());
+              : book.granted(caller, Keys.typeOf(key), Keys.idOf(key), next);
     }
 
     @Override

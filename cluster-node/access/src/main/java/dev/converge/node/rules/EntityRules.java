@@ -11,7 +11,6 @@ import dev.converge.node.security.access.User;
 import dev.converge.pekko.wire.Keys;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +45,7 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     if (deleted.status() != Status.DELETED) {
       return false;
     }
-    User former =
-        user.with(own().grants(id, Content.live(deleted.doc())).getOrDefault(user.id(), Set.of()));
+    User former = user.with(book.granted(user, type, id, Content.live(deleted.doc())));
     return mayRead(former, deleted) && holds(own().recreation(), former, deleted);
   }
 

@@ -16,6 +16,8 @@ import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain.Link;
 import dev.converge.node.security.access.InvalidDocumentException;
 import dev.converge.node.security.access.InvalidDocumentException.Violation;
+import dev.converge.node.security.access.ReservedGroups;
+import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.Keys;
@@ -46,6 +48,7 @@ final class RuleBook {
   private final Set<String> types;
   private final String hash;
   private final PartitionLayout layout;
+  private final ReservedGroups reserved;
 
   /** Compiles the settings. The result must not be used if it reports a problem. */
   RuleBook(
@@ -55,6 +58,7 @@ final class RuleBook {
       Consumer<Problem> problems) {
     types = Collections.unmodifiableSet(new TreeSet<>(settings.rules().keySet()));
     layout = settings.layout();
+    reserved = ReservedGroups.of(settings.resolved());
     hash = types.isEmpty() ? "" : hashOf(settings.rules());
     if (!types.isEmpty()) {
       RuleCompiler compiler = new RuleCompiler(wallMillis);
@@ -187,6 +191,12 @@ final class RuleBook {
 
   Optional<DocumentSchema> schemaOf(String type) {
     return Optional.ofNullable(schemas.get(type));
+  }
+
+  /** Returns the groups that a document grants to one user. */
+  Set<String> granted(User user, String type, String id, Content content) {
+    return reserved.removedFrom(
+        rulesOf(type).grants(id, content).getOrDefault(user.id(), Set.of()));
   }
 
   /** Returns what an entity's content says about access. */

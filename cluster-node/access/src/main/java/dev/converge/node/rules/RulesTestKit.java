@@ -198,10 +198,7 @@ public final class RulesTestKit {
       List<String> granted = new ArrayList<>();
       entities.forEach(
           (name, content) ->
-              granted.addAll(
-                  book.rulesOf(name.type())
-                      .grants(name.id(), content)
-                      .getOrDefault(withToken.id(), Set.of())));
+              granted.addAll(book.granted(withToken, name.type(), name.id(), content)));
       return withToken.with(granted);
     }
   }

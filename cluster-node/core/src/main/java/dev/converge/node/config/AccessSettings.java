@@ -35,13 +35,15 @@ import org.jspecify.annotations.Nullable;
  * @param maxLag how long a node without a majority serves users; empty for no limit
  * @param cascading the document types with {@code on-parent-deleted = delete}
  * @param layout decides which entities can be parent and child
+ * @param resolved all settings of the node
  */
 public record AccessSettings(
     Map<String, Map<String, Source>> rules,
     Map<String, Source> schemas,
     Optional<Duration> maxLag,
     Set<String> cascading,
-    PartitionLayout layout) {
+    PartitionLayout layout,
+    Config resolved) {
   /** The key that names the type whose rules a type follows. */
   public static final String LIKE = "like";
 
@@ -100,7 +102,8 @@ public record AccessSettings(
             cascading(converge.section("documents"), rules, node.documents().keySet()),
             rules.values().stream().anyMatch(type -> type.containsKey(PARENT_ID))
                 ? PartitionSettings.from(raw)
-                : PartitionLayout.SINGLE);
+                : PartitionLayout.SINGLE,
+            all);
     if (!settings.rules().isEmpty()) {
       checkCallers(converge.section("security"), node.access());
     }

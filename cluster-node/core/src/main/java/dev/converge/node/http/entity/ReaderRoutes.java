@@ -13,6 +13,7 @@ import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.rules.RuleCheck;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.wire.Keys;
@@ -54,12 +55,21 @@ final class ReaderRoutes {
     if (!rules.types().contains(type)) {
       return CompletableFuture.completedFuture(Responses.json(body.put("complete", true)));
     }
-    if (!rules.decidingType(type).equals(type)) {
-      chain.addObject().put("type", rules.decidingType(type)).put("id", id);
-    }
     UserGroups groups = check.readers().groups();
     return rules
-        .readersOf(type, id, entities)
+        .chain(type, id, entities)
+        .thenApply(
+            found -> {
+              // All of a broken chain is shown, since its end is why there are no readers.
+              List<Chain.Link> links = found.links();
+              for (int i = 1;
+                  i < links.size() && (links.get(i - 1).readers() == null || !found.isWhole());
+                  i++) {
+                String key = links.get(i).key();
+                chain.addObject().put("type", Keys.typeOf(key)).put("id", Keys.idOf(key));
+              }
+              return found.readers();
+            })
         .thenCompose(
             readers ->
                 groups
