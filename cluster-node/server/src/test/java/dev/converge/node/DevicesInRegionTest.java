@@ -108,8 +108,15 @@ class DevicesInRegionTest {
     assertThat(region.send(1, ida, "GET", link, "").statusCode()).isEqualTo(404);
     assertThat(region.send(1, ida, "POST", "/v1/entities/board/" + board, create).statusCode())
         .isEqualTo(200);
+    String card = board + "/card";
+    region.run(
+        "card",
+        card.replace("/", "%2F"),
+        "{'command':'patch','fields':{'board':'%s'}}".formatted(board));
     for (int worker : List.of(1, 2)) {
       assertThat(region.send(worker, "none", "GET", link, "").body()).contains("\"ida\"");
+      assertThat(region.send(worker, "none", "GET", link + "/children?child=card", "").body())
+          .contains(card);
       String path = "/v1/entities/board/" + board + "/readers";
       assertThat(region.send(worker, RuledNode.OPERATOR, "GET", path, "").body())
           .containsPattern("\"user\": ?\"ida\"");

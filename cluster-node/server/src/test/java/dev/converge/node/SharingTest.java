@@ -48,6 +48,12 @@ class SharingTest {
       converge.documents.badge { resolver = field-merge, on-create-create = first-wins }
       converge.access.badge { readers = "['public']", grants = "{doc.user: doc.groups}", create = "true" }
       converge.security.jwt.groups = groups
+      converge.documents { remark {}, secret {} }
+      converge.access {
+        remark { parent { type = card, id = "doc.card" }, readers = "doc.readers" }
+        secret.parent { type = board, id = "doc.board" }
+      }
+      converge.security.public-links.types = [board, card, list, remark]
       """;
 
   @TempDir static Path folder;
@@ -223,6 +229,55 @@ class SharingTest {
     assertThat(anonymous(link).body()).isEqualTo(missing);
     node.post(OPERATOR, "/v1/entities/board/shown/erase", "{'reason':'secret'}");
     assertThat(anonymous(link).body()).isEqualTo(missing);
+  }
+
+  private static List<String> children(String parent, String query) throws Exception {
+    HttpResponse<String> page = anonymous("/v1/public/" + parent + "/children?child=" + query);
+    assertThat(page.statusCode()).as(page.body()).isEqualTo(200);
+    List<String> ids = new ArrayList<>(RuledNode.json(page).get("entities").findValuesAsText("id"));
+    ids.add("next " + RuledNode.json(page).get("next").asText());
+    return ids;
+  }
+
+  @Test
+  void aPublicLinkLeadsToThePublicChildrenOfItsEntityAndToNoOthers() throws Exception {
+    node.put(ann, "board/one", "'owner':'ann','public':true");
+    node.put(ann, "board/other", "'owner':'ann','public':true");
+    node.put(ann, "board/closed", "'owner':'ann'");
+    for (String card : List.of("c1", "c2", "c3", "c4")) {
+      node.put(ann, "card/" + card, "'board':'one'");
+    }
+    node.put(ann, "card/c0", "'board':'other'");
+    node.post(OPERATOR, "/v1/entities/card/c2", "{'command':'delete'}");
+    node.put(OPERATOR, "remark/r1", "'card':'c1','readers':['not-public']");
+    node.put(OPERATOR, "remark/r2", "'card':'c1','readers':['a','public']");
+    node.put(OPERATOR, "secret/s1", "'board':'one'");
+
+    assertThat(children("board/one", "card&limit=2")).containsExactly("c1", "c3", "next c3");
+    assertThat(children("board/one", "card&after=c3")).containsExactly("c4", "next null");
+    assertThat(children("card/c1", "remark&limit=1")).containsExactly("r2", "next r2");
+    for (String type : List.of("secret", "remark", "board", "none", "")) {
+      assertThat(anonymous("/v1/public/board/one/children?child=" + type).statusCode())
+          .isEqualTo(400);
+    }
+    assertThat(anonymous("/v1/public/secret/s1").statusCode()).isEqualTo(404);
+    assertThat(node.get(OPERATOR, "/v1/entities/secret/s1/readers").findValuesAsText("kind"))
+        .containsOnly("group");
+
+    node.put(ann, "card/c1", "'board':'closed'");
+    assertThat(children("board/one", "card")).containsExactly("c3", "c4", "next null");
+    node.post(ann, "/v1/entities/board/one", "{'command':'delete'}");
+    for (String path :
+        List.of(
+            "card/c1",
+            "card/c3",
+            "card/c1/children?child=remark",
+            "board/closed/children?child=card",
+            "board/one/children?child=card")) {
+      assertThat(anonymous("/v1/public/" + path).statusCode()).as(path).isEqualTo(404);
+    }
+    assertThat(node.get(OPERATOR, "/v1/entities/card/c3/readers").get("from"))
+        .hasToString("[{\"type\":\"board\",\"id\":\"one\",\"status\":\"deleted\"}]");
   }
 
   @Test

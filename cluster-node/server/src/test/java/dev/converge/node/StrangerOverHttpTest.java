@@ -52,7 +52,8 @@ class StrangerOverHttpTest {
           GET /, GET /console.js, GET /console.css, GET /console/{file}, GET /manual/{file},
           GET /client/{file}, GET /notes, GET /notes/{file}, GET /health/live, GET /health/ready,
           POST /v1/session, DELETE /v1/session, POST /v1/replicas/introduce,
-          GET /v1/public/{type}/{id}, GET /v1/public/{type}/{id}/files/{sha256}
+          GET /v1/public/{type}/{id}, GET /v1/public/{type}/{id}/files/{sha256},
+          GET /v1/public/{type}/{id}/children
           """);
 
   private static final Set<String> CLOSED =

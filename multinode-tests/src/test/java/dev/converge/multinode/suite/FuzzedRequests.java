@@ -48,6 +48,7 @@ final class FuzzedRequests {
           "/v1/entities/cart/@/export",
           "/v1/entities/@/@/readers",
           "/v1/public/@/@",
+          "/v1/public/@/@/children?child=@",
           "/v1/entities/cart/@/repair",
           "/v1/entities/profile/@/erase",
           "/v1/conflicts",

@@ -39,7 +39,8 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
               Changed.REQUEST.tagged(3, Changed.class),
               Outside.REQUEST.tagged(4, Outside.class),
               Sums.REQUEST.tagged(5, Sums.class),
-              OfGroups.REQUEST.tagged(6, OfGroups.class)));
+              OfGroups.REQUEST.tagged(6, OfGroups.class),
+              Children.REQUEST.tagged(7, Children.class)));
 
   /** Returns the format of the result. */
   Wire<T> result();
@@ -82,6 +83,29 @@ public sealed interface GroupQuery<T> extends GroupFile.Query<T> {
     @Override
     public Wire<List<Grant>> result() {
       return RESULT;
+    }
+  }
+
+  /** The keys of the children that a group may read if it may read the parent. */
+  record Children(String parent, String group, String type, String after, int limit)
+      implements GroupQuery<List<String>> {
+    private static final Wire<Children> REQUEST =
+        Wire.of(
+            Children.class,
+            TEXT.at("parent"),
+            TEXT.at("group"),
+            TEXT.at("type"),
+            TEXT.at("after"),
+            COUNT.at("limit"));
+
+    @Override
+    public List<String> run(GroupReads reads) throws SQLException {
+      return reads.links().children(parent, group, Keys.key(type, ""), after, limit);
+    }
+
+    @Override
+    public Wire<List<String>> result() {
+      return TEXTS;
     }
   }
 

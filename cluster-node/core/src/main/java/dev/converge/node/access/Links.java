@@ -68,6 +68,24 @@ final class Links {
         limit);
   }
 
+  /** Returns the keys of a parent's live children of a type that inherit or name a group. */
+  List<String> children(String key, String group, String typePrefix, String after, int limit)
+      throws SQLException {
+    List<String> keys = new ArrayList<>();
+    sql.query(
+        "SELECT entity FROM link WHERE parent = ?1 AND entity > ?2 || ?3 AND entity <= ?2 || x'FF'"
+            + " AND status = 'LIVE' AND (readers IS NULL OR instr(?4 || readers || ?4, ?4 || ?5 || ?4))"
+            + " ORDER BY entity LIMIT ?6",
+        row -> keys.add(row.getString(1)),
+        key,
+        typePrefix,
+        after,
+        SEPARATOR,
+        group,
+        limit);
+    return keys;
+  }
+
   /** Returns a page of the deleted documents, by key. */
   List<Link> deleted(String after, int limit) throws SQLException {
     return select(

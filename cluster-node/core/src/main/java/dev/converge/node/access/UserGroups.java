@@ -203,6 +203,14 @@ public final class UserGroups implements AutoCloseable {
     return all.thenApply(found -> found.keys().stream().limit(limit).map(Keys::idOf).toList());
   }
 
+  /** Works like {@link #ids} for the children of one entity, which share its partition. */
+  public CompletionStage<List<String>> children(GroupQuery.Children query) {
+    int number = layout.partitionOf(Keys.idOf(query.parent()));
+    return catchUp(number)
+        .thenCompose(upTo -> read(number, query))
+        .thenApply(keys -> keys.stream().map(Keys::idOf).toList());
+  }
+
   /** Lists the users to whom documents grant any of these groups, sorted by group and user. */
   public CompletionStage<List<GroupQuery.Grant>> grantsOf(Set<String> groups, int limit) {
     GroupQuery.OfGroups query = new GroupQuery.OfGroups(reserved.removedFrom(groups), limit);

@@ -53,7 +53,7 @@ public enum Workload {
       return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
     }
     if (pattern.startsWith(RoutePaths.PUBLIC)) {
-      return ENTITY;
+      return pattern.endsWith("/children") ? ENTITY_SCAN : ENTITY;
     }
     if (pattern.equals("/v1/data") && method.equals("GET")) {
       return STORE_SCAN;

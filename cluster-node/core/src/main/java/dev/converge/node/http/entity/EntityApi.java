@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.node.config.PublicLinkSettings;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Router;
@@ -11,6 +12,7 @@ import dev.converge.node.sync.partition.ConflictFormat;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import java.util.Optional;
+import java.util.Set;
 
 /** The routes of entities, their conflicts, hooks, feed and types. */
 public final class EntityApi implements RouteGroup {
@@ -40,8 +42,10 @@ public final class EntityApi implements RouteGroup {
     new EntityRoutes(host, types, rules, Optional.of(export)).addTo(router, context.forwarding());
     new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())
         .addTo(router);
-    new PublicRoutes(host, types, rules).addTo(router, HostedAt.entity(partitions.layout()));
-    new ReaderRoutes(host, types, rules).addTo(router);
+    new PublicRoutes(host, ListHost.of(entities, indexes), types, rules)
+        .addTo(router, HostedAt.entity(partitions.layout()));
+    Set<String> linked = PublicLinkSettings.of(context.system().settings().config()).types();
+    new ReaderRoutes(host, types, rules, linked).addTo(router);
     new ConflictRoutes(host, types, rules).addTo(router, partitions.layout());
     new HookRoutes(entities.hooks(), entities.names())
         .addTo(router, context.forwarding().isEnabled() ? context.blocking() : Runnable::run);

@@ -3,7 +3,6 @@ package dev.converge.node.http.entity;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.access.GroupQuery.Grant;
-import dev.converge.node.access.UserGroups;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
 import dev.converge.node.http.HostedTypes;
@@ -18,6 +17,7 @@ import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.wire.Keys;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +32,11 @@ final class ReaderRoutes {
   private final HostedTypes types;
   private final RuleCheck check;
 
-  ReaderRoutes(EntityHost entities, HostedTypes types, RuleCheck check) {
+  /** The types that public links can show. */
+  private final Set<String> linked;
+
+  ReaderRoutes(EntityHost entities, HostedTypes types, RuleCheck check, Set<String> linked) {
+    this.linked = linked;
     this.entities = entities;
     this.types = types;
     this.check = check;
@@ -50,47 +54,47 @@ final class ReaderRoutes {
     String id = call.key("id");
     AccessRules rules = check.rules();
     ObjectNode body = Json.object().put("hasRules", rules.types().contains(type));
-    ArrayNode chain = body.putArray("from");
+    ArrayNode from = body.putArray("from");
     ArrayNode shown = body.putArray("readers");
     if (!rules.types().contains(type)) {
       return CompletableFuture.completedFuture(Responses.json(body.put("complete", true)));
     }
-    UserGroups groups = check.readers().groups();
     return rules
         .chain(type, id, entities)
-        .thenApply(
-            found -> {
-              // All of a broken chain is shown, since its end is why there are no readers.
-              List<Chain.Link> links = found.links();
-              for (int i = 1;
-                  i < links.size() && (links.get(i - 1).readers() == null || !found.isWhole());
-                  i++) {
-                String key = links.get(i).key();
-                chain.addObject().put("type", Keys.typeOf(key)).put("id", Keys.idOf(key));
-              }
-              return found.readers();
-            })
         .thenCompose(
-            readers ->
-                groups
-                    .grantsOf(readers, MAX_GRANTS + 1)
-                    .thenApply(
-                        grants -> {
-                          List<Grant> first = grants.stream().limit(MAX_GRANTS).toList();
-                          render(shown, readers, first, groups.reserved());
-                          return Responses.json(body.put("complete", grants.size() <= MAX_GRANTS));
-                        }));
+            chain -> {
+              addAncestors(from, chain);
+              return check
+                  .readers()
+                  .groups()
+                  .grantsOf(chain.readers(), MAX_GRANTS + 1)
+                  .thenApply(
+                      grants -> {
+                        List<Grant> first = grants.stream().limit(MAX_GRANTS).toList();
+                        addReaders(shown, type, chain.readers(), first);
+                        return Responses.json(body.put("complete", grants.size() <= MAX_GRANTS));
+                      });
+            });
   }
 
-  private static void render(
-      ArrayNode shown, Set<String> readers, List<Grant> grants, ReservedGroups reserved) {
+  /** Adds the ancestors up to the one that names the readers, or at which the chain breaks. */
+  private static void addAncestors(ArrayNode from, Chain chain) {
+    List<Chain.Link> links = chain.links();
+    for (int i = 1;
+        i < links.size() && (links.get(i - 1).readers() == null || !chain.isWhole());
+        i++) {
+      Chain.Link link = links.get(i);
+      from.addObject()
+          .put("type", Keys.typeOf(link.key()))
+          .put("id", Keys.idOf(link.key()))
+          .put("status", link.status().name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  private void addReaders(ArrayNode shown, String type, Set<String> readers, List<Grant> grants) {
     for (String group : new TreeSet<>(readers)) {
       ArrayNode users =
-          shown
-              .addObject()
-              .put("group", group)
-              .put("kind", kind(group, reserved))
-              .putArray("grants");
+          shown.addObject().put("group", group).put("kind", kind(type, group)).putArray("grants");
       for (Grant grant : grants) {
         if (grant.group().equals(group)) {
           users
@@ -103,9 +107,12 @@ final class ReaderRoutes {
     }
   }
 
-  private static String kind(String group, ReservedGroups reserved) {
-    if (reserved.has(group)) {
-      return group.equals(ReservedGroups.PUBLIC) ? "public" : "email";
+  private String kind(String type, String group) {
+    if (group.equals(ReservedGroups.PUBLIC)) {
+      return linked.contains(type) ? "public" : "group";
+    }
+    if (check.readers().groups().reserved().has(group)) {
+      return "email";
     }
     return group.startsWith(User.OWN_GROUP) ? "user" : "group";
   }

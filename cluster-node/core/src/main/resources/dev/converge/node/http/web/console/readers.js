@@ -34,7 +34,11 @@ function explanation({ hasRules, from, readers, complete }) {
         ? 'Its own rule names the readers.'
         : [
             'It has the readers of ',
-            from.map((it, position) => [position > 0 && ', which has those of ', link(it)]),
+            from.map((it, position) => [
+              position > 0 && ', which has those of ',
+              link(it),
+              it.status !== 'live' && ` (${it.status})`,
+            ]),
             '.',
           ],
     ),

@@ -250,7 +250,7 @@ export type Reader = {
 export type Readers = {
   hasRules: boolean;
   /** The entities through which it gets its readers, nearest first. */
-  from: { type: string; id: string }[];
+  from: { type: string; id: string; status: 'live' | 'deleted' | 'absent' }[];
   readers: Reader[];
   complete: boolean;
 };
