@@ -45,15 +45,21 @@ class StrangerOverHttpTest {
   private static final String SPLICE =
       "{'command':'splice','index':0,'text':'secret text','author':'bob'}";
 
-  /** Routes without a role. They serve no data, except public links: see {@link SharingTest}. */
+  /** Routes without a role, which serve no data. */
   private static final Set<String> PUBLIC =
       routes(
           """
           GET /, GET /console.js, GET /console.css, GET /console/{file}, GET /manual/{file},
           GET /client/{file}, GET /notes, GET /notes/{file}, GET /health/live, GET /health/ready,
-          POST /v1/session, DELETE /v1/session, POST /v1/replicas/introduce,
-          GET /v1/public/{type}/{id}, GET /v1/public/{type}/{id}/files/{sha256},
-          GET /v1/public/{type}/{id}/children
+          POST /v1/session, DELETE /v1/session, POST /v1/replicas/introduce
+          """);
+
+  /** Only a node with public links has these; see {@link SharingTest}. */
+  private static final Set<String> LINKS =
+      routes(
+          """
+          GET /v1/public/{type}/{id}, GET /v1/public/{type}/{id}/children,
+          GET /v1/public/{type}/{id}/files/{sha256}
           """);
 
   private static final Set<String> CLOSED =
@@ -237,6 +243,7 @@ class StrangerOverHttpTest {
   @Test
   void everyRouteIsClassified() throws Exception {
     List<String> classified = new ArrayList<>(PUBLIC);
+    classified.addAll(LINKS);
     classified.addAll(CLOSED);
     classified.addAll(TRANSPORTS);
     probes().stream().map(Probe::route).distinct().forEach(classified::add);
@@ -253,7 +260,7 @@ class StrangerOverHttpTest {
   @Test
   void withoutTheSettingsThereAreNoPublicLinksAndNoEmailGroups() throws Exception {
     assertThat(node.send(OPERATOR, "GET", "/v1/public/job/mine", "").body())
-        .contains("has no public links");
+        .contains("no route matches");
     String token = node.signed("zoe", Map.of("email", "zoe@example.com", "email_verified", true));
     assertThat(node.get(token, "/v1/session").get("groups")).hasToString("[\"user:zoe\"]");
   }

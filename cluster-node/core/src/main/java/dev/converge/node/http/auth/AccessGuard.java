@@ -25,6 +25,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -197,6 +198,11 @@ public final class AccessGuard {
               rates.count(request, who);
               return who;
             });
+  }
+
+  /** Returns the types that public links can show. Without any, a node has no such routes. */
+  public Set<String> publicTypes() {
+    return links.types();
   }
 
   /** Counts a public link that has led nowhere, which may be a guess. */

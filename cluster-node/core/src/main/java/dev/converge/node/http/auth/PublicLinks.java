@@ -73,6 +73,10 @@ final class PublicLinks {
     return reader;
   }
 
+  Set<String> types() {
+    return settings.types();
+  }
+
   /** Counts a request that has found nothing. */
   void missed(String address) {
     misses.ifPresent(it -> it.take(address, nanos.getAsLong()));

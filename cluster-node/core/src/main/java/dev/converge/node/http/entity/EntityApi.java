@@ -1,6 +1,5 @@
 package dev.converge.node.http.entity;
 
-import dev.converge.node.config.PublicLinkSettings;
 import dev.converge.node.http.HostedAt;
 import dev.converge.node.http.HostedTypes;
 import dev.converge.node.http.Router;
@@ -42,9 +41,11 @@ public final class EntityApi implements RouteGroup {
     new EntityRoutes(host, types, rules, Optional.of(export)).addTo(router, context.forwarding());
     new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())
         .addTo(router);
-    new PublicRoutes(host, ListHost.of(entities, indexes), types, rules)
-        .addTo(router, HostedAt.entity(partitions.layout()));
-    Set<String> linked = PublicLinkSettings.of(context.system().settings().config()).types();
+    Set<String> linked = context.access().publicTypes();
+    if (!linked.isEmpty()) {
+      new PublicRoutes(host, ListHost.of(entities, indexes), types, rules)
+          .addTo(router, HostedAt.entity(partitions.layout()));
+    }
     new ReaderRoutes(host, types, rules, linked).addTo(router);
     new ConflictRoutes(host, types, rules).addTo(router, partitions.layout());
     new HookRoutes(entities.hooks(), entities.names())

@@ -57,10 +57,12 @@ public final class FileApi implements RouteGroup {
     HostedAt host = HostedAt.entity(context.forwarding().layout());
     router
         .add("GET", PATH, Access.READ, host, call -> handle(call, context, this::read))
-        .add("GET", PUBLIC_PATH, Access.OPEN, host, call -> handle(call, context, this::read))
         .add("PATCH", PATH, Access.WRITE, host, call -> handle(call, context, this::write))
         // HttpURLConnection cannot send PATCH.
         .add("PUT", PATH, Access.WRITE, host, call -> handle(call, context, this::write));
+    if (!context.access().publicTypes().isEmpty()) {
+      router.add("GET", PUBLIC_PATH, Access.OPEN, host, call -> handle(call, context, this::read));
+    }
   }
 
   private CompletionStage<HttpResponse> handle(Call call, RouteContext context, Action action) {
