@@ -49,14 +49,23 @@ public final class FinalWriteReport {
     int port = FreePorts.row(2 * NODES, new Random());
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
-      peers.add(new Peer("node-" + (i + 1), new Endpoint("127.0.0.1", port + 2 * i), new Endpoint("127.0.0.1", port + 2 * i + 1)));
+      peers.add(
+          new Peer(
+              "node-" + (i + 1),
+              new Endpoint("127.0.0.1", port + 2 * i),
+              new Endpoint("127.0.0.1", port + 2 * i + 1)));
     }
     List<ConvergeNode> nodes = new ArrayList<>();
     double median;
     try {
       for (Peer self : peers) {
         NodeConfig config =
-            NodeConfig.builder(self.name()).dataDir(folder.resolve(self.name())).http(self.http()).remote(self.remote()).peers(peers).build();
+            NodeConfig.builder(self.name())
+                .dataDir(folder.resolve(self.name()))
+                .http(self.http())
+                .remote(self.remote())
+                .peers(peers)
+                .build();
         nodes.add(
             ConvergeNode.builder(config)
                 .settings(ConfigFactory.parseMap(Map.of("converge.partitions.count", partitions)))
@@ -102,7 +111,7 @@ public final class FinalWriteReport {
     URI uri =
         URI.create(
             "http://127.0.0.1:%d/v1/entities/claim/%s%d?write=%s"
-                .formatted(firstPort + 2 * (number % NODES), prefix, number, level));
+                .formatted(firstPort + 2 * (number % NODES) + 1, prefix, number, level));
     return HTTP.send(
         HttpRequest.newBuilder(uri)
             .header("Content-Type", "application/json")
