@@ -32,6 +32,11 @@ public final class FeedEntry {
     return Optional.ofNullable(json.get("state"));
   }
 
+  /** Returns the name of the event's all-or-nothing batch, if it is in one. */
+  public Optional<String> batch() {
+    return Optional.ofNullable(json.path("batch").textValue());
+  }
+
   /** Returns the entry as the node sent it. */
   public JsonNode json() {
     return json;

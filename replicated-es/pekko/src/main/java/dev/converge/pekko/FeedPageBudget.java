@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.pekko.FeedPageBuilder.Deferred;
 import dev.converge.pekko.FeedPageBuilder.Known;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
@@ -45,7 +46,9 @@ final class FeedPageBudget {
     while (count < most && bytes < MAX_EVENT_BYTES) {
       bytes += DecodedSize.of(rows.get(count++).record().payload());
     }
-    return rows.subList(0, count);
+    boolean completesBatch = count < rows.size() && !needsStates;
+    return rows.subList(
+        0, completesBatch ? WholeBatches.endAfter(count, rows.size(), i -> rows.get(i).batch()) : count);
   }
 
   /**

@@ -1,5 +1,8 @@
 package dev.converge.pekko;
 
+import java.util.function.Function;
+import dev.converge.pekko.feed.WholeBatches;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
@@ -56,7 +59,12 @@ final class FeedPageBuilder {
   record Gone() implements Lookup {}
 
   /** A row that the reader wants. */
-  record Wanted(FinalRow row, EntityKey entity, EventRecord record) {}
+  record Wanted(FinalRow row, EntityKey entity, EventRecord record) {
+    @Nullable String batch() {
+      BatchMark mark = BatchMark.of(record.fields());
+      return mark == null ? null : mark.name(record.dot().replica(), record.time());
+    }
+  }
 
   private final FinalRows.Page rows;
   private final boolean reportsUnreadable;
@@ -69,6 +77,7 @@ final class FeedPageBuilder {
   private boolean truncated;
   private boolean isCut;
   private @Nullable String blocked;
+  private @Nullable Throwable failure;
 
   /**
    * Creates an empty page.
@@ -82,6 +91,31 @@ final class FeedPageBuilder {
     this.rows = rows;
     this.reportsUnreadable = reportsUnreadable;
     this.truncated = rows.truncated();
+  }
+
+  /**
+   * Builds the page from the first {@code count} rows. If it ends early, it ends before a batch,
+   * unless the states of the first batch alone exceed it.
+   */
+  ResultWithStates build(List<Wanted> all, int count, Function<Wanted, Lookup> lookups) {
+    int added = 0;
+    while (added < count && !isCut) {
+      add(all.get(added), lookups.apply(all.get(added)));
+      added += isCut ? 0 : 1;
+    }
+    isCut |= count < all.size();
+    int whole = isCut ? WholeBatches.endBefore(added, all.size(), i -> all.get(i).batch()) : added;
+    if (whole == added || (whole == 0 && blocked == null && failure == null)) {
+      return build();
+    }
+    if (whole == 0 && failure != null) {
+      throw new CompletionException(failure);
+    }
+    FeedPageBuilder shorter = new FeedPageBuilder(from, rows, reportsUnreadable);
+    all.subList(0, whole).forEach(one -> shorter.add(one, lookups.apply(one)));
+    shorter.isCut = true;
+    shorter.blocked = blocked;
+    return shorter.build();
   }
 
   /** Adds the next row, unless the page has ended before it. */
@@ -99,17 +133,14 @@ final class FeedPageBuilder {
     } else if (lookup instanceof NotHosted missing) {
       add(one, missing);
     } else if (lookup instanceof Deferred) {
-      cut();
-    }
+      isCut = true;
+ }
     if (!isCut) {
       next = one.row().cursor();
     }
   }
 
-  /** Ends the page after the rows that were added, although more were read. */
-  void cut() {
-    isCut = true;
-  }
+  
 
   private void addKnown(Wanted one, Known known) {
     Outcomes.Found<?> found = known.found();
@@ -197,6 +228,7 @@ final class FeedPageBuilder {
     if (next.equals(from)) {
       throw new CompletionException(error);
     }
+    failure = error;
     isCut = true;
   }
 

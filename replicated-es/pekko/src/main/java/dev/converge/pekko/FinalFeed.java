@@ -1,5 +1,8 @@
 package dev.converge.pekko;
 
+import java.util.Optional;
+import dev.converge.pekko.feed.WholeBatches;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.FeedPageBuilder.Failed;
@@ -49,6 +52,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
 public final class FinalFeed {
+  /** The rows that are read at a time to complete a batch. */
+  private static final int MORE_ROWS = 101;
+
   private final FeedSource source;
   private final FeedReaders readers;
 
@@ -57,7 +63,15 @@ public final class FinalFeed {
    *
    * @param event the event with its outcome
    */
-  public record FeedEvent(FeedCursor cursor, FinalEvent<?> event) {}
+  public record FeedEvent(FeedCursor cursor, FinalEvent<?> event) {
+    /**
+     * Returns the name of the event's all-or-nothing batch, if it is in one. A page has either all
+     * events of a batch that its filter selects, or none of them.
+     */
+    public Optional<String> batch() {
+      return Optional.ofNullable(BatchMark.nameOf(event.outcome().event()));
+    }
+  }
 
   /**
    * A notice that an entity is erased. Consumers must delete their data about it; its events no
@@ -262,6 +276,7 @@ public final class FinalFeed {
     source.scope().require(from);
     return source
         .rows(from, limit)
+        .thenCompose(rows -> withWholeBatches(from, rows))
         .thenCompose(
             batch -> {
               FinalRows.Page page = batch.page();
@@ -273,16 +288,17 @@ public final class FinalFeed {
               return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture<?>[]::new))
                   .thenApply(
                       done -> {
-                        for (Wanted one : wanted) {
-                          builder.add(
-                              one, Objects.requireNonNull(lookups.get(one.entity())).join());
-                        }
-                        if (wanted.size() < all.size()) {
-                          builder.cut();
-                        }
-                        return builder.build();
+                        Function<Wanted, Lookup> found =
+                            one -> Objects.requireNonNull(lookups.get(one.entity())).join();
+                        return builder.build(all, wanted.size(), found);
                       });
             });
+  }
+
+  private CompletionStage<FeedSource.Batch> withWholeBatches(FeedCursor from, FeedSource.Batch rows) {
+    return WholeBatches.completed(
+            from, rows.page(), next -> source.rows(next, MORE_ROWS).thenApply(FeedSource.Batch::page))
+        .thenApply(page -> new FeedSource.Batch(page, rows.replicaOf()));
   }
 
   private static List<Wanted> wanted(FinalRows.Page page, Predicate<EntityKey> filter) {

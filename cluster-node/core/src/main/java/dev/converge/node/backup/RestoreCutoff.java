@@ -1,5 +1,7 @@
 package dev.converge.node.backup;
 
+import dev.converge.pekko.wire.EventRecordCodec;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -46,7 +48,7 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
         file,
         new Rows(
             row -> {
-              if (row.isEvent() && row.time().compareTo(last) > 0) {
+              if (row.isEvent() && endsAfter(row, last)) {
                 kept.merge(row.origin(), row.lsn() - 1, Math::min);
               }
             }));
@@ -76,6 +78,16 @@ record RestoreCutoff(HybridTimestamp last, VersionVector held) {
     histories.end();
     kept.values().removeIf(lsn -> lsn < 1);
     return new RestoreCutoff(last, VersionVector.of(kept));
+  }
+
+  /** Returns whether an event is later than a time, or is in a batch that has such an event. */
+  private static boolean endsAfter(ExportedPage.Row row, HybridTimestamp last) {
+    boolean isLater = row.time().compareTo(last) > 0;
+    if (isLater || row.time().packed() + BatchMark.MAX_EVENTS <= last.packed()) {
+      return isLater;
+    }
+    BatchMark mark = BatchMark.of(EventRecordCodec.decode(row.payload()).fields());
+    return mark != null && mark.end(row.time()).compareTo(last) > 0;
   }
 
   private interface Look {

@@ -1,5 +1,7 @@
 package dev.converge.pekko.wire;
 
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.EventFields;
 import java.nio.ByteBuffer;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public record BatchMark(int following, int offset, int span) {
   /** The cluster format version from which replicas store only complete batches. */
   public static final int FORMAT_VERSION = 3;
+
+  /** A receiver holds a batch in memory until it is complete, and a page of the feed contains it. */
+  public static final int MAX_EVENTS = 10_000;
 
   private static final int FIELD = 6;
   private static final int BYTES = 3 * Character.BYTES;
@@ -65,6 +70,17 @@ public record BatchMark(int following, int offset, int span) {
   /** Returns the time of the batch's first events, given that of the marked event. */
   public HybridTimestamp start(HybridTimestamp time) {
     return HybridTimestamp.ofPacked(time.packed() - offset);
+  }
+
+  /** Returns the name of the batch in histories and in the feed; null if the event is in none. */
+  public static @Nullable String nameOf(ReplicatedEvent<?> event) {
+    BatchMark mark = of(event.fields());
+    return mark == null ? null : mark.name(event.dot().replica(), event.time());
+  }
+
+  /** Returns the name of the batch, given the origin and the time of the marked event. */
+  public String name(ReplicaId origin, HybridTimestamp time) {
+    return start(time) + "@" + origin;
   }
 
   /** Returns the time of the batch's last events, given that of the marked event. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.FinalFeed;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
@@ -268,6 +270,38 @@ class EntityBatchTest {
     }
     assertThat(duplicates).isGreaterThan(20);
     assertThat(executions).hasSameSizeAs(requests);
+  }
+
+  @Test
+  void no_page_of_the_feed_ends_inside_a_batch() {
+    Node n1 = cluster.start("n1", Account.TYPE);
+    Node n2 = cluster.start("n2", Account.TYPE);
+    for (int i = 0; i < 10; i++) {
+      CompletionStage<?> other = run(n2, "c", new Add(-1, 2), "d", 1, "e", 1);
+      join(run(n1, "a", new Add(-1, i == 5 ? 90 : 1), "b", new Add(1, i == 5 ? 90 : 1)));
+      join(n1.get(Account.TYPE, "a").run(new Add(0)));
+      join(other);
+    }
+    cluster.settle();
+    for (int limit : List.of(1, 2, 7)) {
+      Set<String> batches = new HashSet<>();
+      int events = 0;
+      FinalFeed.Page page = new FinalFeed.Page(List.of(), FeedCursor.START, false, false);
+      while (!page.atEnd()) {
+        page = join(n1.entities.feed().page(page.next(), limit));
+        assertThat(page.events().stream().mapToLong(EntityBatchTest::amount).sum()).isZero();
+        List<String> names = page.events().stream().flatMap(it -> it.batch().stream()).toList();
+        assertThat(names).noneMatch(batches::contains);
+        batches.addAll(names);
+        events += page.events().size();
+      }
+      assertThat(events).isEqualTo(log(n1).size() + log(n2).size());
+      assertThat(batches).hasSize(20);
+    }
+  }
+
+  private static long amount(FinalFeed.FeedEvent event) {
+    return ((Account.Added) event.event().outcome().event().payload()).amount();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.pekko.wire.BatchMark;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -109,6 +110,10 @@ public final class EntityJson {
     String by = Author.of(event.fields(), request == null ? null : request.value());
     if (by != null) {
       node.put("by", by);
+    }
+    String batch = BatchMark.nameOf(event);
+    if (batch != null) {
+      node.put("batch", batch);
     }
     node.set("dependencies", version(event.context().vector()));
     event

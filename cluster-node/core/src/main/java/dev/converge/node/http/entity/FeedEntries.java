@@ -32,6 +32,14 @@ final class FeedEntries {
   private final HostedTypes types;
   private final EntityJson json;
 
+  /** An entry whose event is a part of the named batch. */
+  record InBatch(String batch, Supplier<EventStream.Event> entry) implements Supplier<EventStream.Event> {
+    @Override
+    public EventStream.Event get() {
+      return entry.get();
+    }
+  }
+
   FeedEntries(HostedTypes types, EntityJson json) {
     this.types = types;
     this.json = json;
@@ -49,6 +57,9 @@ final class FeedEntries {
       FeedEvent one = events.get(i);
       Object state = states.isEmpty() ? null : states.get(i);
       put(entries, one.cursor(), () -> event(one, state));
+      one.batch()
+          .ifPresent(
+              name -> entries.computeIfPresent(place(one.cursor()), (at, it) -> new InBatch(name, it)));
     }
     result.page().erasures().forEach(one -> put(entries, one.cursor(), () -> json.feed(one)));
     result.unreadable().forEach(one -> put(entries, one.cursor(), () -> unreadable(one)));

@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Problem;
 import dev.converge.pekko.EntityKey;
@@ -88,6 +89,7 @@ record FeedPages(
     PageBudget budget = new PageBudget();
     for (Supplier<EventStream.Event> next : all) {
       if (budget.isSpent()) {
+        shown = withoutOpenBatch(shown, all);
         return new Page(shown, shown.get(shown.size() - 1).id(), false, empty.truncated(), null);
       }
       EventStream.Event entry = next.get();
@@ -97,5 +99,16 @@ record FeedPages(
       }
     }
     return new Page(shown, empty.next(), empty.atEnd(), empty.truncated(), empty.blocked());
+  }
+
+  /** Drops the last entries if the page would end inside a batch, unless that leaves none. */
+  private static List<EventStream.Event> withoutOpenBatch(
+      List<EventStream.Event> shown, List<Supplier<EventStream.Event>> all) {
+    int whole =
+        WholeBatches.endBefore(
+            shown.size(),
+            all.size(),
+            i -> all.get(i) instanceof FeedEntries.InBatch entry ? entry.batch() : null);
+    return whole == 0 ? shown : shown.subList(0, whole);
   }
 }

@@ -12,11 +12,8 @@ import java.util.List;
  * serves one attempt. Single-threaded, without I/O.
  */
 public final class BatchDecider {
-  /** A receiver holds a batch in memory until it is complete, and a page of the feed contains it. */
-  public static final int MAX_EVENTS = 10_000;
-
-  /** The limit of a batch's payloads together; see {@link #MAX_EVENTS}. */
-  public static final int MAX_BYTES = 8 << 20;
+  /** The limit of a batch's payloads together; see {@link BatchMark#MAX_EVENTS}. */
+  private static final int MAX_BYTES = 8 << 20;
 
   private final List<BatchCommand<?, ?>> parts;
   private final List<PreparedCommand<?, ?>> prepared = new ArrayList<>();
@@ -77,10 +74,10 @@ public final class BatchDecider {
       longest = Math.max(longest, payloads.size());
       payloads.forEach(payload -> bytes += payload.length);
     }
-    if (!parts.get(current).isRecovered && (events > MAX_EVENTS || bytes > MAX_BYTES)) {
+    if (!parts.get(current).isRecovered && (events > BatchMark.MAX_EVENTS || bytes > MAX_BYTES)) {
       throw new CommandRefusedException(
           "the batch would write more than %d events or %d MiB; split it into smaller batches"
-              .formatted(MAX_EVENTS, MAX_BYTES >> 20));
+              .formatted(BatchMark.MAX_EVENTS, MAX_BYTES >> 20));
     }
     return command;
   }
