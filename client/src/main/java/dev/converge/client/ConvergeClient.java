@@ -100,6 +100,31 @@ public final class ConvergeClient implements AutoCloseable {
     return new DocumentClient(entities(type), id);
   }
 
+  /** Calls {@link #run(Batch, Write)} with {@link Write#LOCAL}. */
+  public CompletionStage<List<Entity>> run(Batch batch) {
+    return run(batch, Write.LOCAL);
+  }
+
+  /**
+   * Runs all commands of a batch or none of them, on states that include everything this session has
+   * observed. Retries are deduplicated, so the batch takes effect at most once.
+   *
+   * @return the entities after their commands, in order; a state that does not fit the response or
+   *     that the caller may not read is a missing node. Fails like {@link EntityClient#run(String,
+   *     Command, Write)}, and {@link ProblemException#part} names the command that was rejected
+   */
+  public CompletionStage<List<Entity>> run(Batch batch, Write write) {
+    return Later.map(
+        transport
+            .request("POST", "/v1/batch", "write=" + write.level())
+            .level(write.level())
+            .body(batch.body())
+            .after(session)
+            .key(write.key().orElseGet(transport::newKey))
+            .send(),
+        answer -> answer.body().path("results").valueStream().map(Entity::of).toList());
+  }
+
   /**
    * Subscribes to the final events of all entities, in their total order. Each event is delivered
    * once, unless the listener throws or the application resumes from an earlier cursor, for example

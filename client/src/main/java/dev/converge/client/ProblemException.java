@@ -1,5 +1,6 @@
 package dev.converge.client;
 
+import java.util.OptionalInt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
@@ -73,6 +74,12 @@ public final class ProblemException extends RuntimeException {
    */
   public boolean stands() {
     return document().path("stands").asBoolean();
+  }
+
+  /** Returns the position of the command because of which a {@link Batch} failed, from 0. */
+  public OptionalInt part() {
+    JsonNode part = document().path("part");
+    return part.isInt() ? OptionalInt.of(part.intValue()) : OptionalInt.empty();
   }
 
   /**

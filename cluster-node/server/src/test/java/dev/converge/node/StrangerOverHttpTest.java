@@ -201,6 +201,8 @@ class StrangerOverHttpTest {
       all.add(probe(route, 403, path, command, "If-None-Match", "*"));
       String batch = "{'commands':[{'id':'" + id + "','key':'k1','body':" + command + "}]}";
       all.add(probe("POST /v1/entities/{type}", 200, "/v1/entities/job", batch));
+      String whole = "{'commands':[{'type':'job','id':'" + id + "','body':" + command + "}]}";
+      all.add(probe("POST /v1/batch", 403, "/v1/batch", whole, "Idempotency-Key", "k1"));
     }
     all.add(probe(route, 403, "/v1/entities/text/" + id, SPLICE));
   }

@@ -29,6 +29,7 @@ final class FuzzedRequests {
           "/v1/data",
           "/v1/data/@",
           "/v1/data/@/changes",
+          "/v1/batch",
           "/v1/entities/counter/@",
           "/v1/entities/cart/@",
           "/v1/entities/note/@",

@@ -1,5 +1,6 @@
 package dev.converge.node.http;
 
+import dev.converge.node.json.Fields;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.ApiSpec.Operation;
 import dev.converge.node.json.Json;
@@ -38,12 +39,22 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     return new Preconditions(tags(call, IF_MATCH), tags(call, IF_NONE_MATCH));
   }
 
+  /** Parses the fields {@code ifMatch} and {@code ifNoneMatch}, which have the headers' values. */
+  public static Preconditions of(Fields fields) {
+    return new Preconditions(tags(fields, "ifMatch"), tags(fields, "ifNoneMatch"));
+  }
+
+  private static List<String> tags(Fields fields, String name) {
+    return fields.has(name) ? tags(fields.text(name), "the field '" + name + "'") : List.of();
+  }
+
   private static List<String> tags(Call call, String header) {
-    Optional<String> given = call.header(header).map(String::strip);
-    if (given.isEmpty()) {
-      return List.of();
-    }
-    String value = given.get();
+    Optional<String> given = call.header(header);
+    return given.isEmpty() ? List.of() : tags(given.get(), "the header '" + header + "'");
+  }
+
+  private static List<String> tags(String text, String what) {
+ String value = text.strip();
     if (value.equals("*")) {
       return ANY;
     }
@@ -52,7 +63,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     do {
       if (!next.lookingAt()) {
         throw Problem.badRequest(
-            "the header '" + header + "' must be * or a list of ETags in double quotes");
+            what + " must be * or a list of ETags in double quotes");
       }
       tags.add(next.group(1));
       next.region(next.end(), value.length());

@@ -87,6 +87,14 @@ public final class Problem extends RuntimeException {
     return this;
   }
 
+  /** Returns a copy whose detail begins with a text. */
+  public Problem prefixed(String text) {
+    Problem longer = new Problem(type, status, title, text + getMessage());
+    longer.extensions.setAll(extensions);
+    longer.headers.addAll(headers);
+    return longer;
+  }
+
   /** Adds a header. */
   public Problem withHeader(HttpHeader header) {
     headers.add(header);

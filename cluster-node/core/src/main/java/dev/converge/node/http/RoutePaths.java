@@ -9,4 +9,6 @@ public final class RoutePaths {
   public static final String PUBLIC = "/v1/public/";
 
   private RoutePaths() {}
+
+  public static final String BATCH = "/v1/batch";
 }

@@ -49,7 +49,10 @@ public enum Workload {
     if (pattern.equals("/v1/entities/{type}") && method.equals("GET")) {
       return ENTITY_LIST;
     }
-    if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
+    if (pattern.equals(RoutePaths.BATCH)) {
+ return ENTITY;
+ }
+ if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
       return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
     }
     if (pattern.startsWith(RoutePaths.PUBLIC)) {

@@ -24,6 +24,7 @@ final class UserRoutes {
           "GET /v1/types/{type}/indexes",
           "GET /v1/entities/{type}",
           "POST /v1/entities/{type}",
+          "POST " + RoutePaths.BATCH,
           "GET " + ENTITY,
           "POST " + ENTITY,
           "GET " + ENTITY + "/history",

@@ -1,5 +1,8 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.Partitions;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
@@ -30,6 +33,14 @@ public interface EntityHost extends EntitySource {
   CompletionStage<Void> awaitSession(SessionToken token, String prefix, @Nullable Duration limit);
 
   ReplicaNames names();
+
+  /** Returns the partitions' layout. */
+  default PartitionLayout layout() {
+    return PartitionLayout.SINGLE;
+  }
+
+  /** See {@link Entities#runHere}. */
+  CompletionStage<LocalBatch.Outcome> runBatch(List<LocalBatch.Part<?, ?, ?>> parts);
 
   /** Returns the entities with a conflict that awaits a human decision, sorted. */
   List<EntityKey> conflicted();
@@ -80,6 +91,16 @@ public interface EntityHost extends EntitySource {
       public CompletionStage<Void> awaitSession(
           SessionToken token, String prefix, @Nullable Duration limit) {
         return entities.awaitSession(token, prefix, limit);
+      }
+
+      @Override
+      public PartitionLayout layout() {
+        return entities.partitions().map(Partitions::layout).orElse(PartitionLayout.SINGLE);
+      }
+
+      @Override
+      public CompletionStage<LocalBatch.Outcome> runBatch(List<LocalBatch.Part<?, ?, ?>> parts) {
+        return entities.runHere(parts);
       }
 
       @Override

@@ -44,7 +44,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Runs commands on entities, singly or in batches. */
+/** Runs commands on entities, singly or in bulk. {@link BatchRoute} runs all-or-nothing batches. */
 final class EntityWrites {
   private static final int MAX_BATCH = 1_000;
 
@@ -76,7 +76,7 @@ final class EntityWrites {
   record Done(Supplier<? extends JsonNode> shown, @Nullable SessionToken token, boolean late) {}
 
   /** The options for running a request's commands. */
-  private record Execution(
+  record Execution(
       RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
     /** Runs a command with either the full local context or only its author's. */
     <S> CompletionStage<EntityAnswer<S>> run(
@@ -94,7 +94,7 @@ final class EntityWrites {
     }
   }
 
-  private Execution execution(Call call, HostedType<?, ?, ?> type) {
+  Execution execution(Call call, HostedType<?, ?, ?> type) {
     call.onlyQuery("write", "timeout", "seen", UnderReplicatedWrite.PARAMETER);
     boolean unused = UnderReplicatedWrite.isAccepted(call);
     return new Execution(
@@ -138,7 +138,7 @@ final class EntityWrites {
     return types.hasKeysPerCaller() || RuleCheck.applies(call);
   }
 
-  private static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
+  static <C> C command(HostedType<C, ?, ?> type, String where, JsonNode node) {
     Fields fields = Fields.of(where, node);
     C command = type.command(fields.text("command"), fields);
     fields.end();
@@ -336,7 +336,7 @@ final class EntityWrites {
    * Returns how a result is rendered, with its own context token, since the header covers the whole
    * batch. A state that does not fit the response is released at once.
    */
-  private <S> Supplier<ObjectNode> shown(
+  <S> Supplier<ObjectNode> shown(
       Call call,
       HostedType<?, ?, S> type,
       EntityAnswer<S> answer,

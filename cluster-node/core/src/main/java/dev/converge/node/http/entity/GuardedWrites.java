@@ -115,6 +115,14 @@ final class GuardedWrites {
             });
   }
 
+  /** Returns what the caller may see of one part of a batch, which is committed and cannot fail. */
+  <S> CompletionStage<EntityAnswer<S>> shownOrHidden(
+      Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer) {
+    return RuleCheck.applies(call)
+        ? shown(call, type, answer).exceptionally(error -> hidden(answer, false))
+        : CompletableFuture.completedFuture(answer);
+  }
+
   private <S> CompletionStage<EntityAnswer<S>> shown(
       Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer) {
     Readers readers = rules.readers();
@@ -147,7 +155,8 @@ final class GuardedWrites {
         0);
   }
 
-  private <S> CompletionStage<EntityAnswer<S>> failure(
+  /** Fails with what a user may learn of the failure of a write. */
+  <S> CompletionStage<EntityAnswer<S>> failure(
       Call call, EntityType<?, ?, S> type, String id, Throwable error) {
     Throwable cause = Failures.cause(error);
     EntityAnswer<S> late = EntityWrites.late(cause);

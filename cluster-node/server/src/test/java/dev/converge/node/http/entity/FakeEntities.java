@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -201,5 +202,16 @@ public final class FakeEntities implements EntityHost {
       lastOptions = options;
       return answer("decide " + name + " " + conflict + " " + choice, entity(id));
     }
+  }
+
+  /** Runs the parts one by one; {@code BatchOverHttpTest} tests that a batch is atomic. */
+  @Override
+  public CompletionStage<LocalBatch.Outcome> runBatch(List<LocalBatch.Part<?, ?, ?>> parts) {
+    List<EntityAnswer<?>> answers = parts.stream().<EntityAnswer<?>>map(this::run).toList();
+    return CompletableFuture.completedFuture(new LocalBatch.Outcome(answers, null));
+  }
+
+  private <C, E, S> EntityAnswer<S> run(LocalBatch.Part<C, E, S> part) {
+    return part.write().apply(get(part.type(), part.id())).toCompletableFuture().join();
   }
 }
