@@ -324,4 +324,20 @@ class RegionOverHttpTest {
       }
     }
   }
+
+  @Test
+  void aBatchRunsAtTheHostOfItsPartitionKey() {
+    String id = region.idAt(2, "batch");
+    String part = "{'type':'counter','id':'%s','body':" + ADD + "}";
+    String body = ("{'commands':[" + part + "," + part + "]}");
+
+    assertThat(ok("/v1/batch", body.formatted(id, id + "/b")).body()).contains(id + "/b");
+
+    HttpResponse<String> spanning = send(1, OPERATOR, "/v1/batch", body.formatted(id, "other"));
+    assertThat(spanning.statusCode()).isEqualTo(400);
+    assertThat(spanning.body()).contains("key-segments");
+    assertThat(send(1, SCOPED, "/v1/batch", body.formatted(id, id + "/b")).statusCode())
+        .isEqualTo(403);
+    assertThat(ok("/v1/entities/counter/" + id, "").body()).contains("\"value\":1");
+  }
 }

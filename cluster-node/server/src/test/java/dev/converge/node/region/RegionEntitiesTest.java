@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.pekko.batch.BatchRefusedException;
+import dev.converge.pekko.batch.Batch;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.region.Tallies.Add;
 import dev.converge.node.region.Tallies.Command;
@@ -119,6 +121,28 @@ class RegionEntitiesTest {
     assertThat(outcome.answer().state()).isEqualTo(new State(2));
     assertThat(outcome.events().get(0).effect()).contains(add(2));
     assertThat(get(ref.run(add(2), options))).isEqualTo(first);
+  }
+
+  @Test
+  void aBatchAndItsRefusalTravel() {
+    String id = region.idAt(2, "batch");
+    Batch batch = new Batch();
+    Batch.Part<Command, State> first = batch.add(TYPE, id, add(2));
+    batch.add(TYPE, id + "/second", add(3));
+    RunOptions options = named("both").withLevel(WriteLevel.finality()).withLimit(LIMIT);
+
+    Batch.Result result = get(at(1).run(batch, options));
+
+    assertThat(result.of(first).state()).isEqualTo(new State(2));
+    assertThat(result.answers()).hasSize(2).allMatch(EntityAnswer::isFinal);
+    assertThat(get(at(2).run(batch, options))).isEqualTo(result);
+    batch.add(TYPE, id + "/third", new Tallies.Refuse("not today"));
+    assertThatThrownBy(() -> get(at(1).run(batch, RunOptions.DEFAULT)))
+        .cause()
+        .isInstanceOf(BatchRefusedException.class)
+        .hasMessageContainingAll("part 2", "not today")
+        .hasCauseInstanceOf(CommandRefusedException.class);
+    assertThat(get(at(1).get(TYPE, id).get()).state()).isEqualTo(new State(2));
   }
 
   @Test

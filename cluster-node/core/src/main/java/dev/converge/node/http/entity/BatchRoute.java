@@ -178,9 +178,9 @@ final class BatchRoute {
     }
     Part<?, ?, ?> first = parts.get(0);
     Optional<OriginId> key = IdempotencyKey.of(call).map(it -> LocalBatch.requestId(it, keys));
+    RunOptions plain = first.execution.options();
     RunOptions named =
-        EntityLevels.named(
-            first.type.type(), first.execution.options(), key, call.json(), writes.hasOwnKeys(call));
+        key.isEmpty() ? plain : EntityLevels.named(first.type.type(), plain, key, call.json(), writes.hasOwnKeys(call));
     Function<@Nullable User, CompletionStage<LocalBatch.Outcome>> asUser =
         user ->
             rules
