@@ -43,7 +43,7 @@ public final class Responses {
   }
 
   /** Returns the header with the client's updated session token. */
-  static HttpHeader context(SessionToken token) {
+  public static HttpHeader context(SessionToken token) {
     return RawHeader.create(CONTEXT_HEADER, token.text());
   }
 
