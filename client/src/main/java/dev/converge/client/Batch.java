@@ -5,7 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
  * Commands to different entities, of which a node accepts either all or none; see {@link
- * ConvergeClient#run(Batch, Write)}. A batch has 1 to 100 commands, and at most one for each entity.
+ * ConvergeClient#run(Batch, Write)}. A batch has 1 to 100 commands, and at most one for each
+ * entity.
  *
  * <pre>{@code
  * client.run(new Batch()

@@ -106,8 +106,8 @@ public final class ConvergeClient implements AutoCloseable {
   }
 
   /**
-   * Runs all commands of a batch or none of them, on states that include everything this session has
-   * observed. Retries are deduplicated, so the batch takes effect at most once.
+   * Runs all commands of a batch or none of them, on states that include everything this session
+   * has observed. Retries are deduplicated, so the batch takes effect at most once.
    *
    * @return the entities after their commands, in order; a state that does not fit the response or
    *     that the caller may not read is a missing node. Fails like {@link EntityClient#run(String,

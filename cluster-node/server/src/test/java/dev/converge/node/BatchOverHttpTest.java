@@ -101,8 +101,10 @@ class BatchOverHttpTest {
     node.put(OPERATOR, "job/fail%2Fthere", "'team':'a'");
 
     JsonNode denied = problem(403, ann, batch(own, patch("job", "fail/other", "'team':'b'")));
-    JsonNode invalid = problem(422, ann, batch(own, patch("job", "fail/x", "'team':'a','title':7")));
-    String create = patch("job", "fail/there", "'team':'a'").replace("'body'", "'ifNoneMatch':'*','body'");
+    JsonNode invalid =
+        problem(422, ann, batch(own, patch("job", "fail/x", "'team':'a','title':7")));
+    String create =
+        patch("job", "fail/there", "'team':'a'").replace("'body'", "'ifNoneMatch':'*','body'");
     JsonNode exists = problem(412, ann, batch(own, create));
 
     for (JsonNode problem : List.of(denied, invalid, exists)) {
@@ -123,7 +125,10 @@ class BatchOverHttpTest {
         node.post(
                 bea,
                 BATCH,
-                batch(patch("job", "user/j", "'team':'b'"), text, patch("job", "user/gift", "'team':'c'")))
+                batch(
+                    patch("job", "user/j", "'team':'b'"),
+                    text,
+                    patch("job", "user/gift", "'team':'c'")))
             .path("results");
 
     assertThat(results.at("/1/state/text").asText()).isEqualTo("hi");
@@ -134,12 +139,15 @@ class BatchOverHttpTest {
   @Test
   void badBatchesAreRejectedWithTheRemedy() throws Exception {
     String many =
-        IntStream.range(0, 101).mapToObj(i -> increment("bad/" + i)).collect(Collectors.joining(","));
+        IntStream.range(0, 101)
+            .mapToObj(i -> increment("bad/" + i))
+            .collect(Collectors.joining(","));
     assertThat(problem(400, OPERATOR, batch()).toString()).contains("1 to 100");
     assertThat(problem(400, OPERATOR, batch(many)).toString()).contains("at most 100");
     assertThat(problem(400, OPERATOR, batch(increment("bad/0"), increment("bad/0"))).toString())
         .contains("combine them");
-    for (String part : List.of("7", "{}", "{'type':'counter','id':'bad/1','body':{'command':'x'}}")) {
+    for (String part :
+        List.of("7", "{}", "{'type':'counter','id':'bad/1','body':{'command':'x'}}")) {
       assertThat(problem(400, OPERATOR, batch(increment("bad/0"), part)).path("part").asInt())
           .isEqualTo(1);
     }
@@ -171,7 +179,9 @@ class BatchOverHttpTest {
               .add("counter", "java/a", Command.of("decrement").with("by", 10))
               .add("counter", "java/b", Command.of("increment").with("by", 10));
       List<Entity> results = client.run(transfer, Write.MAJORITY).toCompletableFuture().join();
-      assertThat(results).extracting(it -> it.state().path("value").asInt()).containsExactly(-10, 10);
+      assertThat(results)
+          .extracting(it -> it.state().path("value").asInt())
+          .containsExactly(-10, 10);
 
       transfer.add("job", "java/j", Command.of("patch").with("fields", Map.of("title", 7)));
       Throwable error = catchThrowable(client.run(transfer).toCompletableFuture()::join);

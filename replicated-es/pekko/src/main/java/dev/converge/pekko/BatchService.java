@@ -68,7 +68,9 @@ final class BatchService {
   CompletionStage<LocalBatch.Outcome> call(
       int partition, List<Batch.Part<?, ?>> parts, RunOptions options) {
     List<Typed<Object>> commands =
-        parts.stream().map(it -> new Typed<Object>(it.type().name(), it.id(), it.command())).toList();
+        parts.stream()
+            .map(it -> new Typed<Object>(it.type().name(), it.id(), it.command()))
+            .toList();
     return calls
         .call(
             partition,

@@ -1,8 +1,8 @@
 package dev.converge.pekko;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.entity.LocalBatch;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.threads.Backlog;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,8 @@ interface EntityPlacement {
   CompletionStage<LocalBatch.Outcome> runHere(List<LocalBatch.Part<?, ?, ?>> batch);
 
   /** Runs an application's batch, wherever its partition is. */
-  default CompletionStage<LocalBatch.Outcome> run(List<Batch.Part<?, ?>> batch, RunOptions options) {
+  default CompletionStage<LocalBatch.Outcome> run(
+      List<Batch.Part<?, ?>> batch, RunOptions options) {
     return runHere(LocalBatch.partsOf(batch, options));
   }
 

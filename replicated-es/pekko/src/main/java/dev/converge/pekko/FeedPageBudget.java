@@ -1,10 +1,10 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.pekko.FeedPageBuilder.Deferred;
 import dev.converge.pekko.FeedPageBuilder.Known;
 import dev.converge.pekko.FeedPageBuilder.Lookup;
 import dev.converge.pekko.FeedPageBuilder.Wanted;
+import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.pekko.memory.DecodedSize;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -48,7 +48,10 @@ final class FeedPageBudget {
     }
     boolean completesBatch = count < rows.size() && !needsStates;
     return rows.subList(
-        0, completesBatch ? WholeBatches.endAfter(count, rows.size(), i -> rows.get(i).batch()) : count);
+        0,
+        completesBatch
+            ? WholeBatches.endAfter(count, rows.size(), i -> rows.get(i).batch())
+            : count);
   }
 
   /**

@@ -1,8 +1,5 @@
 package dev.converge.pekko;
 
-import java.util.function.Function;
-import dev.converge.pekko.feed.WholeBatches;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.Folded;
@@ -18,12 +15,15 @@ import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedGoneException;
 import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.feed.FinalRows.FinalRow;
+import dev.converge.pekko.feed.WholeBatches;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.Erased;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,13 +134,11 @@ final class FeedPageBuilder {
       add(one, missing);
     } else if (lookup instanceof Deferred) {
       isCut = true;
- }
+    }
     if (!isCut) {
       next = one.row().cursor();
     }
   }
-
-  
 
   private void addKnown(Wanted one, Known known) {
     Outcomes.Found<?> found = known.found();

@@ -1,8 +1,5 @@
 package dev.converge.pekko;
 
-import java.util.Optional;
-import dev.converge.pekko.feed.WholeBatches;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.FeedPageBuilder.Failed;
@@ -15,7 +12,9 @@ import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FinalRows;
 import dev.converge.pekko.feed.FinalRows.FinalRow;
+import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
@@ -25,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -295,9 +295,12 @@ public final class FinalFeed {
             });
   }
 
-  private CompletionStage<FeedSource.Batch> withWholeBatches(FeedCursor from, FeedSource.Batch rows) {
+  private CompletionStage<FeedSource.Batch> withWholeBatches(
+      FeedCursor from, FeedSource.Batch rows) {
     return WholeBatches.completed(
-            from, rows.page(), next -> source.rows(next, MORE_ROWS).thenApply(FeedSource.Batch::page))
+            from,
+            rows.page(),
+            next -> source.rows(next, MORE_ROWS).thenApply(FeedSource.Batch::page))
         .thenApply(page -> new FeedSource.Batch(page, rows.replicaOf()));
   }
 

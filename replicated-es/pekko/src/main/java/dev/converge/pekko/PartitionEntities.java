@@ -1,21 +1,21 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.entity.BatchRecovery;
-import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.replication.LostWrite;
-import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.entity.BatchRecovery;
 import dev.converge.pekko.entity.EntityRuntime;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.entity.repair.EntityMaintenance;
 import dev.converge.pekko.entity.repair.MigrationCheck;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.threads.Backlog;
+import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.batch.Batch;
-import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.batch.Batch;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.region.Region;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;

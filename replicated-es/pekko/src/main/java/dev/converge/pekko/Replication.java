@@ -1,6 +1,5 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.replication.LostWrite;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
@@ -15,6 +14,7 @@ import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.peer.LinkSettings;
 import dev.converge.pekko.peer.PeerLink;
 import dev.converge.pekko.peer.PeerTransport;
+import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.replication.MembershipSide;
 import dev.converge.pekko.threads.SerialExecutor;
 import dev.converge.pekko.threads.TaskGroup;

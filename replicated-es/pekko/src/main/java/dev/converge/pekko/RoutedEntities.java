@@ -1,8 +1,8 @@
 package dev.converge.pekko;
 
-import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.entity.EntityRoute;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.RoutedRef;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package dev.converge.node.backup;
 
-import dev.converge.pekko.wire.EventRecordCodec;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.node.store.StoreRow;
 import dev.converge.pekko.journal.history.ExportedPage;
 import dev.converge.pekko.snapshot.SnapshotHeader;
+import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.wire.EventRecordCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

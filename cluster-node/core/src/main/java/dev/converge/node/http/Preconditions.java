@@ -1,8 +1,8 @@
 package dev.converge.node.http;
 
-import dev.converge.node.json.Fields;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.ApiSpec.Operation;
+import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   }
 
   private static List<String> tags(String text, String what) {
- String value = text.strip();
+    String value = text.strip();
     if (value.equals("*")) {
       return ANY;
     }
@@ -62,8 +62,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     Matcher next = TAG.matcher(value);
     do {
       if (!next.lookingAt()) {
-        throw Problem.badRequest(
-            what + " must be * or a list of ETags in double quotes");
+        throw Problem.badRequest(what + " must be * or a list of ETags in double quotes");
       }
       tags.add(next.group(1));
       next.region(next.end(), value.length());

@@ -50,9 +50,9 @@ public enum Workload {
       return ENTITY_LIST;
     }
     if (pattern.equals(RoutePaths.BATCH)) {
- return ENTITY;
- }
- if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
+      return ENTITY;
+    }
+    if (pattern.startsWith("/v1/entities") || pattern.startsWith("/v1/conflicts")) {
       return pattern.equals("/v1/conflicts") || pattern.endsWith("/history") ? ENTITY_SCAN : ENTITY;
     }
     if (pattern.startsWith(RoutePaths.PUBLIC)) {

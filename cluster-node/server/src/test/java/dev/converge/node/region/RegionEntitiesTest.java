@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.converge.pekko.batch.BatchRefusedException;
-import dev.converge.pekko.batch.Batch;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.region.Tallies.Add;
 import dev.converge.node.region.Tallies.Command;
@@ -28,6 +26,8 @@ import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
 import dev.converge.pekko.WriteLevelNotReachedException;
+import dev.converge.pekko.batch.Batch;
+import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import java.util.Objects;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityType;
@@ -26,6 +25,7 @@ import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -360,7 +360,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private void onReleased(@Nullable RefoldNeededException need) {
     Storing<C, E, S> held = Objects.requireNonNull(storing);
     LiveEntity<C, E, S> present = Objects.requireNonNull(live);
-    boolean wantsFold = need != null && awaitsFold(present, Objects.requireNonNull(held.hold()), need);
+    boolean wantsFold =
+        need != null && awaitsFold(present, Objects.requireNonNull(held.hold()), need);
     if (!present.isSpoiled()) {
       storing = new Storing<>(held.batch(), wantsFold, null);
       onStored(new EntityMsg.Stored(null));

@@ -1,8 +1,5 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.entity.memory.RefoldNeededException;
-import java.util.function.Consumer;
-import java.util.List;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.engine.event.OriginId;
@@ -10,11 +7,14 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.entity.command.CommandRequest;
 import dev.converge.pekko.entity.command.LiveEntity;
+import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.storage.JournalFold;
 import dev.converge.pekko.wire.EventRecord;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +77,7 @@ public sealed interface EntityMsg {
    * @param seen what its author had seen, with the new dots of recovered events
    */
   record Recover(
- List<EventRecord> former,
+      List<EventRecord> former,
       OriginId name,
       CausalContext seen,
       Set<Dot> notLater,

@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import java.util.function.Consumer;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -47,6 +46,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -76,8 +76,8 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
       EntityType<C, E, S> type,
       String key,
       String id,
- @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards,
- @Nullable Consumer<EntityMsg.Write> batch) {
+      @Nullable Supplier<CompletionStage<CommandGuard<S>>> guards,
+      @Nullable Consumer<EntityMsg.Write> batch) {
     this.runtime = runtime;
     this.partition = partition;
     this.type = type;

@@ -128,7 +128,11 @@ final class WorkBatch<C, E, S> {
           recover,
           () ->
               EventRecovery.recover(
-                  live, recover.former().get(0), recover.name(), recover.seen(), recover.notLater()));
+                  live,
+                  recover.former().get(0),
+                  recover.name(),
+                  recover.seen(),
+                  recover.notLater()));
     } else if (work instanceof EntityMsg.Erase erase) {
       erase(erase);
     } else {

@@ -1,13 +1,13 @@
 package dev.converge.pekko.journal;
 
 import dev.converge.crdt.clock.ReplicaId;
-import java.util.Objects;
 import dev.converge.pekko.journal.row.PositionedRow;
 import dev.converge.pekko.journal.write.Batch;
 import dev.converge.pekko.journal.write.Job;
 import dev.converge.pekko.journal.write.LogHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The events of several entities, which get adjacent rows in the local log, or none. */

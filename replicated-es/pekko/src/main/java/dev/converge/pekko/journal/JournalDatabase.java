@@ -27,7 +27,6 @@ import dev.converge.pekko.journal.index.StoredKeyFilter;
 import dev.converge.pekko.journal.row.EntryColumns;
 import dev.converge.pekko.journal.row.ExportCodec;
 import dev.converge.pekko.journal.row.ReplicaTable;
-import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.HandOver;
 import dev.converge.pekko.journal.write.Job;

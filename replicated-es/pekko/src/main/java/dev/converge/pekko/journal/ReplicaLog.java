@@ -81,7 +81,9 @@ public interface ReplicaLog {
    */
   CompletionStage<Void> write(String key, List<EventRecord> events);
 
-  /** Works like the other overload for several entities, whose rows are adjacent and in this order. */
+  /**
+   * Works like the other overload for several entities, whose rows are adjacent and in this order.
+   */
   default CompletionStage<Void> write(Map<String, List<EventRecord>> batch) {
     throw new UnsupportedOperationException("this log does not store batches");
   }

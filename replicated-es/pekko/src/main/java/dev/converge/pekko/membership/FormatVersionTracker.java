@@ -1,6 +1,5 @@
 package dev.converge.pekko.membership;
 
-import java.util.concurrent.CompletableFuture;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +30,7 @@ final class FormatVersionTracker {
 
   /** The callers that wait for the switch to {@link #wanted}. */
   private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+
   private volatile Forms own = Forms.FIRST;
 
   /** The version that the members allowed at the last check. */

@@ -1,14 +1,10 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.engine.event.OriginId;
-import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.Dot;
-import java.util.Objects;
-import java.util.LinkedHashMap;
-import dev.converge.pekko.replication.LostWrite;
-import dev.converge.pekko.wire.BatchMark;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.membership.EpochChange;
 import dev.converge.engine.membership.EventRecoveryPlan;
@@ -17,6 +13,8 @@ import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.codec.VersionedReader;
 import dev.converge.pekko.membership.codec.VersionedWriter;
+import dev.converge.pekko.replication.LostWrite;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -26,8 +24,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +56,7 @@ final class LostEventRecovery {
   private final Deque<ReplicaLog> formerLogs;
   private final List<ReplicaId> recovered = new ArrayList<>();
   private final Map<String, EventRecoveryPlan> plans = new HashMap<>();
+
   /** The events of the batch that is being read, by entity. */
   private final Map<String, List<EventRecord>> batch = new LinkedHashMap<>();
 
@@ -135,7 +136,7 @@ final class LostEventRecovery {
                 () -> {
                   if (rows.isEmpty()) {
                     recoverBatch(() -> markRecovered(formerLog));
- } else {
+                  } else {
                     next(formerLog, after, new ArrayDeque<>(rows));
                   }
                 });
@@ -153,7 +154,7 @@ final class LostEventRecovery {
       Runnable next = () -> next(formerLog, row.lsn(), rows);
       try {
         take(event.key(), event.record(), next);
- } catch (WireException e) {
+      } catch (WireException e) {
         LOG.error(
             "row {} of {} is damaged and cannot be recovered", row.lsn(), formerLog.self(), e);
         next.run();
@@ -173,7 +174,8 @@ final class LostEventRecovery {
             take(key, record, next);
           },
           error -> again(error, () -> take(key, record, next)));
-    } else if (!batch.isEmpty() && (mark == null || !mark.start(record.time()).equals(batchStart))) {
+    } else if (!batch.isEmpty()
+        && (mark == null || !mark.start(record.time()).equals(batchStart))) {
       recoverBatch(() -> take(key, record, next)); // its last row is damaged
     } else if (mark == null) {
       recover(key, record, next);

@@ -1,14 +1,14 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.pekko.replication.LostWrite;
-import java.util.Map;
-import java.util.List;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.OriginId;
+import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.wire.EventRecord;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -49,7 +49,8 @@ public interface ReplicasHost {
   CompletionStage<Dot> recover(String key, EventRecord former, OriginId origin, CausalContext seen);
 
   /**
-   * Writes the parts of a lost batch as one local batch, unless it exists. Erased parts are omitted.
+   * Writes the parts of a lost batch as one local batch, unless it exists. Erased parts are
+   * omitted.
    *
    * @return the new dots by entity; fails if they could not be stored, and is then retried
    */

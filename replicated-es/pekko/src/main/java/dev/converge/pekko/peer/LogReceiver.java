@@ -1,10 +1,10 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.replication.MembershipSide;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The rows of an all-or-nothing batch become ready together, with the last of them, and are
- * stored in one commit. So no log ends inside one, at any replica or at the cut-off of a retirement.
+ * stored in one commit. So no log ends inside one, at any replica or at the cut-off of a
+ * retirement.
  *
  * <p>The next row of a log needs no room, so there is always one that can proceed. Single-threaded,
  * without clock or I/O.
@@ -320,8 +321,8 @@ final class LogReceiver {
   }
 
   /**
-   * Forgets the rows of a replica's incomplete batch, which it may have lost in a restart. They were
-   * not acknowledged, so otherwise they are sent again.
+   * Forgets the rows of a replica's incomplete batch, which it may have lost in a restart. They
+   * were not acknowledged, so otherwise they are sent again.
    */
   void dropIncomplete(ReplicaId origin) {
     List<LogRow> rows = incomplete.remove(origin);

@@ -1,7 +1,7 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.ReplicaId;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.converge.pekko.wire;
 
-import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.ReplicatedEvent;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +22,9 @@ public record BatchMark(int following, int offset, int span) {
   /** The cluster format version from which replicas store only complete batches. */
   public static final int FORMAT_VERSION = 3;
 
-  /** A receiver holds a batch in memory until it is complete, and a page of the feed contains it. */
+  /**
+   * A receiver holds a batch in memory until it is complete, and a page of the feed contains it.
+   */
   public static final int MAX_EVENTS = 10_000;
 
   private static final int FIELD = 6;

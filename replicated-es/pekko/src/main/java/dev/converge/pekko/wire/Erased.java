@@ -1,21 +1,22 @@
 package dev.converge.pekko.wire;
 
-import dev.converge.engine.event.EventFields;
-import org.jspecify.annotations.Nullable;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.engine.event.ContentHash;
+import dev.converge.engine.event.EventFields;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The remains of an erased entity: an erasure record, which is an event of the entity in its
  * origin's log, and its other events without contents. Both are marked by reserved schema versions;
  * a node that does not know these takes them for events of newer code.
  *
- * <p>A row without contents keeps its dot, time, context and {@link BatchMark}, and has the hash of just these. So it
- * is the same at whichever replica it was erased, and passes every check that a row goes through.
- * Of the contents nothing is left, not even their hash: whoever can guess them could test it.
+ * <p>A row without contents keeps its dot, time, context and {@link BatchMark}, and has the hash of
+ * just these. So it is the same at whichever replica it was erased, and passes every check that a
+ * row goes through. Of the contents nothing is left, not even their hash: whoever can guess them
+ * could test it.
  *
  * <p>Thread-safe.
  */
@@ -43,7 +44,13 @@ public final class Erased {
   public static EventRecord of(EventRecord event) {
     return event.schemaVersion() >= EVENT
         ? event
-        : event(event.dot(), event.time(), event.context(), EVENT, BatchMark.of(event.fields()), NOTHING);
+        : event(
+            event.dot(),
+            event.time(),
+            event.context(),
+            EVENT,
+            BatchMark.of(event.fields()),
+            NOTHING);
   }
 
   /** Returns the row without contents; non-event rows are unchanged. */
@@ -61,7 +68,12 @@ public final class Erased {
   }
 
   private static EventRecord event(
-      Dot dot, HybridTimestamp time, CausalContext context, int version, @Nullable BatchMark mark, byte[] payload) {
+      Dot dot,
+      HybridTimestamp time,
+      CausalContext context,
+      int version,
+      @Nullable BatchMark mark,
+      byte[] payload) {
     EventFields fields = mark == null ? EventFields.NONE : mark.addedTo(EventFields.NONE);
     byte[] hash = ContentHash.of(dot, time, context, version, null, fields, payload).bytes();
     return new EventRecord(dot, time, context, version, null, fields, hash, payload);

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.converge.pekko.feed.FeedCursor;
-import dev.converge.pekko.FinalFeed;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
@@ -15,6 +13,7 @@ import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
@@ -22,6 +21,7 @@ import dev.converge.pekko.TestCluster;
 import dev.converge.pekko.TestCluster.Node;
 import dev.converge.pekko.batch.Account.Add;
 import dev.converge.pekko.entity.LocalBatch;
+import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.wire.BatchMark;
@@ -205,7 +205,8 @@ class EntityBatchTest {
   @Test
   void a_hundred_cold_entities_fit_one_batch_while_memory_is_scarce() {
     Entities.Settings few =
-        new Entities.Settings(Duration.ofMinutes(1), Duration.ofSeconds(30), 110, 10, Duration.ZERO);
+        new Entities.Settings(
+            Duration.ofMinutes(1), Duration.ofSeconds(30), 110, 10, Duration.ZERO);
     Node node = cluster.start("n1", few, Account.TYPE);
     for (int round = 0; round < 6; round++) {
       Batch batch = new Batch();
@@ -223,7 +224,8 @@ class EntityBatchTest {
   void concurrent_transfers_keep_the_sum_and_every_entity_counts_the_same_execution() {
     long seed = Long.getLong("converge.seed", 20_261_229L);
     Random random = new Random(seed);
-    List<Node> nodes = List.of(cluster.start("n1", Account.TYPE), cluster.start("n2", Account.TYPE));
+    List<Node> nodes =
+        List.of(cluster.start("n1", Account.TYPE), cluster.start("n2", Account.TYPE));
     String[] ids = IntStream.range(0, 6).mapToObj(i -> "a" + i).toArray(String[]::new);
     for (int round = 0; round < 8; round++) {
       List<CompletableFuture<?>> running = new ArrayList<>();

@@ -38,7 +38,9 @@ class WholeBatchesTest {
   private static Page lastPage(FinalRow... rows) {
     Page page =
         new Page(List.of(rows), rows[rows.length - 1].cursor(), true, false, VersionVector.empty());
-    return WholeBatches.completed(FeedCursor.START, page, next -> null).toCompletableFuture().join();
+    return WholeBatches.completed(FeedCursor.START, page, next -> null)
+        .toCompletableFuture()
+        .join();
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.converge.pekko.membership;
 
-import dev.converge.pekko.replication.LostWrite;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -10,6 +9,7 @@ import dev.converge.engine.event.ContentHash;
 import dev.converge.engine.event.OriginId;
 import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.journal.ReplicaLog;
+import dev.converge.pekko.replication.LostWrite;
 import dev.converge.pekko.threads.Scheduler;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;

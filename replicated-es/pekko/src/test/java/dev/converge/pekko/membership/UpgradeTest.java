@@ -3,13 +3,13 @@ package dev.converge.pekko.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.CompletableFuture;
 import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A set of replicas whose nodes are upgraded one by one, over simulated journals and links. */

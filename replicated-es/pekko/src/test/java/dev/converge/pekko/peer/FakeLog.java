@@ -1,6 +1,5 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
@@ -8,6 +7,7 @@ import dev.converge.engine.frontier.Promise;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.journal.RowListener;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;

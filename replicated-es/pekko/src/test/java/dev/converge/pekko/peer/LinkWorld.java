@@ -270,7 +270,7 @@ final class LinkWorld {
         batch.add(row);
       }
       largestBatch = Math.max(largestBatch, RowSize.of(batch));
- log.commit(batch);
+      log.commit(batch);
     }
 
     void receive(byte[] frame) {
@@ -301,11 +301,14 @@ final class LinkWorld {
         // The next row of a log needs no room.
         long heads = nodes.size() * 2L * 5_000;
         require(running.earlyBytes() <= limits.earlyBytes() + heads, "early rows");
-        require(running.readyBytes() <= 3 * limits.batchBytes() + heads + largestBatch, "rows that are ready");
+        require(
+            running.readyBytes() <= 3 * limits.batchBytes() + heads + largestBatch,
+            "rows that are ready");
         require(running.recentBytes() <= limits.recentBytes() + heads, "recent rows");
         for (Peer peer : running.peers()) {
           require(
-              peer.sender.bytes() <= limits.windowBytes() + limits.chunkBytes() + heads + largestBatch,
+              peer.sender.bytes()
+                  <= limits.windowBytes() + limits.chunkBytes() + heads + largestBatch,
               "rows under way");
         }
       }

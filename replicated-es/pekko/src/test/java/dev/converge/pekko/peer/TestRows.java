@@ -1,14 +1,14 @@
 package dev.converge.pekko.peer;
 
-import dev.converge.engine.event.ReplicatedEvent;
-import dev.converge.engine.event.EventFields;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ContentHash;
+import dev.converge.engine.event.EventFields;
+import dev.converge.engine.event.ReplicatedEvent;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
@@ -73,7 +73,8 @@ final class TestRows {
     EventFields fields = new BatchMark(following, 0, 0).addedTo(it.fields());
     EventRecord marked =
         EventRecord.of(
-            ReplicatedEvent.of(it.dot(), it.time(), it.context(), 1, null, fields, "", it.payload()),
+            ReplicatedEvent.of(
+                it.dot(), it.time(), it.context(), 1, null, fields, "", it.payload()),
             it.payload());
     return new LogRow(
         row.origin(),

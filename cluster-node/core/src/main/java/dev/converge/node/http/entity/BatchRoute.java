@@ -57,7 +57,8 @@ final class BatchRoute {
   private final GuardedWrites guarded;
   private final EntityWrites writes;
 
-  BatchRoute(EntityHost hosted, HostedTypes types, RuleCheck rules, EntityJson json, EntityWrites writes) {
+  BatchRoute(
+      EntityHost hosted, HostedTypes types, RuleCheck rules, EntityJson json, EntityWrites writes) {
     this.entities = hosted;
     this.types = types;
     this.rules = rules;
@@ -180,7 +181,10 @@ final class BatchRoute {
     Optional<OriginId> key = IdempotencyKey.of(call).map(it -> LocalBatch.requestId(it, keys));
     RunOptions plain = first.execution.options();
     RunOptions named =
-        key.isEmpty() ? plain : EntityLevels.named(first.type.type(), plain, key, call.json(), writes.hasOwnKeys(call));
+        key.isEmpty()
+            ? plain
+            : EntityLevels.named(
+                first.type.type(), plain, key, call.json(), writes.hasOwnKeys(call));
     Function<@Nullable User, CompletionStage<LocalBatch.Outcome>> asUser =
         user ->
             rules

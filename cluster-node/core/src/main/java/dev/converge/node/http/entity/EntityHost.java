@@ -1,18 +1,18 @@
 package dev.converge.node.http.entity;
 
-import dev.converge.pekko.partition.PartitionLayout;
-import dev.converge.pekko.Partitions;
-import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityKey;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Erasure;
+import dev.converge.pekko.Partitions;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.LocalBatch;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.converge.node.http.entity;
 
-import dev.converge.pekko.wire.BatchMark;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
@@ -29,6 +28,7 @@ import dev.converge.pekko.FinalFeed.FeedErasure;
 import dev.converge.pekko.OpenConflict;
 import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
+import dev.converge.pekko.wire.BatchMark;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the results of entities as JSON, with replicas under their display names. */

@@ -76,8 +76,7 @@ final class EntityWrites {
   record Done(Supplier<? extends JsonNode> shown, @Nullable SessionToken token, boolean late) {}
 
   /** The options for running a request's commands. */
-  record Execution(
-      RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
+  record Execution(RunOptions options, Optional<SessionToken> session, boolean seesOnlySession) {
     /** Runs a command with either the full local context or only its author's. */
     <S> CompletionStage<EntityAnswer<S>> run(
         EntityRef<?, ?, S> ref,

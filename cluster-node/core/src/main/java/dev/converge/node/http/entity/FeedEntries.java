@@ -33,7 +33,8 @@ final class FeedEntries {
   private final EntityJson json;
 
   /** An entry whose event is a part of the named batch. */
-  record InBatch(String batch, Supplier<EventStream.Event> entry) implements Supplier<EventStream.Event> {
+  record InBatch(String batch, Supplier<EventStream.Event> entry)
+      implements Supplier<EventStream.Event> {
     @Override
     public EventStream.Event get() {
       return entry.get();
@@ -59,7 +60,8 @@ final class FeedEntries {
       put(entries, one.cursor(), () -> event(one, state));
       one.batch()
           .ifPresent(
-              name -> entries.computeIfPresent(place(one.cursor()), (at, it) -> new InBatch(name, it)));
+              name ->
+                  entries.computeIfPresent(place(one.cursor()), (at, it) -> new InBatch(name, it)));
     }
     result.page().erasures().forEach(one -> put(entries, one.cursor(), () -> json.feed(one)));
     result.unreadable().forEach(one -> put(entries, one.cursor(), () -> unreadable(one)));

@@ -1,6 +1,5 @@
 package dev.converge.node.http.entity;
 
-import dev.converge.pekko.feed.WholeBatches;
 import dev.converge.node.http.EventStream;
 import dev.converge.node.http.Problem;
 import dev.converge.pekko.EntityKey;
@@ -8,6 +7,7 @@ import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.FinalFeed.Result;
 import dev.converge.pekko.FirstStates;
 import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.WholeBatches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

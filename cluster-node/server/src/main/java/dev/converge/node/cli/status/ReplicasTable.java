@@ -1,11 +1,11 @@
 package dev.converge.node.cli.status;
 
-import dev.converge.pekko.wire.Forms;
 import dev.converge.node.cli.common.Columns;
 import dev.converge.node.cli.status.NodeView.FormatVersions;
 import dev.converge.node.cli.status.NodeView.Replica;
 import dev.converge.node.cli.status.NodeView.Replicas;
 import dev.converge.node.cli.status.NodeView.Responding;
+import dev.converge.pekko.wire.Forms;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.converge.node.http.entity;
 
-import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -20,6 +19,7 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.ReplicaNames;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.threads.Backlog;
 import java.time.Duration;
 import java.util.ArrayList;

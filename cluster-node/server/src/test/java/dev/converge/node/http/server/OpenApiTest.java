@@ -264,7 +264,12 @@ class OpenApiTest {
       {"GET", "/v1/data?values=true", "", "/v1/data"},
       {"POST", "/v1/data", "{'operations':[{'key':'k','delete':true},{}]}", "/v1/data"},
       {"POST", "/v1/entities/counter/c", "{'command':'increment'}", "/v1/entities/counter/{id}"},
-      {"POST", "/v1/batch", "{'commands':[{'type':'counter','id':'c','body':{'command':'increment'}}]}", "/v1/batch"},
+      {
+        "POST",
+        "/v1/batch",
+        "{'commands':[{'type':'counter','id':'c','body':{'command':'increment'}}]}",
+        "/v1/batch"
+      },
       {"POST", "/v1/batch", "{'commands':[{'type':'counter'}]}", "/v1/batch"},
       {"GET", "/v1/entities/counter/c", "", "/v1/entities/{type}/{id}"},
       {"GET", "/v1/entities/counter/c/history", "", "/v1/entities/{type}/{id}/history"},

@@ -69,9 +69,9 @@ public final class EventRecovery {
    * Omits the state, which the caller does not use. The event was acknowledged once, so it is
    * stored like a peer's event even if it cannot be folded.
    */
-  static <S> CommandResult<S> result(LiveEntity<?, ?, S> live, List<Dot> written, List<EventRecord> records) {
-    return new CommandResult<>(
-        live.kind().model().emptyState(), live.version(), written, records);
+  static <S> CommandResult<S> result(
+      LiveEntity<?, ?, S> live, List<Dot> written, List<EventRecord> records) {
+    return new CommandResult<>(live.kind().model().emptyState(), live.version(), written, records);
   }
 
   private static <E> E decoded(Schema<E> schema, EventRecord former) {

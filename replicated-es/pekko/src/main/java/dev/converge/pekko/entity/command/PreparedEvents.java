@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity.command;
 
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -14,6 +13,7 @@ import dev.converge.pekko.entity.memory.FoldLimits;
 import dev.converge.pekko.entity.memory.RefoldNeed;
 import dev.converge.pekko.entity.memory.RefoldNeededException;
 import dev.converge.pekko.entity.memory.Schema;
+import dev.converge.pekko.wire.BatchMark;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +35,8 @@ record PreparedEvents<E>(
     @Nullable OriginId name,
     EventFields fields,
     HybridTimestamp time,
- CausalContext context,
- @Nullable BatchMark mark) {
+    CausalContext context,
+    @Nullable BatchMark mark) {
 
   /**
    * Prepares the next events of an entity, which does not change.
