@@ -2,42 +2,15 @@
 // same 1,000 jobs at both sizes. The target is a ratio of at most 1.5. Any failed request or wrong result fails the run.
 //
 //   node benchmarks/access/first-load.mjs [DOCUMENTS]    1000000 by default
-import { createHash, generateKeyPairSync, sign } from 'node:crypto';
-import { once } from 'node:events';
-import http from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { request, run, startGuardedNode, stopAll } from '../documents/servers.mjs';
 import { fieldsOf } from '../documents/workload.mjs';
+import { startIssuer, TOKENS, write } from './callers.mjs';
 
 const FEW = 10_000;
 const MANY = Number(process.argv[2] ?? 1_000_000);
 const PER_TEAM = 1_000;
 const BATCH = 500;
-const OPERATOR = 'benchmark-secret-of-the-operator';
-const TOKENS = [
-  `{ name = operator, role = operate, hash = "sha256:${createHash('sha256').update(OPERATOR).digest('hex')}" }`,
-];
-
-/** Starts an identity provider on loopback. */
-async function startIssuer() {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const server = http.createServer((asked, response) => {
-    const keys = [{ ...publicKey.export({ format: 'jwk' }), kid: 'key' }];
-    response.setHeader('content-type', 'application/json');
-    response.end(JSON.stringify(asked.url === '/keys' ? { keys } : { issuer: url, jwks_uri: `${url}/keys` }));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${server.address().port}`;
-  const encode = (json) => Buffer.from(JSON.stringify(json)).toString('base64url');
-  const token = (sub) => {
-    const exp = Math.floor(Date.now() / 1000) + 3600;
-    const claims = { iss: url, aud: 'converge', sub, exp, realm_access: { roles: ['write'] } };
-    const signed = `${encode({ alg: 'ES256', kid: 'key' })}.${encode(claims)}`;
-    const signature = sign('sha256', Buffer.from(signed), { key: privateKey, dsaEncoding: 'ieee-p1363' });
-    return `${signed}.${signature.toString('base64url')}`;
-  };
-  return { url, token };
-}
 
 const settings = (issuer) => `converge {
   security.jwt { issuer = "${issuer.url}", audience = converge }
@@ -47,13 +20,6 @@ const settings = (issuer) => `converge {
     job.readers = "['team:' + doc.team]"
   }
 }`;
-
-async function write(node, type, documents) {
-  const commands = documents.map(([id, fields]) => ({ id, body: { command: 'replace', fields } }));
-  const headers = { authorization: `Bearer ${OPERATOR}`, prefer: 'return=minimal' };
-  const body = await request('POST', `${node.url}/v1/entities/${type}`, JSON.stringify({ commands }), headers);
-  if (body !== '') throw new Error(`a batch had errors: ${body.slice(0, 500)}`);
-}
 
 /** Creates jobs and their teams' members. Ids are scattered, so a team's jobs are not neighbors in the journal. */
 async function grow(node, from, to) {

@@ -1,5 +1,6 @@
 package dev.converge.client;
 
+import java.util.concurrent.CompletableFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -174,6 +175,34 @@ public final class EntityClient {
             .repeatable()
             .send(),
         answer -> answer.body().path("erased"));
+  }
+
+  /**
+   * Works like {@link #erase}, and then erases the entity's descendants, in as many requests as
+   * that takes. If some cannot be erased, the result fails with a {@link ProblemException} of
+   * status 409 that lists them. After any failure, another call continues the work.
+   *
+   * @return the number of descendants that were erased. It omits those of a request whose response
+   *     was lost
+   */
+  public CompletionStage<Long> eraseWithDescendants(String id, String reason) {
+    return eraseWithDescendants(id, reason, 0);
+  }
+
+  private CompletionStage<Long> eraseWithDescendants(String id, String reason, long before) {
+    return transport
+        .request("POST", path(id) + "/erase", "descendants=true")
+        .body(Json.MAPPER.createObjectNode().put("reason", reason))
+        .repeatable()
+        .send()
+        .thenCompose(
+            answer -> {
+              JsonNode report = answer.body().path("descendants");
+              long erased = before + report.path("erased").asLong();
+              return report.path("more").asBoolean()
+                  ? eraseWithDescendants(id, reason, erased)
+                  : CompletableFuture.completedFuture(erased);
+            });
   }
 
   /**

@@ -1,5 +1,11 @@
 package dev.converge.node;
 
+import dev.converge.node.timer.Cascades;
+import dev.converge.node.timer.TimerPlacement;
+import dev.converge.node.config.TimerSettings;
+import dev.converge.node.storage.NodeStorage;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.http.entity.EntityApi;
@@ -38,6 +44,21 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             .map(it -> UserGroups.inRegion(ofGroups, it))
             .orElseGet(() -> UserGroups.local(ofGroups));
     lifetime.add("groups", groups::close);
+    AccessRules rules = types.rules();
+    if (rules.types().stream().flatMap(it -> rules.parent(it).stream()).anyMatch(Parent::cascades)) {
+      Cascades cascades =
+          new Cascades(
+              groups,
+              types.hosted(),
+              NodeStorage.offlineHorizon(setup.raw()),
+              setup.wallMillis(),
+              lifetime.ended());
+      lifetime.add("cascades", cascades::close);
+      cascades.start(
+          partitions,
+          region.map(TimerPlacement::inRegion).orElse(TimerPlacement.LOCAL),
+          TimerSettings.from(setup.raw()));
+    }
     if (!config.edge().enabled()) {
       return new EdgeWiring(groups, Optional.empty());
     }

@@ -100,6 +100,29 @@ class DevicesInRegionTest {
   }
 
   @Test
+  void aChildAtAnotherWorkerFollowsItsParentAndIsErasedWithIt() throws Exception {
+    region.invite("pia", "parents", region.partitionAt(1));
+    String id = region.workers.idAt(2, "family-");
+    region.assign(id, "parents");
+    String pia = region.tokenOf("pia");
+    RuledDevice phone = new RuledDevice("pia-phone", region.at(1, pia), "task");
+    await().atMost(LIMIT).pollInSameThread().until(() -> phone.hello() instanceof Frame.Welcome);
+    assertThat(phone.write(phone.patch("task", id, "'job':'" + id + "'")).get(0).is())
+        .isEqualTo(Verdict.Is.APPLIED);
+    phone.awaitKeys("task|" + id);
+    assertThat(region.send(1, pia, "GET", "/v1/entities/task", "").body()).contains(id);
+
+    region.assign(id, "strangers");
+    assertThat(region.send(1, pia, "GET", "/v1/entities/task/" + id, "").statusCode()).isEqualTo(404);
+    assertThat(region.send(1, pia, "GET", "/v1/entities/task", "").body()).doesNotContain(id);
+    phone.awaitKeys();
+
+    String erase = "/v1/entities/job/" + id + "/erase?descendants=true";
+    assertThat(region.send(1, RuledNode.OPERATOR, "POST", erase, "{\"reason\":\"a test\"}").body())
+        .containsPattern("\"erased\": ?1");
+  }
+
+  @Test
   void claimsAddressesAndPublicLinksReachTheHostOfAnotherWorker() throws Exception {
     String ida = region.tokenOf("ida", SharingTest.claims("ida@example.com"));
     String board = region.workers.idAt(2, "board-");

@@ -48,6 +48,11 @@ final class RuledRegion implements AutoCloseable {
         new TestRegion(folder, name, 4)
             .settings(RuledNode.RULES)
             .settings(
+                """
+                converge.documents.task {}
+                converge.access.task { parent { type = job, id = "doc.job" }, create = "true" }
+                """)
+            .settings(
                 "converge.security { tokens-file = \"%s\", jwt { issuer = \"%s\", audience = converge } }"
                     .formatted(tokens, issuer.url()));
   }

@@ -230,6 +230,16 @@ public final class UserGroups implements AutoCloseable {
     return index.catchUp(partition);
   }
 
+  /** Returns the parents and children with the partition key of an id, at its host. Blocks. */
+  public Families familiesOf(String id) {
+    return families(layout.partitionOf(id));
+  }
+
+  /** Returns the parents and children of a partition that is open here. Blocks. */
+  public Families families(int partition) {
+    return new Families(followers.of(partition), rules);
+  }
+
   /** Queries the index of a partition as it is. */
   public <T> CompletionStage<T> read(int partition, GroupQuery<T> query) {
     return index.read(partition, query);

@@ -8,6 +8,7 @@
  * GroupFollower, GroupUpdater  keep the GroupFile of one partition up to date
  * GroupReads, GroupWrites      the SQL
  * Links, Rewrites              parents and children, and the groups of descendants
+ * Families                     finds children, to delete or erase them
  * GroupNotifier                wakes the users whose groups have changed
  * </pre>
  */

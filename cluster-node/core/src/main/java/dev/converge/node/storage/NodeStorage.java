@@ -223,16 +223,19 @@ public final class NodeStorage {
     return config.database().durability() == DatabaseConfig.Durability.POWER;
   }
 
+  /** Returns how long a device may be offline without its writes being held. */
+  public static Duration offlineHorizon(Config raw) {
+    return raw.hasPath(OFFLINE_HORIZON)
+        ? raw.getDuration(OFFLINE_HORIZON)
+        : ReplicasSettings.DEFAULT.floorLag();
+  }
+
   public static Replication.Settings settings(NodeConfig config, Config raw) {
-    Duration horizon =
-        raw.hasPath(OFFLINE_HORIZON)
-            ? raw.getDuration(OFFLINE_HORIZON)
-            : ReplicasSettings.DEFAULT.floorLag();
     return new Replication.Settings(
         LinkSettings.DEFAULT,
         ReplicasSettings.DEFAULT
             .withGrace(TimeFactor.from(raw).timeout(ReplicasSettings.DEFAULT.grace()))
-            .withOfflineHorizon(horizon)
+            .withOfflineHorizon(offlineHorizon(raw))
             .retiringAfter(RetirementSettings.retireAfter(raw))
             .promisingEvery(config.entities().promiseInterval())
             .flushed(isFlushed(config))

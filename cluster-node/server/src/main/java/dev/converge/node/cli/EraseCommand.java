@@ -40,27 +40,36 @@ final class EraseCommand implements Callable<Integer> {
       description = "Reason for the erasure. It is stored permanently, so omit personal data.")
   private String reason = "";
 
+  @Option(
+      names = "--descendants",
+      description = "Also erase the entity's descendants. Run it again to continue after a failure.")
+  private boolean hasDescendants;
+
   @Mixin private Addresses addresses = new Addresses();
 
   @Override
   public Integer call() throws CommandFailedException {
     NodeClient client = addresses.client(Duration.ofSeconds(30));
-    String path = entity.path("erase");
+    String path = entity.path("erase") + (hasDescendants ? "?descendants=true" : "");
+    PrintWriter out = spec.commandLine().getOut();
+    long descendants = 0;
     List<String> failures = new ArrayList<>();
     for (URI node : addresses.all()) {
       Response response;
       try {
-        response =
-            client.post(node, path, JsonNodeFactory.instance.objectNode().put("reason", reason));
+        do {
+          response =
+              client.post(node, path, JsonNodeFactory.instance.objectNode().put("reason", reason));
+          descendants += response.body().at("/descendants/erased").asLong();
+        } while (response.isSuccess() && response.body().at("/descendants/more").asBoolean());
       } catch (IOException e) {
         failures.add(node + " " + e.getMessage());
         continue;
       }
       if (!response.isSuccess()) {
-        throw new CommandFailedException("Erase failed: " + response.detail());
+        throw new CommandFailedException("Erase failed" + after(descendants) + response.detail());
       }
       JsonNode erased = response.body().path("erased");
-      PrintWriter out = spec.commandLine().getOut();
       out.println(
           "Erased at "
               + erased.path("at").asText()
@@ -68,9 +77,17 @@ final class EraseCommand implements Callable<Integer> {
               + erased.path("by").asText()
               + ": "
               + erased.path("reason").asText());
+      if (hasDescendants) {
+        out.println("Erased " + descendants + " descendants.");
+      }
       out.flush();
       return 0;
     }
-    throw new CommandFailedException("No node is reachable: " + String.join("; ", failures) + ".");
+    throw new CommandFailedException(
+        "No node is reachable" + after(descendants) + String.join("; ", failures) + ".");
+  }
+
+  private static String after(long descendants) {
+    return descendants == 0 ? ": " : " after " + descendants + " descendants were erased: ";
   }
 }

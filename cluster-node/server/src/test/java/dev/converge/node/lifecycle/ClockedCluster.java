@@ -147,7 +147,7 @@ public final class ClockedCluster implements AutoCloseable {
                     new DocumentTypeConfig(
                         resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
     if (accounts.isPresent()) {
-      Map.of("member", OnCreateCreate.FIRST_WINS, "job", OnCreateCreate.MERGE)
+      Map.of("member", OnCreateCreate.FIRST_WINS, "job", OnCreateCreate.MERGE, "task", OnCreateCreate.MERGE, "remark", OnCreateCreate.MERGE)
           .forEach(
               (type, creation) ->
                   documents.put(
@@ -310,8 +310,12 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** Sends a user's request, with the context of every acknowledged write. */
   HttpResponse<byte[]> getAs(String user, int node, String path) {
+    return getAs(user, node, path, acknowledged.text());
+  }
+
+  HttpResponse<byte[]> getAs(String user, int node, String path, String context) {
     HttpRequest request =
-        withContext(request(node, path), acknowledged.text())
+        withContext(request(node, path), context)
             .setHeader("Authorization", "Bearer " + accounts().token(user))
             .timeout(LIMIT)
             .build();
@@ -350,6 +354,12 @@ public final class ClockedCluster implements AutoCloseable {
 
   static String encoded(String parameter) {
     return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
+  }
+
+  /** Turns {@code type/id} into two segments of a path. */
+  static String path(String key) {
+    String[] name = key.split("/", 2);
+    return name[0] + "/" + encoded(name[1]);
   }
 
   /** Runs a command on what the node has. */

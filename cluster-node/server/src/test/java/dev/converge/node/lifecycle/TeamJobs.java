@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 
 /**
  * Jobs under access rules and a schema, with photos. A worker's device is switched off for the
- * whole lifecycle, with unsent writes and an unsent photo. Meanwhile its user loses a job and a
- * team, histories are compacted, and the rules and the schema change.
+ * whole lifecycle, with unsent writes and an unsent photo. Meanwhile its user loses a team and a job
+ * with its descendants, histories are compacted, and the rules and the schema change.
  */
 final class TeamJobs {
   private static final String LEAD = "lea";
@@ -53,6 +53,10 @@ final class TeamJobs {
     assign("job/assigned", "north", WORKER, OUTSIDER);
     assign("job/inspected", "south", OUTSIDER, WORKER);
     assign("job/east", "east", OUTSIDER, OUTSIDER);
+    for (String job : List.of("kept", "moved")) {
+      patch("task/" + job, "'job':'" + job + "'");
+      patch("remark/" + job, "'task':'" + job + "'");
+    }
     patch(KEPT, "'title':'" + LONG_TITLE + "'");
     List<JsonNode> edits =
         IntStream.range(0, burst).mapToObj(i -> patchOf("'note':'n" + i + "'")).toList();
@@ -67,7 +71,7 @@ final class TeamJobs {
     try (UserDevice worker = device(WORKER, 2)) {
       worker.awaitExactlyReadable(TeamRules.FIRST);
       assertThat(worker.contents())
-          .containsOnlyKeys(KEPT, "job/moved", "job/assigned", "job/east", "member/wim-east");
+          .containsOnlyKeys(KEPT, "job/moved", "job/assigned", "job/east", "member/wim-east", "task/kept", "task/moved", "remark/kept", "remark/moved");
       worker.setOnline(false);
       worker.document(KEPT).patch(Map.of("state", "done"));
       unsentPhoto = attach(worker, "after");
@@ -98,7 +102,7 @@ final class TeamJobs {
           .extracting(write -> write.id() + " " + write.rule())
           .containsExactlyInAnyOrder("moved not-allowed", "kept invalid");
       worker.awaitExactlyReadable(TeamRules.SECOND);
-      assertThat(worker.contents()).containsOnlyKeys(KEPT, "job/inspected");
+      assertThat(worker.contents()).containsOnlyKeys(KEPT, "job/inspected", "task/kept", "remark/kept");
     }
     photos.put(unsentPhoto, "after");
     try (UserDevice lead = device(LEAD, 2)) {
@@ -145,7 +149,7 @@ final class TeamJobs {
     Map<String, JsonNode> all = TeamRules.contents(cluster, node);
     for (String user : List.of(LEAD, WORKER, OUTSIDER)) {
       Map<String, JsonNode> listed = new TreeMap<>();
-      for (String type : List.of("member", "job")) {
+      for (String type : List.of("member", "job", "task", "remark")) {
         HttpResponse<byte[]> page = get(user, node, TeamRules.query(type));
         assertThat(page.statusCode()).as(new String(page.body(), UTF_8)).isEqualTo(200);
         listed.putAll(TeamRules.contents(type, Json.read(page.body())));

@@ -3,6 +3,7 @@ package dev.converge.node.lifecycle;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.NodeBuilder;
@@ -13,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Access rules for teams and their jobs, and an oracle for them that shares no code with the nodes.
+ * Access rules for teams, their jobs and the descendants of those, and an oracle for them that shares no code with the nodes.
  * Contents are keyed by {@code type/id}.
  *
  * @param personField the field that names the user who may read a job besides the team's leads
@@ -25,7 +26,10 @@ record TeamRules(String personField, int maxTitle) {
   /** Gives and takes access without any write, and makes stored documents invalid. */
   static final TeamRules SECOND = new TeamRules("inspector", 20);
 
-  static final List<String> TYPES = List.of("member", "job", "text");
+  static final List<String> TYPES = List.of("member", "job", "text", "task", "remark");
+
+  /** The type of each child's parent, which is also the field that has the parent's id. */
+  static final Map<String, String> PARENTS = Map.of("task", "job", "remark", "task");
 
   NodeBuilder addTo(NodeBuilder node) {
     String settings =
@@ -37,6 +41,8 @@ record TeamRules(String personField, int maxTitle) {
             required = [team, assignee]
             properties.title { type = string, maxLength = %d }
           }
+          documents.task.on-parent-deleted = delete
+          documents.remark.on-parent-deleted = delete
           access {
             member {
               readers = "['team:' + doc.team]"
@@ -49,6 +55,14 @@ record TeamRules(String personField, int maxTitle) {
               update = "'lead:' + old.team in user.groups || changed.all(f, f in ['title', 'state', 'photos'])"
             }
             text.like = job
+            task {
+              parent { type = job, id = "doc.job" }
+              create = "true"
+              update = "'lead:' + parent.team in user.groups || !('job' in changed)"
+              delete = "'lead:' + parent.team in user.groups"
+              history = "true"
+            }
+            remark { parent { type = task, id = "doc.task" }, create = "true", history = "true" }
           }
         }
         """
@@ -72,7 +86,7 @@ record TeamRules(String personField, int maxTitle) {
     Map<String, JsonNode> readable = new TreeMap<>();
     all.forEach(
         (key, content) -> {
-          JsonNode job = all.getOrDefault(key.replace("text/", "job/"), json("{}"));
+          JsonNode job = jobOf(key, all).orElse(json("{}"));
           boolean mayRead =
               key.startsWith("member/")
                   ? teams.contains(content.path("team").asText())
@@ -83,6 +97,16 @@ record TeamRules(String personField, int maxTitle) {
           }
         });
     return readable;
+  }
+
+  /** Returns the job that decides for an entity; empty if that or a link to it is missing. */
+  static Optional<JsonNode> jobOf(String key, Map<String, JsonNode> all) {
+    String parent = PARENTS.get(key.substring(0, key.indexOf('/')));
+    if (parent == null) {
+      return Optional.ofNullable(all.get(key.replace("text/", "job/")));
+    }
+    return Optional.ofNullable(all.get(key))
+        .flatMap(child -> jobOf(parent + "/" + child.path(parent).asText(), all));
   }
 
   /** Returns all contents that a node shows to the operator, with every acknowledged write. */

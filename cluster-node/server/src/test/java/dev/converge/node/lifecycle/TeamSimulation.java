@@ -3,6 +3,8 @@ package dev.converge.node.lifecycle;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import java.nio.file.Path;
@@ -18,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Memberships and jobs change on three nodes and on their users' devices, during network partitions
+ * Memberships, jobs, their tasks and the remarks on those change on three nodes and on their users' devices, during network partitions
  * and outages. A seed fixes the choices, but not the timing of replication and sync.
  */
 final class TeamSimulation implements AutoCloseable {
@@ -29,6 +31,11 @@ final class TeamSimulation implements AutoCloseable {
   private static final List<String> TEAMS = List.of("north", "south", "west");
   private static final int NODES = 3;
   private static final int JOBS = 12;
+
+  /** The jobs that have tasks. These move among them, so all share the partition key {@code p}. */
+  private static final int PROJECTS = 4;
+
+  private static final int TASKS = 4;
   private static final int STEPS_PER_ROUND = 20;
 
   /** Is in no team and has no job, so that anything on this user's device is a leak. */
@@ -42,6 +49,8 @@ final class TeamSimulation implements AutoCloseable {
 
   /** Each device and key for which a verification has found content. */
   private final Set<String> everHeld = new HashSet<>();
+
+  private int comparisons;
 
   TeamSimulation(long seed, Path folder) throws Exception {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -73,6 +82,29 @@ final class TeamSimulation implements AutoCloseable {
     assertThat(everHeld.size())
         .as("a run must take data away from some device")
         .isGreaterThan(devices.stream().mapToInt(device -> device.contents().size()).sum());
+    cascade();
+    assertThat(comparisons).as("the comparisons of HTTP routes").isPositive();
+  }
+
+  /** After the offline horizon, exactly the descendants of the deleted documents are deleted. */
+  private void cascade() {
+    patch(0, "job/p/0", assignment());
+    patch(0, "task/p/last", Map.of("job", "p/0"));
+    patch(0, "remark/p/last", Map.of("task", "p/last"));
+    delete(0, "job/p/0");
+    cluster.settle();
+    Map<String, JsonNode> before = TeamRules.contents(cluster, 0);
+    Map<String, JsonNode> expected = new TreeMap<>(before);
+    expected.keySet().removeIf(key -> key.matches("(task|remark)/.*") && TeamRules.jobOf(key, before).isEmpty());
+    assertThat(before).containsKey("remark/p/last");
+    log.add("the offline horizon passes");
+    cluster.pass(Duration.ofDays(31));
+    for (int node : cluster.running()) {
+      ClockedCluster.await("the cascade at " + cluster.name(node))
+          .untilAsserted(() -> assertThat(TeamRules.contents(cluster, node)).isEqualTo(expected));
+    }
+    patch(0, "job/p/0", assignment());
+    verifyOnlineDevices();
   }
 
   private void begin() {
@@ -82,6 +114,13 @@ final class TeamSimulation implements AutoCloseable {
     }
     for (int job = 0; job < JOBS; job++) {
       patch(0, "job/j" + job, assignment());
+    }
+    for (int job = 0; job < PROJECTS; job++) {
+      patch(0, "job/p/" + job, assignment());
+    }
+    for (int task = 0; task < TASKS; task++) {
+      patch(0, "task/p/" + task, Map.of("job", anyProject()));
+      patch(0, "remark/p/" + task, Map.of("task", "p/" + task));
     }
     List<String> owners = new ArrayList<>(USERS);
     owners.add(USERS.get(0));
@@ -116,7 +155,9 @@ final class TeamSimulation implements AutoCloseable {
   private void steps() {
     for (int i = 0; i < STEPS_PER_ROUND; i++) {
       UserDevice device = pick(devices);
-      switch (random.nextInt(10)) {
+      switch (random.nextInt(15)) {
+        case 10, 11, 12 -> operateOnFamily(anyNode());
+        case 13, 14 -> writeChildOn(device);
         case 0, 1, 2, 3 -> operate(anyNode());
         case 4, 5, 6 -> writeOn(device);
         case 7 -> {
@@ -151,6 +192,40 @@ final class TeamSimulation implements AutoCloseable {
                   log.size()));
       default -> patch(node, "job/j" + random.nextInt(JOBS), assignment());
     }
+  }
+
+  private void operateOnFamily(int node) {
+    String task = "p/" + random.nextInt(TASKS);
+    switch (random.nextInt(8)) {
+      case 0, 1, 2 -> patch(node, "task/" + task, Map.of("job", anyProject()));
+      case 3 -> patch(node, "remark/" + newChild(), Map.of("task", task));
+      case 4 -> delete(node, random.nextBoolean() ? "job/" + anyProject() : "task/" + task);
+      default -> patch(node, "job/" + anyProject(), assignment());
+    }
+    comparisons += ChildRoutes.verify(cluster, RULES, node, pick(USERS)) ? 1 : 0;
+  }
+
+  /** The parent may have been moved or deleted by the time that the write arrives. */
+  private void writeChildOn(UserDevice device) {
+    Set<String> held = device.contents().keySet();
+    Optional<String> job = any(held, "job/p/").map(key -> key.substring("job/".length()));
+    Optional<String> task = any(held, "task/");
+    String project = anyProject();
+    String id = newChild();
+    if (random.nextBoolean()) {
+      task.ifPresent(key -> patch(device, key, Map.of("job", job.orElse(project), "step", id)));
+    } else if (job.isPresent()) {
+      patch(device, "task/" + id, Map.of("job", job.get()));
+      patch(device, "remark/" + id, Map.of("task", id));
+    }
+  }
+
+  private String anyProject() {
+    return "p/" + random.nextInt(PROJECTS);
+  }
+
+  private String newChild() {
+    return "p/c" + log.size();
   }
 
   private Optional<String> anyMember(int node) {
@@ -192,6 +267,7 @@ final class TeamSimulation implements AutoCloseable {
       device.awaitExactlyReadable(RULES);
       device.contents().keySet().forEach(key -> everHeld.add(device.client().device() + " " + key));
     }
+    comparisons += ChildRoutes.verify(cluster, RULES, anyNode(), pick(devices).user()) ? 1 : 0;
   }
 
   private void patch(int node, String key, Map<String, String> fields) {
@@ -206,7 +282,7 @@ final class TeamSimulation implements AutoCloseable {
 
   private void send(int node, String key, JsonNode command) {
     log.add("the operator at " + cluster.name(node) + ": " + key + " " + command);
-    cluster.write(node, key, command).expect(200);
+    cluster.write(node, ClockedCluster.path(key), command).expect(200);
   }
 
   private void patch(UserDevice device, String key, Map<String, String> fields) {
@@ -231,7 +307,8 @@ final class TeamSimulation implements AutoCloseable {
   }
 
   private Map<String, String> assignment() {
-    return Map.of("team", pick(TEAMS), "assignee", pick(USERS));
+    // The step makes every change visible, even one that a later write undoes.
+    return Map.of("team", pick(TEAMS), "assignee", pick(USERS), "step", "s" + log.size());
   }
 
   private int anyNode() {

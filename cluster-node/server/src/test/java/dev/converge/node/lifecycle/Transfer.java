@@ -42,7 +42,7 @@ final class Transfer {
     return cluster.uri(0, "").toString();
   }
 
-  private static void converge(String... arguments) {
+  static void converge(String... arguments) {
     assertThat(Main.run(Main.class, RestartingNode::start, arguments))
         .as("the exit code of converge %s", String.join(" ", arguments))
         .isZero();

@@ -30,6 +30,8 @@ final class UserDevice implements AutoCloseable {
             .deviceConfig(name)
             .documents("member")
             .documents("job")
+            .documents("task")
+            .documents("remark")
             .credential(cluster.accounts().token(user));
     this.config = isHttpOnly ? own.httpOnly() : own;
     this.client = open(cluster, config, gateway);

@@ -1,5 +1,7 @@
 package dev.converge.node.http.entity;
 
+import dev.converge.pekko.wire.Keys;
+import dev.converge.node.access.Families;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
@@ -272,9 +274,15 @@ public final class EntityRoutes {
 
   /** Erases an entity. It is idempotent: the first erasure wins. */
   private CompletionStage<HttpResponse> erase(Call call, HostedType<?, ?, ?> type) {
-    call.onlyQuery("write", "timeout");
+    call.onlyQuery("write", "timeout", "descendants");
     RunOptions options = EntityLevels.write(call, types.levels(type));
     String id = call.key("id");
+    boolean hasDescendants = FindParameters.flag(call, "descendants");
+    if (hasDescendants && !rules.rules().isParent(type.type().name())) {
+      throw Problem.badRequest(
+          "no type in converge.access has the parent type '%s'; omit descendants"
+              .formatted(type.type().name()));
+    }
     Fields fields = call.fields();
     String reason = fields.nonEmptyText("reason");
     fields.end();
@@ -290,8 +298,16 @@ public final class EntityRoutes {
               ObjectNode node = Json.object().put("id", id).put("type", type.type().name());
               String by = entities.names().nodeOf(erasure.dot().replica());
               node.set("erased", Responses.erased(erasure, by));
-              return Responses.json(options.level().isFinal() ? node.put("final", true) : node);
+              return options.level().isFinal() ? node.put("final", true) : node;
             })
+        .thenCompose(
+            node ->
+                hasDescendants
+                    ? CompletableFuture.supplyAsync(
+                        () -> eraseBelow(call, type.type().key(id), reason, options, node),
+                        rules.readers().blocking())
+                    : CompletableFuture.completedFuture(node))
+        .thenApply(node -> Responses.json(node))
         .exceptionally(
             error -> {
               Problem problem = Problem.of(error);
@@ -299,6 +315,27 @@ public final class EntityRoutes {
                   ? Problem.levelNotReached(String.valueOf(problem.getMessage()))
                   : problem;
             });
+  }
+
+  /** Adds the report on the descendants to the response. Blocks. */
+  private ObjectNode eraseBelow(
+      Call call, String key, String reason, RunOptions options, ObjectNode response) {
+    Families families = rules.readers().groups().familiesOf(Keys.idOf(key));
+    ObjectNode report =
+        new DescendantErasure(
+                hosted, types, rules.rules(), families, call.who().scopes(), reason, options)
+            .below(key);
+    if (!report.path("more").asBoolean() && !report.path("failed").isEmpty()) {
+      throw Problem.conflict(
+              ("%s is erased, but some of its descendants are not, such as %s: %s; remove the cause"
+                      + " and repeat the request")
+                  .formatted(
+                      Keys.shown(key),
+                      report.at("/failed/0/entity").asText(),
+                      report.at("/failed/0/detail").asText()))
+          .with("descendants", report);
+    }
+    return response.set("descendants", report);
   }
 
   private CompletionStage<HttpResponse> export(

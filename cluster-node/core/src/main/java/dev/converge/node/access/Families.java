@@ -1,0 +1,81 @@
+package dev.converge.node.access;
+
+import dev.converge.node.entity.Document.Status;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRules.Parent;
+import dev.converge.node.security.access.Chain.Link;
+import dev.converge.pekko.wire.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The parents and children in a partition that is open here, as its index of groups knows them. An
+ * entity may have moved since, so check its state before acting. Thread-safe; all methods block.
+ */
+public final class Families {
+  private static final int PAGE = 200;
+
+  private final GroupFollower follower;
+  private final AccessRules rules;
+
+  /**
+   * Some keys of a longer list.
+   *
+   * @param next where the following page starts; empty at the end
+   */
+  public record Page(List<String> keys, Optional<String> next) {}
+
+  /** Waits until the index has every change so far. */
+  Families(GroupFollower follower, AccessRules rules) {
+    this.follower = follower;
+    this.rules = rules;
+    follower.catchUp().toCompletableFuture().join();
+  }
+
+  /** Returns the children of an entity, including deleted ones. */
+  public Page children(String key, String after) {
+    List<Link> links = follower.read(reads -> reads.links().children(key, after, PAGE));
+    return page(links, links.stream().map(Link::key).toList());
+  }
+
+  /** Returns the children that are to be deleted with an entity, and are not yet. */
+  public Page cascading(String key, String after) {
+    List<Link> links = follower.read(reads -> reads.links().children(key, after, PAGE));
+    return page(
+        links,
+        links.stream()
+            .filter(link -> link.status() == Status.LIVE && cascades(Keys.typeOf(link.key())))
+            .map(Link::key)
+            .toList());
+  }
+
+  /** Returns the deleted documents that have {@link #cascading} children. */
+  public Page deletedParents(String after) {
+    List<String> types = rules.types().stream().filter(this::cascades).toList();
+    return follower.read(
+        reads -> {
+          List<Link> deleted = reads.links().deleted(after, PAGE);
+          List<String> keys = new ArrayList<>();
+          for (Link parent : deleted) {
+            for (String type : types) {
+              if (reads.links().hasLiveChild(parent.key(), Keys.key(type, ""))) {
+                keys.add(parent.key());
+                break;
+              }
+            }
+          }
+          return page(deleted, keys);
+        });
+  }
+
+  /** Returns whether a type's entities are deleted with their parents. */
+  public boolean cascades(String type) {
+    return rules.parent(type).filter(Parent::cascades).isPresent();
+  }
+
+  private static Page page(List<Link> read, List<String> keys) {
+    return new Page(
+        keys, read.size() < PAGE ? Optional.empty() : Optional.of(read.get(PAGE - 1).key()));
+  }
+}
