@@ -5,6 +5,7 @@ import http from 'node:http';
 import { request } from '../documents/servers.mjs';
 
 const OPERATOR = 'benchmark-secret-of-the-operator';
+export const AS_OPERATOR = { authorization: `Bearer ${OPERATOR}` };
 export const TOKENS = [
   `{ name = operator, role = operate, hash = "sha256:${createHash('sha256').update(OPERATOR).digest('hex')}" }`,
 ];
@@ -32,7 +33,7 @@ export async function startIssuer() {
 
 export async function write(node, type, documents) {
   const commands = documents.map(([id, fields]) => ({ id, body: { command: 'replace', fields } }));
-  const headers = { authorization: `Bearer ${OPERATOR}`, prefer: 'return=minimal' };
+  const headers = { ...AS_OPERATOR, prefer: 'return=minimal' };
   const body = await request('POST', `${node.url}/v1/entities/${type}`, JSON.stringify({ commands }), headers);
   if (body !== '') throw new Error(`a batch had errors: ${body.slice(0, 500)}`);
 }

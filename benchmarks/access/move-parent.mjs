@@ -5,7 +5,7 @@
 //   node benchmarks/access/move-parent.mjs [DESCENDANTS]    100000 by default
 import { setTimeout as pause } from 'node:timers/promises';
 import { request, run, startGuardedNode } from '../documents/servers.mjs';
-import { startIssuer, TOKENS, write } from './callers.mjs';
+import { AS_OPERATOR, startIssuer, TOKENS, write } from './callers.mjs';
 
 const DESCENDANTS = Number(process.argv[2] ?? 100_000);
 const PER_CARD = 10;
@@ -74,10 +74,10 @@ await run(async () => {
   await fill(node, 'small', 'c', OTHERS * PER_CARD);
   await indexed(() => caller('a')('comment?limit=1'));
 
-  /** Returns the milliseconds of the other users' requests during some work, and the number of their writes. */
+  /** Returns the milliseconds of the other users' requests during some work. */
   async function meanwhile(work) {
     const times = [];
-    let [isDone, writes] = [false, 0];
+    let isDone = false;
     const loops = others.map(async (user, i) => {
       const ask = caller(user);
       const card = `card/small-${i * PER_CARD}`;
@@ -89,33 +89,45 @@ await run(async () => {
           times.push(performance.now() - started);
           await pause(10);
         }
-        writes++;
       } while (!isDone);
     });
     const finished = work().finally(() => {
       isDone = true;
     });
     await Promise.all([finished, ...loops]);
-    return { times, writes };
+    return times;
   }
 
-  const events = async () => {
-    const metrics = await request('GET', `${node.url}/metrics`, undefined, OPERATOR_HEADERS);
-    return Number(metrics.match(/^EVENTS_METRIC\S* (\S+)/m)[1]);
-  };
+  const feed = async (from) =>
+    JSON.parse(await request('GET', `${node.url}/v1/feed?from=${from}`, undefined, AS_OPERATOR));
+  let cursor = (await feed('end')).next;
+
+  /** Returns the number of events of the large board and its descendants since the last call. */
+  async function events(marker) {
+    await write(node, 'board', [[marker, { team: 'none' }]]);
+    for (let count = 0; ; await pause(100)) {
+      const page = await feed(encodeURIComponent(cursor));
+      cursor = page.next;
+      count += page.events.filter(({ id }) => id.startsWith('large')).length;
+      if (page.events.some(({ id }) => id === marker)) return count;
+    }
+  }
+
+  await events('start');
   await meanwhile(() => pause(5_000));
   const idle = await meanwhile(() => pause(5_000));
-  console.log(`Other users without a move: p99 ${percentile(idle.times, 0.99)} ms\n`);
-  console.log('| descendants | writes | former reader refused, ms | new reader lists, ms | other requests | p50 | p99 |');
+  console.log(`Other users without a move: p99 ${percentile(idle, 0.99)} ms\n`);
+  console.log(
+    '| descendants | writes | former reader refused, ms | new reader lists, ms | other requests | p50 | p99 |',
+  );
   console.log('| --- | --- | --- | --- | --- | --- | --- |');
   for (let move = 0; move < MOVES; move++) {
     const [from, to] = move % 2 === 0 ? ['a', 'b'] : ['b', 'a'];
     const [former, next] = [caller(from), caller(to)];
     const last = `comment/large-${DESCENDANTS - 1}`;
     await former(last);
-    const before = await events();
     let [refused, listed] = [0, 0];
-    const { times, writes } = await meanwhile(async () => {
+    const times = await meanwhile(async () => {
       const started = performance.now();
       await former('board/large', { team: to });
       const outcome = await former(last).catch((error) => error.message);
@@ -125,8 +137,14 @@ await run(async () => {
       if (ids.length !== 1) throw new Error('the new reader lists no comment');
       listed = performance.now() - started;
     });
-    const own = (await events()) - before - writes;
-    const figures = [refused.toFixed(0), listed.toFixed(0), times.length, percentile(times, 0.5), percentile(times, 0.99)];
+    const own = await events(`after-${move}`);
+    const figures = [
+      refused.toFixed(0),
+      listed.toFixed(0),
+      times.length,
+      percentile(times, 0.5),
+      percentile(times, 0.99),
+    ];
     console.log(`| ${[DESCENDANTS, own, ...figures].join(' | ')} |`);
     if (own !== 1) throw new Error(`the move took ${own} writes`);
   }

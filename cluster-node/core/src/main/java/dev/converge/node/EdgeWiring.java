@@ -1,16 +1,16 @@
 package dev.converge.node;
 
-import dev.converge.node.timer.Cascades;
-import dev.converge.node.timer.TimerPlacement;
-import dev.converge.node.config.TimerSettings;
-import dev.converge.node.storage.NodeStorage;
-import dev.converge.node.security.access.AccessRules;
-import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.access.UserGroups;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.TimerSettings;
 import dev.converge.node.http.entity.EntityApi;
+import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.ReservedGroups;
+import dev.converge.node.storage.NodeStorage;
 import dev.converge.node.sync.DeviceServices;
+import dev.converge.node.timer.Cascades;
+import dev.converge.node.timer.TimerPlacement;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.Partitions;
 import dev.converge.pekko.memory.MemoryBudget;
@@ -45,7 +45,9 @@ record EdgeWiring(UserGroups groups, Optional<DeviceServices> edge) {
             .orElseGet(() -> UserGroups.local(ofGroups));
     lifetime.add("groups", groups::close);
     AccessRules rules = types.rules();
-    if (rules.types().stream().flatMap(it -> rules.parent(it).stream()).anyMatch(Parent::cascades)) {
+    if (rules.types().stream()
+        .flatMap(it -> rules.parent(it).stream())
+        .anyMatch(Parent::cascades)) {
       Cascades cascades =
           new Cascades(
               groups,

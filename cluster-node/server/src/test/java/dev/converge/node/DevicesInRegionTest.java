@@ -113,7 +113,8 @@ class DevicesInRegionTest {
     assertThat(region.send(1, pia, "GET", "/v1/entities/task", "").body()).contains(id);
 
     region.assign(id, "strangers");
-    assertThat(region.send(1, pia, "GET", "/v1/entities/task/" + id, "").statusCode()).isEqualTo(404);
+    assertThat(region.send(1, pia, "GET", "/v1/entities/task/" + id, "").statusCode())
+        .isEqualTo(404);
     assertThat(region.send(1, pia, "GET", "/v1/entities/task", "").body()).doesNotContain(id);
     phone.awaitKeys();
 

@@ -77,7 +77,8 @@ public final class Cascades implements AutoCloseable {
     long connectMillis = settings.takeoverDelay().toMillis();
     partitions.onOpen(
         partition -> {
-          PartitionTimers in = new PartitionTimers(partition, connectMillis, thread, thread.millis());
+          PartitionTimers in =
+              new PartitionTimers(partition, connectMillis, thread, thread.millis());
           Sweep sweep = new Sweep(in, placement);
           open.put(in.number(), sweep);
           partition.onClose(() -> open.remove(in.number(), sweep));
@@ -158,7 +159,8 @@ public final class Cascades implements AutoCloseable {
         return visitor.test(key);
       } catch (RuntimeException e) {
         Throwable cause = Failures.cause(e);
-        if (!(cause instanceof PreconditionFailedException || cause instanceof EntityErasedException)
+        if (!(cause instanceof PreconditionFailedException
+                || cause instanceof EntityErasedException)
             && failed++ == 0) {
           LOG.warn(
               "on-parent-deleted skips {} until its next pass; repair or erase it if this recurs: {}",
@@ -191,7 +193,7 @@ public final class Cascades implements AutoCloseable {
       }
       long due = read.time().millis() + horizonMillis;
       int rank = TimerRules.rank(Keys.idOf(key), in.self(), in.reachablePeers());
-      if (wallMillis.getAsLong() >= due + 2 * rank * pauseMillis) {
+      if (wallMillis.getAsLong() >= due + 2L * rank * pauseMillis) {
         // Only then has this node every recreation from within the horizon.
         if (finalMillis >= due) {
           return true;
@@ -217,13 +219,15 @@ public final class Cascades implements AutoCloseable {
         EntityAnswer<?> answer =
             ref(child)
                 .runIf(
-                    present -> parent.equals(linkOf(child, present).parent()),
+                    present ->
+                        present.parked() == 0 && parent.equals(linkOf(child, present).parent()),
                     new Document.Command.Delete(),
                     RunOptions.DEFAULT)
                 .toCompletableFuture()
                 .join();
-        // A resolver may keep the child, and another pass at once would only repeat that.
-        deleted += linkOf(child, answer).status() == Status.DELETED ? 1 : 0;
+        // Without an effect, another pass at once would only repeat this one.
+        boolean isDeleted = linkOf(child, answer).status() == Status.DELETED;
+        deleted += isDeleted && !answer.written().isEmpty() ? 1 : 0;
         return true;
       } finally {
         hold.get().close();

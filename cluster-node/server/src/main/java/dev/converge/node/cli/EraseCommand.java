@@ -42,7 +42,8 @@ final class EraseCommand implements Callable<Integer> {
 
   @Option(
       names = "--descendants",
-      description = "Also erase the entity's descendants. Run it again to continue after a failure.")
+      description =
+          "Also erase the entity's descendants. Run it again to continue after a failure.")
   private boolean hasDescendants;
 
   @Mixin private Addresses addresses = new Addresses();

@@ -45,7 +45,9 @@ final class ChildRoutes {
     Set<String> readable = children(rules.readable(user, all).keySet());
     shown.forEach(
         (route, keys) ->
-            assertThat(keys).as("%s for %s at %s", route, user, cluster.name(node)).isEqualTo(readable));
+            assertThat(keys)
+                .as("%s for %s at %s", route, user, cluster.name(node))
+                .isEqualTo(readable));
     return true;
   }
 

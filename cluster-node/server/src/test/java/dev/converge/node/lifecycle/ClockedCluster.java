@@ -147,7 +147,15 @@ public final class ClockedCluster implements AutoCloseable {
                     new DocumentTypeConfig(
                         resolver, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.MERGE)));
     if (accounts.isPresent()) {
-      Map.of("member", OnCreateCreate.FIRST_WINS, "job", OnCreateCreate.MERGE, "task", OnCreateCreate.MERGE, "remark", OnCreateCreate.MERGE)
+      Map.of(
+              "member",
+              OnCreateCreate.FIRST_WINS,
+              "job",
+              OnCreateCreate.MERGE,
+              "task",
+              OnCreateCreate.MERGE,
+              "remark",
+              OnCreateCreate.MERGE)
           .forEach(
               (type, creation) ->
                   documents.put(

@@ -28,7 +28,10 @@ class DescendantsTest {
   private static void put(ClockedCluster cluster, String key, String field, String value) {
     String fields = key.startsWith("job/") ? ",'assignee':'ann'" : "";
     cluster
-        .write(0, path(key), json("{'command':'patch','fields':{'%s':'%s'" + fields + "}}", field, value))
+        .write(
+            0,
+            path(key),
+            json("{'command':'patch','fields':{'%s':'%s'" + fields + "}}", field, value))
         .expect(200);
   }
 
@@ -61,13 +64,17 @@ class DescendantsTest {
       put(cluster, "task/p/moved", "job", "p/back");
       delete(cluster, "job/p/recent");
       // A list waits for the index, which must know the task before it is damaged.
-      await("the index").until(() -> cluster.getAs("ann", 0, "/v1/entities/task").statusCode() == 200);
+      await("the index")
+          .until(() -> cluster.getAs("ann", 0, "/v1/entities/task").statusCode() == 200);
 
       cluster.stop(0);
       try (Connection journal =
-              DriverManager.getConnection("jdbc:sqlite:" + cluster.dataFolder(0).resolve("journal.db"));
+              DriverManager.getConnection(
+                  "jdbc:sqlite:" + cluster.dataFolder(0).resolve("journal.db"));
           Statement sql = journal.createStatement()) {
-        assertThat(sql.executeUpdate("UPDATE event_log SET crc = crc + 1 WHERE persistence_id = 'task|p/damaged'"))
+        assertThat(
+                sql.executeUpdate(
+                    "UPDATE event_log SET crc = crc + 1 WHERE persistence_id = 'task|p/damaged'"))
             .isOne();
       }
       cluster.start(DEPLOYMENT, 0);
@@ -83,24 +90,45 @@ class DescendantsTest {
 
   private static void erase(ClockedCluster cluster) {
     try (ConvergeClient client =
-        ConvergeClient.builder().nodes(List.of(cluster.uri(0, ""))).token(Accounts.OPERATOR).build()) {
+        ConvergeClient.builder()
+            .nodes(List.of(cluster.uri(0, "")))
+            .token(Accounts.OPERATOR)
+            .build()) {
       EntityClient jobs = client.entities("job");
-      assertThat(jobs.eraseWithDescendants("p/back", "a test").toCompletableFuture().join()).isEqualTo(3);
-      assertThat(jobs.eraseWithDescendants("p/back", "a test").toCompletableFuture().join()).isZero();
-      assertThatThrownBy(() -> jobs.eraseWithDescendants("p/gone", "a test").toCompletableFuture().join())
-          .hasMessageContaining("job/p/gone is erased, but some of its descendants are not, such as task/p/damaged");
+      assertThat(jobs.eraseWithDescendants("p/back", "a test").toCompletableFuture().join())
+          .isEqualTo(3);
+      assertThat(jobs.eraseWithDescendants("p/back", "a test").toCompletableFuture().join())
+          .isZero();
+      assertThatThrownBy(
+              () -> jobs.eraseWithDescendants("p/gone", "a test").toCompletableFuture().join())
+          .hasMessageContaining(
+              "job/p/gone is erased, but some of its descendants are not, such as task/p/damaged");
     }
     cluster.read(0, path("remark/p/recent")).expect(200);
     // The descendants of an entity that was erased alone are still found.
-    cluster.post(0, "/v1/entities/job/p%2Frecent/erase", json("{'reason':'a test'}"), "").expect(200);
+    cluster
+        .post(0, "/v1/entities/job/p%2Frecent/erase", json("{'reason':'a test'}"), "")
+        .expect(200);
     cluster.read(0, path("remark/p/recent")).expect(200);
     String token = cluster.accounts().operatorFile().toString();
     String url = cluster.uri(0, "").toString();
-    Transfer.converge("erase", "job", "p/recent", "--descendants", "--reason", "a test", "--url", url, "--token-file", token);
+    Transfer.converge(
+        "erase",
+        "job",
+        "p/recent",
+        "--descendants",
+        "--reason",
+        "a test",
+        "--url",
+        url,
+        "--token-file",
+        token);
     for (String id : List.of("p/gone", "p/back", "p/recent")) {
       cluster.read(0, path("task/" + id)).expect(410);
       cluster.read(0, path("remark/" + id)).expect(410);
     }
-    cluster.post(0, "/v1/entities/remark/r/erase?descendants=true", json("{'reason':'a test'}"), "").expect(400);
+    cluster
+        .post(0, "/v1/entities/remark/r/erase?descendants=true", json("{'reason':'a test'}"), "")
+        .expect(400);
   }
 }

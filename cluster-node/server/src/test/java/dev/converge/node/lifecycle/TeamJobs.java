@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 
 /**
  * Jobs under access rules and a schema, with photos. A worker's device is switched off for the
- * whole lifecycle, with unsent writes and an unsent photo. Meanwhile its user loses a team and a job
- * with its descendants, histories are compacted, and the rules and the schema change.
+ * whole lifecycle, with unsent writes and an unsent photo. Meanwhile its user loses a team and a
+ * job with its descendants, histories are compacted, and the rules and the schema change.
  */
 final class TeamJobs {
   private static final String LEAD = "lea";
@@ -71,7 +71,16 @@ final class TeamJobs {
     try (UserDevice worker = device(WORKER, 2)) {
       worker.awaitExactlyReadable(TeamRules.FIRST);
       assertThat(worker.contents())
-          .containsOnlyKeys(KEPT, "job/moved", "job/assigned", "job/east", "member/wim-east", "task/kept", "task/moved", "remark/kept", "remark/moved");
+          .containsOnlyKeys(
+              KEPT,
+              "job/moved",
+              "job/assigned",
+              "job/east",
+              "member/wim-east",
+              "task/kept",
+              "task/moved",
+              "remark/kept",
+              "remark/moved");
       worker.setOnline(false);
       worker.document(KEPT).patch(Map.of("state", "done"));
       unsentPhoto = attach(worker, "after");
@@ -102,7 +111,8 @@ final class TeamJobs {
           .extracting(write -> write.id() + " " + write.rule())
           .containsExactlyInAnyOrder("moved not-allowed", "kept invalid");
       worker.awaitExactlyReadable(TeamRules.SECOND);
-      assertThat(worker.contents()).containsOnlyKeys(KEPT, "job/inspected", "task/kept", "remark/kept");
+      assertThat(worker.contents())
+          .containsOnlyKeys(KEPT, "job/inspected", "task/kept", "remark/kept");
     }
     photos.put(unsentPhoto, "after");
     try (UserDevice lead = device(LEAD, 2)) {

@@ -3,19 +3,19 @@ package dev.converge.node.lifecycle;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.NodeBuilder;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Access rules for teams, their jobs and the descendants of those, and an oracle for them that shares no code with the nodes.
- * Contents are keyed by {@code type/id}.
+ * Access rules for teams, their jobs and the descendants of those, and an oracle for them that
+ * shares no code with the nodes. Contents are keyed by {@code type/id}.
  *
  * @param personField the field that names the user who may read a job besides the team's leads
  * @param maxTitle the schema's limit on the length of a job's title

@@ -3,11 +3,10 @@ package dev.converge.node.lifecycle;
 import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -17,11 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Memberships, jobs, their tasks and the remarks on those change on three nodes and on their users' devices, during network partitions
- * and outages. A seed fixes the choices, but not the timing of replication and sync.
+ * Memberships, jobs, their tasks and the remarks on those change on three nodes and on their users'
+ * devices, during network partitions and outages. A seed fixes the choices, but not the timing of
+ * replication and sync.
  */
 final class TeamSimulation implements AutoCloseable {
   private static final TeamRules RULES = TeamRules.FIRST;
@@ -95,7 +96,9 @@ final class TeamSimulation implements AutoCloseable {
     cluster.settle();
     Map<String, JsonNode> before = TeamRules.contents(cluster, 0);
     Map<String, JsonNode> expected = new TreeMap<>(before);
-    expected.keySet().removeIf(key -> key.matches("(task|remark)/.*") && TeamRules.jobOf(key, before).isEmpty());
+    expected
+        .keySet()
+        .removeIf(key -> key.matches("(task|remark)/.*") && TeamRules.jobOf(key, before).isEmpty());
     assertThat(before).containsKey("remark/p/last");
     log.add("the offline horizon passes");
     cluster.pass(Duration.ofDays(31));

@@ -124,7 +124,13 @@ final class DescendantErasure {
       throw new OutOfScope();
     }
     return parent.equals(
-        rules.chain(type, Keys.idOf(child), entities).toCompletableFuture().join().links().get(0).parent());
+        rules
+            .chain(type, Keys.idOf(child), entities)
+            .toCompletableFuture()
+            .join()
+            .links()
+            .get(0)
+            .parent());
   }
 
   private void erase(String key, RunOptions at) {

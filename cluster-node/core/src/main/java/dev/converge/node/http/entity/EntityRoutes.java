@@ -1,8 +1,7 @@
 package dev.converge.node.http.entity;
 
-import dev.converge.pekko.wire.Keys;
-import dev.converge.node.access.Families;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.converge.node.access.Families;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
@@ -28,6 +27,7 @@ import dev.converge.pekko.RepairReport;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Keys;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
