@@ -172,6 +172,11 @@ final class Expression {
     }
   }
 
+  /** Returns whether a result is CEL's null. */
+  static boolean isNull(Object result) {
+    return result instanceof NullValue;
+  }
+
   private Object projected(String variable, JsonNode json) {
     Optional<Set<String>> read = usage.fieldsOf(variable);
     if (read.isEmpty() || !json.isObject()) {

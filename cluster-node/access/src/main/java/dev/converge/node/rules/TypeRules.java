@@ -1,7 +1,6 @@
 package dev.converge.node.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cel.common.values.NullValue;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.rules.Expression.Input;
 import dev.converge.node.security.access.AccessDeniedException;
@@ -73,7 +72,7 @@ final class TypeRules {
   String parentId(String id, Content content) throws RuleException {
     Expression rule = rules.get(RuleKind.PARENT_ID);
     Object value = rule == null ? "" : rule.evaluate(new Input(id, content.doc()));
-    if (value instanceof NullValue || value.equals("")) {
+    if (Expression.isNull(value) || value.equals("")) {
       return "";
     }
     if (!(value instanceof String parent)) {

@@ -157,6 +157,9 @@ class ParentsTest {
     assertThat(ann.mayWrite("folder", "f3", json("{'up':'f0'}"))).isTrue();
     assertThat(ann.mayWrite("folder", "f3", json("{'up':null,'owner':'ann'}"))).isTrue();
 
+    kit.given("folder", "f3", json("{'owner':'bob','up':null}"));
+    assertThat(bob.mayRead("folder", "f4")).isTrue();
+
     kit.given("folder", "f0", json("{'owner':'ann','up':'f1'}"));
     assertThat(ann.mayRead("folder", "f0")).isFalse();
     assertThat(ann.mayRead("folder", "f2")).isFalse();
