@@ -85,6 +85,12 @@ record ChildRef<C, E, S>(
   }
 
   @Override
+  public CompletionStage<Outcome<E, S>> awaitOutcome(
+      EntityAnswer<S> written, @Nullable Duration limit) {
+    return ref.awaitOutcome(written, limit);
+  }
+
+  @Override
   public Flow.Publisher<EntityAnswer<S>> changes() {
     return ref.changes();
   }
