@@ -8,6 +8,7 @@ import { checkOut, launcher, request, run, stopAll } from '../documents/servers.
 import { writeConverge } from '../documents/workload.mjs';
 import { startNodes } from '../partitions/nodes.mjs';
 import { median } from '../statistics.mjs';
+import { turn } from './turn.mjs';
 
 const commit = process.argv[2] ?? 'bf356546';
 const rounds = Number(process.argv[3] ?? 15);
@@ -34,20 +35,6 @@ const MEASURES = {
       ),
   },
 };
-
-/** Makes the writes of one turn, and returns the node's CPU microseconds for each. */
-async function turn(node, { writes, callers, each, send }, round) {
-  const before = node.cpu();
-  let sent = 0;
-  const caller = async () => {
-    while (sent < writes) {
-      sent += each;
-      await send(node, round * writes + sent - each);
-    }
-  };
-  await Promise.all(Array.from({ length: callers }, caller));
-  return (node.cpu() - before) / writes;
-}
 
 await run(async () => {
   const commands = [launcher, process.env.BASELINE ?? checkOut(commit)];
