@@ -185,7 +185,7 @@ public final class ConvergeClient implements AutoCloseable {
    *
    * @param type the entity type, or an empty string for all types
    * @param from {@code start}, {@code end}, or a cursor such as {@code next} of the previous page
-   * @param limit the maximum number of events
+   * @param limit the number of events, which a page exceeds only to complete a batch
    */
   public CompletionStage<JsonNode> feedPage(String type, String from, int limit) {
     return transport.get(feedPath(type, from, limit));

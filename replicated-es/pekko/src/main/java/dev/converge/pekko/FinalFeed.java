@@ -66,7 +66,7 @@ public final class FinalFeed {
   public record FeedEvent(FeedCursor cursor, FinalEvent<?> event) {
     /**
      * Returns the name of the event's all-or-nothing batch, if it is in one. A page has either all
-     * events of a batch that its filter selects, or none of them.
+     * events of a batch that its filter selects, or none of them, unless their states exceed it.
      */
     public Optional<String> batch() {
       return Optional.ofNullable(BatchMark.nameOf(event.outcome().event()));
@@ -208,7 +208,7 @@ public final class FinalFeed {
    * more follow. This method cannot advance past an entity whose code fails, and it omits types
    * that no node hosts; {@link #read} reports both cases and continues.
    *
-   * @param limit the maximum number of events, at least 1
+   * @param limit the number of events, at least 1; a page exceeds it only to complete a batch
    * @return the page. Fails with {@link dev.converge.pekko.feed.FeedGoneException} if events after
    *     the cursor were compacted, with {@link HistoryGivenUpException} if the cluster was restored
    *     to a point before the cursor, and like an {@link EntityRef} if the next event's entity
@@ -223,7 +223,7 @@ public final class FinalFeed {
    * Works like {@link #page} for selected entities, and reports the events that cannot be
    * delivered. Other entities are not loaded, so they cannot delay or fail the page.
    *
-   * @param limit the maximum number of events to examine, whether selected or not
+   * @param limit the number of events to examine, whether selected or not; see {@link #page}
    * @param wanted selects the entities; must not block
    */
   public CompletionStage<Result> read(FeedCursor from, int limit, Predicate<EntityKey> wanted) {

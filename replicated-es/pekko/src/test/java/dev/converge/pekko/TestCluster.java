@@ -125,6 +125,12 @@ public final class TestCluster implements AutoCloseable {
     }
 
     @Override
+    public CompletionStage<Void> reachLevel(int version) {
+      level = version;
+      return CompletableFuture.allOf();
+    }
+
+    @Override
     public @Nullable ReplicaSet set() {
       return ids.isEmpty() ? null : ReplicaSet.first(ids.values());
     }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.entity;
 
+import java.util.concurrent.CompletionStage;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.BatchCommand;
 import dev.converge.pekko.entity.command.BatchDecider;
@@ -47,7 +48,7 @@ final class BatchCoordinator {
   private int failedPart = NONE;
 
   // Used by whoever has all entities.
-  private volatile boolean hasAwaitedRows;
+  private volatile boolean hasAwaited;
   private volatile boolean wasRejected;
 
   BatchCoordinator(EntityRuntime runtime, List<String> keys) {
@@ -70,7 +71,7 @@ final class BatchCoordinator {
     if (hasFailed) {
       write.response().completeExceptionally(abandoned());
     } else if (isComplete) {
-      start();
+      start(NONE);
     }
   }
 
@@ -114,27 +115,27 @@ final class BatchCoordinator {
     hold(part).response().completeExceptionally(why);
   }
 
-  /** Loads the cold entities first and together, so that none is held while another loads. */
-  private void start() {
-    List<CompletableFuture<?>> waits = new ArrayList<>();
-    for (String key : keys) {
-      if (runtime.directory().slot(key) == null && runtime.log().mayHave(key)) {
-        // The entity reports a failure again when it is taken.
-        waits.add(runtime.preload(key).exceptionally(error -> false).toCompletableFuture());
+  /**
+   * Takes the entities once none of them is loading or folding its journal, which can take long.
+   * The others would be held meanwhile.
+   *
+   * @param refolding the part whose entity has just been asked for a fold, or {@link #NONE}
+   */
+  private void start(int refolding) {
+    List<CompletableFuture<Boolean>> waits = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      EntityHandle handle = runtime.directory().slot(keys.get(i));
+      if (i == refolding
+          || (handle == null ? runtime.log().mayHave(keys.get(i)) : handle.isFolding.get())) {
+        CompletableFuture<Boolean> isReady = new CompletableFuture<>();
+        hold(i).response().whenComplete((answer, error) -> isReady.complete(false));
+        runtime.give(keys.get(i), new EntityMsg.Query<>(live -> true, isReady));
+        waits.add(isReady);
       }
     }
-    waits.add(
-        runtime.parts().replicas().reachLevel(BatchMark.FORMAT_VERSION).toCompletableFuture());
+    // An entity that has failed reports that again when it is taken.
     CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new))
-        .whenComplete(
-            (done, error) -> {
-              if (error == null) {
-                take(0);
-              } else {
-                String why = "batches are not available: " + Failures.cause(error).getMessage();
-                fail(0, new EntityUnavailableException(why, null));
-              }
-            });
+        .whenComplete((done, error) -> take(0));
   }
 
   private void take(int step) {
@@ -175,24 +176,46 @@ final class BatchCoordinator {
     Runnable minting = runtime.clock().writing();
     List<CommandResult<?>> results;
     try {
+      CompletionStage<Void> wait = neededFirst(decider);
+      if (wait != null) {
+        minting.run();
+        all.forEach(HeldEntity::release);
+        wait.whenComplete((done, error) -> retryUnless(error));
+        return;
+      }
       results = decider.apply();
     } catch (Throwable e) {
       minting.run();
       undecided(all, decider.current(), e);
       return;
     }
-    if (decider.isPartlyDuplicate() && !hasAwaitedRows) {
-      // The earlier execution may have arrived while the entities were being taken.
-      hasAwaitedRows = true;
-      minting.run();
-      all.forEach(HeldEntity::release);
-      runtime
-          .dispatchProgress()
-          .await(runtime.log().held(), runtime.settings().askTimeout())
-          .whenComplete((done, error) -> retry());
-    } else {
-      store(all, results, minting);
+    store(all, results, minting);
+  }
+
+  /** Decides the parts, and returns what must happen before another attempt; null if nothing. */
+  private @Nullable CompletionStage<Void> neededFirst(BatchDecider decider) {
+    boolean hasEvents = decider.decide();
+    if (hasAwaited) {
+      return null;
     }
+    CompletionStage<Void> wait = null;
+    if (hasEvents && runtime.level() < BatchMark.FORMAT_VERSION) {
+      // Only now, so that a batch that is refused does not prevent a rollback.
+      wait = runtime.parts().replicas().reachLevel(BatchMark.FORMAT_VERSION);
+    } else if (decider.isPartlyDuplicate()) {
+      // The earlier execution may have arrived while the entities were being taken.
+      wait = runtime.dispatchProgress().await(runtime.log().held(), runtime.settings().askTimeout());
+    }
+    hasAwaited = wait != null;
+    return wait;
+  }
+
+  private void retryUnless(@Nullable Throwable error) {
+    if (error != null) {
+      String why = "the batch was not run: " + Failures.cause(error).getMessage();
+      hold(0).response().completeExceptionally(new EntityUnavailableException(why, null));
+    }
+    retry(NONE);
   }
 
   private void undecided(List<HeldEntity<?, ?, ?>> all, int part, Throwable failure) {
@@ -206,19 +229,19 @@ final class BatchCoordinator {
     if (need == null) {
       fail(part, WorkBatch.failureOf(keys.get(part), failure));
     } else {
-      retry();
+      retry(part);
     }
   }
 
   /** Takes the entities again, unless a part has timed out while the batch counted as decided. */
-  private void retry() {
+  private void retry(int refolding) {
     synchronized (this) {
       isDecided = false;
     }
     for (int i = 0; i < keys.size(); i++) {
       abortIf(hold(i).response().isDone(), i);
     }
-    take(0);
+    start(refolding);
   }
 
   private void store(
@@ -259,6 +282,6 @@ final class BatchCoordinator {
       hold(0).response().completeExceptionally(new EntityUnavailableException(why, null));
     }
     wasRejected = true;
-    retry();
+    retry(NONE);
   }
 }

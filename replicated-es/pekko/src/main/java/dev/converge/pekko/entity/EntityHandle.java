@@ -33,6 +33,9 @@ final class EntityHandle {
   /** True while a frontier notification has been sent but not yet processed. */
   final AtomicBoolean isFrontierNotified = new AtomicBoolean();
 
+  /** True until the entity is loaded, and during each later fold of its journal. */
+  final AtomicBoolean isFolding = new AtomicBoolean(true);
+
   /** True if the stored data was replaced after this entity was loaded; it is about to leave. */
   final AtomicBoolean isOutdated = new AtomicBoolean();
 

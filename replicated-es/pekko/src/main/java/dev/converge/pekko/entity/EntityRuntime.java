@@ -239,7 +239,7 @@ public final class EntityRuntime implements EntityHost {
     return type != null && type.states() != null;
   }
 
-  CompletionStage<Boolean> preload(String key) {
+  private CompletionStage<Boolean> preload(String key) {
     CompletableFuture<Boolean> loaded = new CompletableFuture<>();
     give(key, new EntityMsg.Query<>(live -> true, loaded, true));
     return loaded.orTimeout(settings.askTimeout().toMillis(), TimeUnit.MILLISECONDS);

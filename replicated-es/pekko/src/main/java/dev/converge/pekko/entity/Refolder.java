@@ -114,6 +114,7 @@ final class Refolder<S, E> {
       leastTailBytes = Math.min(EntityRuntime.MAX_TAIL_BYTES, 4 * tailBytes());
     }
     phase = Phase.BLOCKING;
+    handle.isFolding.set(true);
     EntityStorage.Load load = load(SHORT_ROWS, isLoad ? SMALL_BYTES : Integer.MAX_VALUE);
     run(
         host.log().mayHave(handle.key) ? host.blocking() : Runnable::run,
@@ -190,6 +191,7 @@ final class Refolder<S, E> {
   @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   void ended() {
     phase = Phase.IDLE;
+    handle.isFolding.set(false);
     if (pin != null) {
       handle.pending.remove(pin);
       pin = null;

@@ -113,7 +113,7 @@ final class FormatVersionTracker {
     }
     return behind.isEmpty()
         ? "this node is not a member of a cluster yet; retry later"
-        : "they need cluster format version %d, which %s cannot read yet; upgrade every node, and remove converge.upgrade.hold"
+        : "it needs cluster format version %d, which %s cannot read yet; upgrade every node, and remove converge.upgrade.hold"
             .formatted(wanted, String.join(", ", behind));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.converge.pekko.EntityType;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
@@ -125,6 +126,7 @@ class EntityBatchTest {
     join(node.entities.erase(Account.TYPE, "gone", "test", RunOptions.DEFAULT));
 
     BatchRefusedException refused = refusal(run(node, "z", 1, "a", -101, "m", 1));
+    assertThat(node.level).as("a refused batch keeps the cluster format version").isEqualTo(2);
     assertThat(refused.part()).isEqualTo(1);
     assertThat(refused).hasMessageContainingAll("account/a", "too low", "nothing was written");
     assertThat(refused.getCause()).isExactlyInstanceOf(CommandRefusedException.class);
@@ -139,6 +141,7 @@ class EntityBatchTest {
     assertThat(log(node)).hasSize(1);
     join(run(node, "z", 1, "m", 1, "a", -2));
     assertThat(balances(node, "a", "m", "z")).containsExactly(98L, 101L, 101L);
+    assertThat(node.level).isEqualTo(3);
   }
 
   @Test
@@ -186,6 +189,34 @@ class EntityBatchTest {
         .hasCauseInstanceOf(EntityUnavailableException.class);
     join(run(node, "a", 1, "b", 1));
     assertThat(balances(node, "a", "b")).containsOnly(101L);
+  }
+
+  @Test
+  void an_entity_that_is_still_loading_holds_up_no_other() {
+    CompletableFuture<Void> mayLoad = new CompletableFuture<>();
+    CompletableFuture<Void> isLoading = new CompletableFuture<>();
+    EntityType<Add, Account.Added, Long> slow =
+        EntityType.of(
+            "slow",
+            Account.Added.class,
+            id -> {
+              isLoading.complete(null);
+              mayLoad.join();
+              return new Account();
+            });
+    Node node = cluster.start("n1", Account.TYPE, slow);
+    CompletionStage<?> loading = node.get(slow, "z").get();
+    isLoading.join();
+    Batch batch = batch("a", 1);
+    batch.add(slow, "z", new Add(1));
+    CompletionStage<Batch.Result> waiting = node.entities.run(batch, RunOptions.DEFAULT);
+    try {
+      assertThat(join(node.get(Account.TYPE, "a").run(new Add(10))).state()).isEqualTo(110);
+    } finally {
+      mayLoad.complete(null);
+    }
+    join(loading);
+    assertThat(join(waiting).answers().get(0).state()).isEqualTo(111L);
   }
 
   @Test

@@ -28,10 +28,12 @@ public final class BatchDecider {
   }
 
   /**
-   * Returns the result of each part, or throws the failure of the {@linkplain #current current}
-   * one. Entities that have changed before a failure are {@linkplain LiveEntity#isSpoiled spoiled}.
+   * Decides all parts without changing an entity, or throws the failure of the {@linkplain #current
+   * current} one.
+   *
+   * @return whether the batch has events
    */
-  public List<CommandResult<?>> apply() {
+  public boolean decide() {
     for (current = 0; current < parts.size(); current++) {
       List<Dot> earlier = parts.get(current).earlier.get();
       duplicates += earlier.isEmpty() ? 0 : 1;
@@ -41,6 +43,14 @@ public final class BatchDecider {
     for (current = 0; duplicates == 0 && current < parts.size(); current++) {
       prepared.set(current, counted(parts.get(current).decision.get()));
     }
+    return events > 0;
+  }
+
+  /**
+   * Creates the events, and returns the result of each part. If the {@linkplain #current current}
+   * one fails, the entities that have changed are {@linkplain LiveEntity#isSpoiled spoiled}.
+   */
+  public List<CommandResult<?>> apply() {
     HybridTimestamp start = parts.get(0).live.clock().now(Math.max(1, longest));
     List<CommandResult<?>> results = new ArrayList<>();
     try {
@@ -57,7 +67,7 @@ public final class BatchDecider {
     return results;
   }
 
-  /** Returns the position of the part on which {@link #apply} has failed. */
+  /** Returns the position of the part that has failed. */
   public int current() {
     return current;
   }
