@@ -1,5 +1,6 @@
 package dev.converge.node.http.entity;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.IntNode;
@@ -123,26 +124,19 @@ final class BatchRoute {
 
     @SuppressWarnings("unchecked") // the answer is that of this part
     CompletionStage<Done> committed(EntityAnswer<?> untyped, PageBudget budget) {
+      EntityAnswer<S> answer = (EntityAnswer<S>) untyped;
       return guarded
-          .shownOrHidden(call, type.type(), (EntityAnswer<S>) untyped)
-          .thenCompose(
-              answer ->
-                  finalResult(answer)
-                      .handle(
-                          (result, error) ->
-                              error == null
-                                  ? done(result, budget, null)
-                                  : done(
-                                      new Result<>(answer, null),
-                                      budget,
-                                      String.valueOf(Failures.cause(error).getMessage()))));
-    }
-
-    private CompletionStage<Result<S>> finalResult(EntityAnswer<S> answer) {
-      RunOptions options = execution.options();
-      return options.level().isFinal()
-          ? guarded.awaitFinal(call, type.type(), answer, options.limit())
-          : CompletableFuture.completedFuture(new Result<>(answer, null));
+          .ofPart(call, type.type(), answer, execution.options())
+          .handle(
+              (result, error) -> {
+                if (error == null) {
+                  return done(result, budget, null);
+                }
+                // For a user under access rules, the failure has what that user may see.
+                EntityAnswer<S> shown = Objects.requireNonNullElse(EntityWrites.late(error), answer);
+                String why = String.valueOf(Failures.cause(error).getMessage());
+                return done(new Result<>(shown, null), budget, why);
+              });
     }
 
     private Done done(Result<S> result, PageBudget budget, @Nullable String late) {

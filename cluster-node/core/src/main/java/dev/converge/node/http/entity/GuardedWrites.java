@@ -51,6 +51,15 @@ final class GuardedWrites {
       HostedType<C, E, S> type,
       String id,
       Function<EntityRef<C, E, S>, CompletionStage<EntityAnswer<S>>> write) {
+    return run(call, type, id, false, write);
+  }
+
+  private <C, E, S> CompletionStage<EntityAnswer<S>> run(
+      Call call,
+      HostedType<C, E, S> type,
+      String id,
+      boolean isFinal,
+      Function<EntityRef<C, E, S>, CompletionStage<EntityAnswer<S>>> write) {
     if (!RuleCheck.applies(call)) {
       return write.apply(rules.rules().guard(type, id, null, entities));
     }
@@ -59,7 +68,7 @@ final class GuardedWrites {
             write
                 .apply(rules.rules().guard(type, id, user, entities))
                 .exceptionallyCompose(error -> failure(call, type.type(), id, error))
-                .thenCompose(answer -> shown(call, type.type(), answer));
+                .thenCompose(answer -> shown(call, type.type(), answer, isFinal));
     return rules.user(call).thenCompose(Context.current().wrapFunction(asUser));
   }
 
@@ -81,7 +90,7 @@ final class GuardedWrites {
       return run(call, type, id, ref -> write.apply(ref, options))
           .thenApply(answer -> new Result<>(answer, null));
     }
-    return run(call, type, id, ref -> write.apply(ref, options.withLevel(WriteLevel.local())))
+    return run(call, type, id, true, ref -> write.apply(ref, options.withLevel(WriteLevel.local())))
         .thenCompose(written -> awaitFinal(call, type.type(), written, options.limit()));
   }
 
@@ -89,7 +98,7 @@ final class GuardedWrites {
    * Waits for the final outcome of a result of {@link #run}. A user sees it only as a reader of
    * both the state at the commit and the final one, because a retry can return a state of long ago.
    */
-  <S> CompletionStage<Result<S>> awaitFinal(
+  private <S> CompletionStage<Result<S>> awaitFinal(
       Call call, EntityType<?, ?, S> type, EntityAnswer<S> written, @Nullable Duration limit) {
     return entities
         .get(type, written.id())
@@ -110,21 +119,36 @@ final class GuardedWrites {
               Result<S> hidden = new Result<>(hidden(outcome.answer(), true), null);
               return isHidden(call, written)
                   ? CompletableFuture.completedFuture(hidden)
-                  : shown(call, type, outcome.answer())
+                  : shown(call, type, outcome.answer(), true)
                       .thenApply(answer -> isHidden(call, answer) ? hidden : whole);
             });
   }
 
-  /** Returns what the caller may see of one part of a batch, which is committed and cannot fail. */
-  <S> CompletionStage<EntityAnswer<S>> shownOrHidden(
-      Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer) {
-    return RuleCheck.applies(call)
-        ? shown(call, type, answer).exceptionally(error -> hidden(answer, false))
-        : CompletableFuture.completedFuture(answer);
+  /** Returns the result of one part of a committed batch. It fails only if it is not final. */
+  <S> CompletionStage<Result<S>> ofPart(
+      Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer, RunOptions options) {
+    boolean isFinal = options.level().isFinal();
+    CompletionStage<EntityAnswer<S>> shown =
+        RuleCheck.applies(call)
+            ? shown(call, type, answer, isFinal)
+                .exceptionallyCompose(
+                    error ->
+                        answer.written().isEmpty()
+                            ? CompletableFuture.completedFuture(hidden(answer, false))
+                            : failed(error))
+            : CompletableFuture.completedFuture(answer);
+    return isFinal
+        ? shown.thenCompose(it -> awaitFinal(call, type, it, options.limit()))
+        : shown.thenApply(it -> new Result<>(it, null));
   }
 
+  /**
+   * Hides the state from a user who may not read it.
+   *
+   * @param isFinal whether the user concludes from a hidden state that another writer has won
+   */
   private <S> CompletionStage<EntityAnswer<S>> shown(
-      Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer) {
+      Call call, EntityType<?, ?, S> type, EntityAnswer<S> answer, boolean isFinal) {
     Readers readers = rules.readers();
     return readers
         .of(type, answer)
@@ -137,6 +161,12 @@ final class GuardedWrites {
               if (answer.written().isEmpty()) {
                 // That a command changes nothing says something about the state.
                 throw error == null ? denied(type, answer.id()) : Problem.of(error);
+              }
+              if (error != null && isFinal) {
+                throw new WriteLevelNotReachedException(
+                    "the write is committed, but whether you may read its outcome cannot be checked"
+                        + " now; repeat it with the same idempotency key",
+                    hidden(answer, false));
               }
               // The write is committed, so a failure of the check must not look like a refusal.
               return hidden(answer, false);
@@ -162,7 +192,7 @@ final class GuardedWrites {
     EntityAnswer<S> late = EntityWrites.late(cause);
     if (late != null) {
       String message = String.valueOf(cause.getMessage());
-      return shown(call, type, late)
+      return shown(call, type, late, false)
           .thenCompose(answer -> failed(new WriteLevelNotReachedException(message, answer)));
     }
     if (isShownToAll(cause)) {
