@@ -1,12 +1,37 @@
 /** @import { Ledger } from './ledger.js' */
-/** @import { JsonObject, Named, Problem, Session } from './types.js' */
+/** @import { Confirmed, JsonObject, Named, Problem, Session } from './types.js' */
 import { isGoverned, takeGone } from './groups.js';
 import { isEqual } from './json.js';
 import { UNLOADED } from './ledger.js';
 import { patched } from './patches.js';
 import { matches } from './query.js';
-import { ERASED, hasFailed, isOnTop, keyOf, lacksVerdict, resend } from './queue.js';
+import { isOnTop, keyOf, lacksVerdict, resend } from './queue.js';
 import { covers, NOTHING, positions } from './tokens.js';
+
+/** Returns the state to which a patch applies. @param {JsonObject} item @param {(Confirmed | JsonObject | undefined)[]} states */
+const baseOf = (item, ...states) => states.find((it) => it?.seen === item.base && it?.state !== undefined);
+
+/**
+ * Tells whether the device needs a state that a batch may have changed, and cannot take it. It then takes none of them.
+ * @param {Ledger} ledger @param {Session} session @param {JsonObject} item
+ */
+export function blocks(ledger, session, item, finalTo = 0) {
+  const entity = { type: item.t, id: item.k };
+  const key = keyOf(entity);
+  const known = ledger.states.get(key);
+  if (!item.together || !(item.patch || 'state' in item) || session.deferred.get(key)) return false;
+  if (!known) return item.patch && ledger.filtersOf(entity).length;
+  try {
+    return (
+      !covers(known.seen, item.seen) &&
+      (mayContainWrite(ledger, session, entity, item.seen) ||
+        (item.patch && !baseOf(item, known, session.held.get(key))) ||
+        !(covers(item.seen, known.seen) || (known.time && known.time <= finalTo)))
+    );
+  } catch {
+    return false; // `takeItem` reports the broken token
+  }
+}
 
 /** Takes a state, or sets its entity aside. @param {Ledger} ledger @param {Session} session @param {JsonObject} item */
 export function takeItem(ledger, session, item, finalTo = 0) {
@@ -57,7 +82,7 @@ function takeState(ledger, session, entity, item, finalTo) {
   if (held && held.seen === seen) held.groups = groups;
   if (item.patch) {
     if ([known, held].some((it) => it && covers(it.seen, seen))) return;
-    const base = [known, held].find((it) => it?.seen === item.base && it?.state !== undefined);
+    const base = baseOf(item, known, held);
     if (!base) {
       session.held.delete(key);
       session.isThrough = false;
@@ -71,7 +96,8 @@ function takeState(ledger, session, entity, item, finalTo) {
   const isAmbiguous = mayContainWrite(ledger, session, entity, seen);
   if (isAmbiguous || !(isNewer || (known.time && known.time <= finalTo)) || (item.gone && known?.isNamed)) {
     // Live states often overtake verdicts. Holding them saves fetching them again, whole.
-    if (isAmbiguous && session.flying.size) session.held.set(key, { ...item, state, patch: undefined });
+    if (isAmbiguous && session.flying.size && !item.together)
+      session.held.set(key, { ...item, state, patch: undefined });
     return skip(ledger, session, entity, seen);
   }
   // The gateway still sends by id what the device has released since its last `hello`.
@@ -87,8 +113,7 @@ function takeState(ledger, session, entity, item, finalTo) {
   ledger.confirm(entity, isGone ? null : { ...fields, ...access });
   for (const write of ledger.queue.of(entity)) {
     const isIn = !!write.place && ((isNewer && write.isIn) || covers(seen, write.place));
-    if (erased !== undefined && !lacksVerdict(write) && !session.flying.has(write))
-      ledger.update(write, hasFailed(write) ? ERASED : null);
+    if (erased !== undefined && !lacksVerdict(write) && !session.flying.has(write)) ledger.purge(write);
     else if (write.place && isIn !== write.isIn) ledger.update(write, { isIn });
   }
 }

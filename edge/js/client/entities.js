@@ -1,6 +1,7 @@
 /** @import { FileRef } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
 /** @import { Code, Command, DocumentState, Edit, Json, JsonObject, ListState, Named, Peer, Splice, TextState, ValueState, View, Write } from './types.js' */
+/** @import { Writer } from './writer.js' */
 import { withSplices } from './differences.js';
 import { editsBy } from './edits.js';
 import { demand, failure, guarded } from './errors.js';
@@ -20,6 +21,8 @@ export class Entity {
     demand(isId, 'an id must be a string of 1 to 512 bytes of UTF-8, without U+0000');
     /** @protected */
     this.tab = tab;
+    /** @protected @type {Pick<Writer, 'write' | 'track'>} a batch sets its own */
+    this.writer = tab.writer;
     this.name = { type, id };
   }
 
@@ -54,7 +57,7 @@ export class Entity {
    * @param {Command} command
    */
   write(command) {
-    return this.tab.writer.write(this.name, command);
+    return this.writer.write(this.name, command);
   }
 
   /**
@@ -150,7 +153,7 @@ export class SharedDocument extends Entity {
    * @param {(draft: Partial<F>) => void} change
    */
   update(change) {
-    return withKnown(this.tab, this.name, (guard) => {
+    const call = withKnown(this.tab, this.name, (guard) => {
       const edits = editsBy((draft) => change(guard ? new Proxy(draft, guard) : draft), this.view().value.fields);
       // The node may have an array or object there, which this would wipe.
       const isBlind = !this.tab.mirror.isKnown(this.name, false);
@@ -158,6 +161,7 @@ export class SharedDocument extends Entity {
       demand(!(isBlind && replaces), `cannot update ${this.name.id}, which is not loaded`, 'not-loaded', Error);
       return edits.length ? this.write({ command: 'edit', edits }) : undefined;
     });
+    return this.writer.track(call);
   }
 
   delete() {
@@ -168,13 +172,13 @@ export class SharedDocument extends Entity {
    * Stores a file on the device, and appends its reference to the array `field`.
    * @param {string} field @param {Blob} file @returns {Promise<FileRef>}
    */
-  async attach(field, file) {
-    return (await this.tab.files()).attach(this.name, field, file);
+  attach(field, file) {
+    return this.writer.track(this.tab.files().then((it) => it.attach(this.name, field, file, this.writer)));
   }
 
   /** Removes a reference from the array `field`. @param {string} field @param {FileRef} ref */
-  async detach(field, ref) {
-    return (await this.tab.files()).detach(this.name, field, ref);
+  detach(field, ref) {
+    return this.writer.track(this.tab.files().then((it) => it.detach(this.name, field, ref, this.writer)));
   }
 }
 

@@ -6,8 +6,8 @@ import { checkRef, markerOf, prepareFile } from './files-refs.js';
 
 /** Stores a write in one transaction with its files. @param {object} stored a document @param {Command} command @param {Change['files']} files */
 export async function writeWithFiles(stored, command, files) {
-  const { tab, name } = /** @type {{ tab: Tab, name: Named }} */ (stored);
-  const write = await tab.writer.write(name, command, files);
+  const { tab, name, writer } = /** @type {{ tab: Tab, name: Named, writer: Tab['writer'] }} */ (stored);
+  const write = await writer.write(name, command, files);
   tab.announce('files', undefined);
   return write;
 }

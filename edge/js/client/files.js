@@ -2,6 +2,7 @@
 /** @import { FileRef, FileRow, FileUpload } from './files-types.js' */
 /** @import { Tab } from './tab.js' */
 /** @import { Filter, Named } from './types.js' */
+/** @import { Writer } from './writer.js' */
 import { demand, storageFailure } from './errors.js';
 import { FileLink } from './files-link.js';
 import { checkRef, contentOfFile, copyKeyOf, hashOfBlob, prepareFile, referencesOf, rowKeyOf } from './files-refs.js';
@@ -56,20 +57,20 @@ export class Files {
     demand(this.#tab.store.files, 'the store given to open cannot hold files', 'unsupported', Error);
   }
 
-  /** @param {Named} entity @param {string} field @param {Blob} file */
-  async attach(entity, field, file) {
+  /** @param {Named} entity @param {string} field @param {Blob} file @param {Pick<Writer, 'write'>} writer */
+  async attach(entity, field, file, writer) {
     this.#demandStorage();
     const { ref, rows } = await prepareFile(entity, file, false, this.#tab.mirror.progress.largestFile);
-    await this.#tab.writer.write(entity, { command: 'edit', edits: [{ op: 'push', path: [field], value: ref }] }, rows);
+    await writer.write(entity, { command: 'edit', edits: [{ op: 'push', path: [field], value: ref }] }, rows);
     this.#tab.announce('files', undefined);
     return ref;
   }
 
-  /** The content stays until the nodes have accepted the write. @param {Named} entity @param {string} field @param {FileRef} ref */
-  detach(entity, field, ref) {
+  /** The content stays until the nodes have accepted the write. @param {Named} entity @param {string} field @param {FileRef} ref @param {Pick<Writer, 'write'>} writer */
+  detach(entity, field, ref, writer) {
     checkRef(ref);
     const value = ref.id === undefined ? ref : { id: ref.id };
-    return this.#tab.writer.write(entity, { command: 'edit', edits: [{ op: 'pull', path: [field], value }] });
+    return writer.write(entity, { command: 'edit', edits: [{ op: 'pull', path: [field], value }] });
   }
 
   /** Gives up an upload. @param {FileUpload} upload */

@@ -74,6 +74,7 @@ const state = shape(
     base: maybeText,
     patch: any,
     gone: flag,
+    together: flag,
     form: maybeNumber,
     version: maybeText,
     erased: maybeText,

@@ -23,7 +23,7 @@ export function hash(text) {
 
 /** Deletes a state, and the completed writes, which hold its contents too. @param {Ledger} ledger @param {Named} entity @param {boolean} [isBehind] */
 function remove(ledger, entity, isBehind) {
-  for (const write of ledger.queue.of(entity)) if (write.status === 'safe' && write.isIn) ledger.update(write, null);
+  for (const write of ledger.queue.of(entity)) if (write.status === 'safe' && write.isIn) ledger.purge(write);
   ledger.confirm(entity, { ...GONE, isBehind });
 }
 

@@ -45,6 +45,7 @@ export const newSession = (welcome) => ({
   suspects: [],
   queried: new WeakSet(),
   fence: 0,
+  blocked: 0,
   conflicts: [],
   batch: 0,
   asked: 0,
@@ -94,9 +95,10 @@ export function takeWelcome(ledger, session) {
   if (isSubject) ledger.advance({ subject: user });
 }
 
-/** Tells why a gateway cannot read writes of a version. @param {Session} session @param {Pick<Write, 'type' | 'version'>} write */
-export function versionProblem({ welcome }, { type, version }) {
-  const [lowest, present] = own(welcome.types, type) ?? [];
+/** Tells why a gateway cannot read a write. @param {Session} session @param {Pick<Write, 'type' | 'version' | 'batch'>} write */
+export function versionProblem(session, { type, version, batch }) {
+  const [lowest, present] = own(session.welcome.types, type) ?? [];
+  if (batch && !offers(session, 'batches')) return 'the node does not support batches; upgrade it';
   if (version < lowest || version > present)
     return `the node supports versions ${lowest} to ${present} of '${type}', not ${version}`;
 }

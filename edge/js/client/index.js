@@ -1,6 +1,7 @@
 /** @import { Events, Filter, Json, JsonObject, Options, Query, Row, SetAside, Status, SyncResult, Write } from './types.js' */
 /** @import { FileUpload } from './files-types.js' */
-/** @import { DocumentsOf, Opened, Schemas } from './typed.js' */
+/** @import { Batch, DocumentsOf, Opened, Schemas } from './typed.js' */
+import { writeBatch } from './batch.js';
 import { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';
 import { demand, demandNoMore, failure, guarded, storageFailure } from './errors.js';
 import { once } from './events.js';
@@ -8,7 +9,7 @@ import { deviceName, filter } from './frames.js';
 import { isEqual, isObject, plain, stringify } from './json.js';
 import { moment } from './leader.js';
 import { includes, planOf } from './query.js';
-import { isOnTop, lacksVerdict, newWrite } from './queue.js';
+import { commandOf, isOnTop, lacksVerdict, newWrite } from './queue.js';
 import { isSameList, Snapshots } from './snapshots.js';
 import { Store } from './store.js';
 import { randomName, Tab, tabs } from './tab.js';
@@ -23,6 +24,10 @@ async function storeOf({ name = 'converge', store, durability, lazy, locks }) {
   demand((locks ?? globalThis.navigator?.locks) && globalThis.indexedDB, why, 'unsupported', Error);
   return new (lazy?.length ? (await import('./lazy.js')).LazyStore : Store)(name, durability);
 }
+
+/** Returns the part that explains the outcome of a batch, or else one that had an effect. @param {Write[]} parts */
+const decisiveOf = (parts) =>
+  parts.find((it) => it.conflict || !/^(batch|no-effect|)$/.test(it.rule ?? '')) ?? parts.find((it) => it.place);
 
 /**
  * An offline-first client for browsers and Node.js. Methods that accept a listener return a function that removes it.
@@ -111,6 +116,16 @@ export class EdgeClient {
   /** Returns a handle to a collaborative list. @template [E=Json] @param {string} id @returns {SharedList<E>} */
   list(id) {
     return new SharedList(this.#tab, 'list', id);
+  }
+
+  /**
+   * Writes to up to 100 entities, with one command each, so that all commands take effect or none. `build` gives them to
+   * the handles of its argument, and may be asynchronous. Resolves when the batch is stored, with its first part, which
+   * stands for the batch in `verdict`, `retry`, `drop` and `after`. If a command is invalid, rejects and writes nothing.
+   * @param {(batch: Batch) => unknown} build @returns {Promise<Write>}
+   */
+  batch(build) {
+    return writeBatch(this, this.#tab, build);
   }
 
   /**
@@ -268,7 +283,8 @@ export class EdgeClient {
 
   /**
    * Waits until a node has applied or refused a write, or the write into which it was merged. Rejects if the client
-   * stops or is closed first, or if the write is removed from the queue.
+   * stops or is closed first, or if the write is removed from the queue. For a batch, resolves with the part that was
+   * refused or that lost to a concurrent write, if there is one.
    * @param {Write} write @returns {Promise<Write>}
    */
   verdict(write) {
@@ -277,7 +293,7 @@ export class EdgeClient {
       const check = () => {
         const { phase, code = 'closed', error = '' } = this.#tab.status;
         const now = mirror.queue.of(write).find(({ seq }) => seq >= write.seq);
-        if (now && !lacksVerdict(now)) resolve(now);
+        if (now && !lacksVerdict(now)) resolve(decisiveOf(mirror.queue.partsOf(now)) ?? now);
         else if (phase === 'stopped') reject(failure(code, error));
         else if (!now && mirror.seq >= write.seq) reject(failure('not-queued', 'the write is not in the queue'));
         else return;
@@ -289,24 +305,32 @@ export class EdgeClient {
   }
 
   /**
-   * Retries a failed write. If it was held with a creation that the application has since made anew, a copy is queued
+   * Retries a failed write or batch. If it was held with a creation that the application has since made anew, a copy is queued
    * behind that one instead.
    * @param {Write} write
    */
   async retry({ seq }) {
     const { mirror, writer } = this.#tab;
     await Promise.allSettled([writer.saved]);
-    const held = mirror.queue.get(seq);
+    const given = mirror.queue.get(seq);
+    const parts = given ? mirror.queue.partsOf(given) : [];
     const isReplaced =
-      held?.rule === 'needs' &&
-      held.creation &&
-      mirror.queue.find(held, (it) => it.seq > seq && isOnTop(it) && !!it.creation && it.creation !== held.creation);
-    if (isReplaced) await writer.write(held, held.command);
+      parts.length === (given?.batch?.size ?? 1) &&
+      parts.some(
+        (held) =>
+          held.rule === 'needs' &&
+          held.creation &&
+          mirror.queue.find(
+            held,
+            (it) => it.seq > seq && isOnTop(it) && !!it.creation && it.creation !== held.creation,
+          ),
+      );
+    if (isReplaced) await writer.writeAll(parts.map((entity) => ({ entity, command: commandOf(entity) })));
     await this.#call('settle', seq, !isReplaced);
   }
 
   /**
-   * Removes a write from the queue if it has failed or if the nodes do not support its schema version.
+   * Removes a write or batch from the queue if it has failed or if the nodes do not support its schema version.
    * @param {Write} write
    */
   async drop(write) {

@@ -161,7 +161,7 @@ export class LazyStore extends Store {
 
   /**
    * Runs a query in one transaction. To save round trips, it starts with this tab's indexes while the catalog is read,
-   * and runs again if the stored keys turn out to be others.
+   * and runs again if the stored keys turn out to be others. Also returns the revision that it has read.
    * @template T @param {string} type @param {(reader: Reader) => Promise<T>} work
    */
   async query(type, work) {
@@ -175,7 +175,10 @@ export class LazyStore extends Store {
     ]);
     demand(head, 'the user has signed out', 'closed', Error);
     const usable = own(definitionsOf(head, catalog), type) ?? [];
-    return isEqual(usable, assumed) ? found : work(new Reader(data, type, usable));
+    return {
+      revision: /** @type {number} */ (head.revision),
+      found: isEqual(usable, assumed) ? found : await work(new Reader(data, type, usable)),
+    };
   }
 }
 

@@ -123,8 +123,7 @@ export class Lazy {
       const resets = this.#resets;
       const { revision, states } = await this.#store.read(entities);
       // A state that is ahead of the mirror's queue could show a write twice.
-      for (let tries = 0; mirror.revision < revision; tries++)
-        await (tries < CATCH_UP.tries ? new Promise((done) => setTimeout(done, CATCH_UP.pause)) : this.#tab.load());
+      if (mirror.revision < revision) await this.#catchUp(revision);
       if (resets !== this.#resets) continue;
       for (const [at, resident] of residents.entries()) {
         // A commit that came in the meantime has brought a newer state.
@@ -134,6 +133,12 @@ export class Lazy {
         this.#share(states[at]);
       }
     }
+  }
+
+  /** Waits until the mirror has a commit that a read has seen. @param {number} revision */
+  async #catchUp(revision) {
+    for (let tries = 0; this.#tab.mirror.revision < revision; tries++)
+      await (tries < CATCH_UP.tries ? new Promise((done) => setTimeout(done, CATCH_UP.pause)) : this.#tab.load());
   }
 
   /** Gives the leader the contents of a state, so that it can apply patches to them. @param {Confirmed} [known] */
@@ -192,7 +197,7 @@ export class Lazy {
     return states;
   }
 
-  /** Loads the entities of a type that have writes, and returns all that are resident. @param {Plan} plan @returns {Promise<Residents>} */
+  /** Loads the entities of a type that have writes, and returns all that are resident. @param {Plan} plan @returns {Promise<Residents & { isCurrent(): boolean }>} */
   async #residentsOf({ type, test }) {
     const { mirror, closed } = this.#tab;
     closed.signal.throwIfAborted();
@@ -205,7 +210,10 @@ export class Lazy {
     const ids = new Set(loaded.map(({ entity }) => entity.id));
     const table = mirror.table(type);
     table.refresh();
-    return { ids, rows: [...table.rows.values()].filter((row) => ids.has(row.id) && test(row)) };
+    const seenOf = (/** @type {Resident} */ { entity }) => mirror.states.get(keyOf(entity))?.seen;
+    const seen = loaded.map(seenOf);
+    const isCurrent = () => loaded.every((it, at) => seenOf(it) === seen[at]);
+    return { ids, rows: [...table.rows.values()].filter((row) => ids.has(row.id) && test(row)), isCurrent };
   }
 
   /**
@@ -213,14 +221,19 @@ export class Lazy {
    * @param {(copy: Copy, residents: Residents) => T} inMemory
    */
   async #read(plan, onDisk, inMemory) {
+    const { mirror } = this.#tab;
     try {
-      const residents = await this.#residentsOf(plan);
-      const copy = this.#copies.get(plan.type);
-      if (copy?.isReady) return inMemory(copy, residents);
-      const found = await this.#store.query(plan.type, (reader) => onDisk(this.#tab.mirror, reader, plan, residents));
-      // Only now, so that the first rows do not wait for it.
-      this.#preload(plan.type);
-      return found;
+      // If a resident has changed before the other rows are read, the result could show part of a batch.
+      for (;;) {
+        const residents = await this.#residentsOf(plan);
+        const copy = this.#copies.get(plan.type);
+        if (copy?.isReady && residents.isCurrent()) return inMemory(copy, residents);
+        const { found, revision } = await this.#store.query(plan.type, (it) => onDisk(mirror, it, plan, residents));
+        // Only now, so that the first rows do not wait for it.
+        this.#preload(plan.type);
+        if (residents.ids.size) await this.#catchUp(revision);
+        if (residents.isCurrent()) return found;
+      }
     } catch (error) {
       throw storageFailure(error);
     }

@@ -1,7 +1,7 @@
 /** @import { Change, Confirmed, Contents, Filter, Named, Progress, Write } from './types.js' */
 import { compare, isEqual } from './json.js';
 import { matches } from './query.js';
-import { isDone, keyOf, Queue } from './queue.js';
+import { hasFailed, isDone, keyOf, Queue } from './queue.js';
 import { NOTHING } from './tokens.js';
 
 export const MAX_IDS = 10_000;
@@ -15,6 +15,9 @@ export const UNLOADED = {
   isGone: undefined,
   isBehind: true,
 };
+
+/** What is left of a failed write to an erased entity. */
+const ERASED = { command: { command: '~erased' }, rule: 'erased', errors: undefined };
 
 /** @param {Confirmed | undefined} known */
 export const isDenied = (known) => known?.problem?.code === 'not-allowed';
@@ -79,6 +82,14 @@ export class Ledger {
       write.seq,
       fields && { ...Object.assign(write, fields) },
     );
+  }
+
+  /** Deletes what a write holds of an erased or withheld entity. An empty part keeps its batch complete. @param {Write} write */
+  purge(write) {
+    const fields = hasFailed(write) ? ERASED : null;
+    if (!write.batch) this.update(write, fields);
+    else if (write.command.c?.command)
+      this.update(write, { ...(fields ?? { isIn: true }), command: { ...write.command, c: {} } });
   }
 
   /** @param {Named} entity @param {Partial<Confirmed> | null} fields null forgets it */

@@ -1,5 +1,5 @@
 /** @import { Code, Contents, Effect, Filter, Frame, Identity, JsonObject, Moment, Named, Phase, Session, SetAside, Settings, Write } from './types.js' */
-import { takeItem } from './download.js';
+import { blocks, takeItem } from './download.js';
 import { guarded } from './errors.js';
 import { isGoverned, MAX_HOLDS, review, takeAccess } from './groups.js';
 import { helloOf, newSession, offers, setAsideOf, takeWelcome } from './handshake.js';
@@ -19,6 +19,8 @@ const DIGEST_INTERVAL = 3_600_000;
 const TURN = { uploads: 3, time: 2000 };
 /** Older gateways do not end a long poll at a new `hello`, and work on few messages of a socket at once. */
 const MAX_ABANDONED = 3;
+/** After so many blocked responses, states no longer wait for writes that need the application or an upgrade. */
+const MAX_BLOCKED = 3;
 const NO_RESULT = { uploaded: 0, downloaded: 0, conflicts: 0, refused: 0 };
 
 /**
@@ -96,7 +98,7 @@ export class Machine {
       for (const other of ledger.queue.of(write)) {
         if (other.conflict === write.command.conflict) ledger.update(other, { conflict: undefined, why: undefined });
       }
-    } else if (last?.status === 'pending' && runOf(last) === runOf(write) && !this.#isPartOfRound(last)) {
+    } else if (last?.status === 'pending' && runOf(last) === runOf(write) && this.#mayJoin(last, write)) {
       const { models, joinPatches } = this.self;
       const command = guarded(
         () => joinedPatch(joinPatches, last, write) ?? models.get(write.type)?.coalesce?.(last.command, write.command),
@@ -109,35 +111,50 @@ export class Machine {
     this.#soon();
   }
 
-  /** Joining such a write with a later one would let `sync` end without it. @param {Write} write */
-  #isPartOfRound(write) {
-    return this.phase === 'syncing' && write.seq <= this.goal;
+  /** Joining a write of this round with a later one would let `sync` end without it. @param {Write} first @param {Write} second */
+  #mayJoin(first, second) {
+    return !(first.batch || second.batch || (this.phase === 'syncing' && first.seq <= this.goal));
   }
 
-  /** Leaves a write to the application. @param {Write} write @param {'refused' | 'asked'} status @param {string} rule @param {string} why */
+  /**
+   * Leaves a write to the application, with the rest of its batch. Only the first part at fault is reported.
+   * @param {Write} write @param {'refused' | 'asked'} status @param {string} rule @param {string} why
+   */
   setAside(write, status, rule, why) {
-    this.ledger.update(write, { status, rule, why, isIn: false, place: undefined });
-    this.session?.lacking.delete(write);
-    this.effects.push({ kind: 'refused', write: { ...write } });
+    const parts = this.ledger.queue.partsOf(write);
+    if (write.batch && parts.some((it) => hasFailed(it) && it.rule !== 'batch')) return;
+    for (const part of parts) {
+      this.ledger.update(part, { status, rule: part === write ? rule : 'batch', why, isIn: false, place: undefined });
+      this.session?.lacking.delete(part);
+    }
+    if (rule !== 'batch') this.effects.push({ kind: 'refused', write: { ...write } });
   }
 
-  /** Sends a failed write again, or drops it or one that waits for an upgrade. @param {number} seq @param {boolean} isRetry */
+  /**
+   * Sends a failed write again, or drops it or one that waits for an upgrade, with the rest of its batch.
+   * @param {number} seq @param {boolean} isRetry
+   */
   settle(seq, isRetry) {
     const { ledger, session } = this;
-    const write = ledger.queue.get(seq);
-    if (!write || session?.flying.has(write) || !(hasFailed(write) || (write.rule === 'schema' && !isRetry))) return;
+    const given = ledger.queue.get(seq);
+    if (!given || session?.flying.has(given) || !(hasFailed(given) || (given.rule === 'schema' && !isRetry))) return;
+    const parts = ledger.queue.partsOf(given);
     // With its old context such a write would be held again.
-    const isOutdated =
-      /^(stale-context|not-loaded|rolled-back)$/.test(write.rule ?? '') || (write.rule === 'needs' && write.creation);
-    for (const other of isRetry ? [] : ledger.queue.open()) awaitedBy(this, other, write);
-    const { seen } = (isOutdated && ledger.states.get(keyOf(write))) || write;
-    ledger.update(
-      write,
-      isRetry ? { ...UNSENT, seen, name: write.status === 'refused' ? this.self.nextName() : write.name } : null,
+    const isOutdated = parts.some(
+      ({ rule = '', creation }) =>
+        /^(stale-context|not-loaded|rolled-back)$/.test(rule) || (rule === 'needs' && creation),
     );
-    if (isRetry) ledger.need(write);
-    this.postponed.delete(write);
-    session?.verified.delete(write);
+    for (const write of parts) {
+      for (const other of isRetry ? [] : ledger.queue.open()) awaitedBy(this, other, write);
+      const { seen } = (isOutdated && ledger.states.get(keyOf(write))) || write;
+      ledger.update(
+        write,
+        isRetry ? { ...UNSENT, seen, name: write.status === 'refused' ? this.self.nextName() : write.name } : null,
+      );
+      if (isRetry) ledger.need(write);
+      this.postponed.delete(write);
+      session?.verified.delete(write);
+    }
     this.#soon();
   }
 
@@ -327,24 +344,33 @@ export class Machine {
     const isAsked = ask === session.asked;
     const isOvertaken = ask <= session.fence;
     // The answer to a long poll must not move the checkpoint of a listing.
-    const advances = !ledger.isStale && !isOvertaken && (isAsked || (ask === session.poll && this.phase === 'idle'));
+    const isCurrent = !ledger.isStale && !isOvertaken && (isAsked || (ask === session.poll && this.phase === 'idle'));
     // Groups are stored only together with the cursor that records them.
     /** @type {JsonObject[]} */
-    const items = isOvertaken || (access && !advances) ? [] : changes.items;
-    if (advances && isGoverned(session) && (access || items.some((item) => item.gone))) session.fence = this.counter;
+    const items = isOvertaken || (access && !isCurrent) ? [] : changes.items;
+    // Each item is checked, because that finds the writes that this gateway lacks.
+    const isBlocked =
+      items.filter((item) => blocks(ledger, session, item, finalTo)).length > 0 && !this.#isStuck(session);
+    const advances = isCurrent && !isBlocked;
+    if (isCurrent && isGoverned(session) && (access || items.some((item) => item.gone))) session.fence = this.counter;
     if (
-      advances &&
-      (!more || access?.groups.some((/** @type {string} */ it) => !ledger.progress.access?.groups.includes(it)))
+      isCurrent &&
+      ((advances && !more) ||
+        access?.groups.some((/** @type {string} */ it) => !ledger.progress.access?.groups.includes(it)))
     )
-      ledger.advance({ isGrowing: more || undefined });
-    if (advances && access) {
+      ledger.advance({ isGrowing: more || isBlocked || undefined });
+    if (isCurrent && access) {
       session.held.clear();
       takeAccess(ledger, access, items);
     }
     if (isAsked) Object.assign(session, { asked: 0, isThrough: !more, uploads: 0, turnAt: now.steady });
     else if (ask !== session.poll && session.abandoned) session.abandoned--;
-    for (const item of items) takeItem(ledger, session, item, finalTo);
-    if (this.phase === 'syncing') this.result.downloaded += items.length;
+    // The first time, the round sends what is in the way and asks again. Later it ends, and the next one backs off.
+    if (isBlocked && !session.blocked++) session.isThrough = false;
+    if (advances) session.blocked = 0;
+    const taken = isBlocked ? items.filter((item) => !item.together) : items;
+    for (const item of taken) takeItem(ledger, session, item, finalTo);
+    if (this.phase === 'syncing') this.result.downloaded += taken.length;
     // A page may be of a partition that the earlier final time did not cover.
     if (advances) ledger.advance({ checkpoint: from, isPaging: more, finalTo: more ? 0 : finalTo });
     if (isAsked && more) this.horizon = Infinity;
@@ -365,26 +391,35 @@ export class Machine {
     else this.due = Math.min(this.due, now.steady + this.settings.firstBackoff);
   }
 
+  /** Tells whether batches may be blocked by a write that waits for days. @param {Session} session */
+  #isStuck({ blocked }) {
+    return blocked > MAX_BLOCKED && this.ledger.queue.all().some((it) => it.status === 'asked' || it.rule === 'schema');
+  }
+
   /** @param {Session} session */
   #start(session) {
     const { ledger, now, settings } = this;
+    /** @param {Write} write */
+    const ageOf = (write) => Math.abs(now.wall - write.lastTry);
+    /** @param {Write} it */
+    const isOld = (it) =>
+      it.status === 'safe' && !it.conflict && ageOf(it) > settings.keepSynced && ledger.queue.of(it).every(isDone);
     for (const write of ledger.queue.all()) {
-      const age = Math.abs(now.wall - write.lastTry);
-      if (write.status === 'applied' && age > RESEND_UNSAFE_AFTER) session.verified.delete(write);
+      if (write.status === 'applied' && ageOf(write) > RESEND_UNSAFE_AFTER) session.verified.delete(write);
       if (write.status !== 'safe') continue;
-      const isOld = !write.conflict && age > settings.keepSynced && ledger.queue.of(write).every(isDone);
       const known = ledger.states.get(keyOf(write));
-      if (isOld || isDenied(known) || (known?.isGone && write.isIn)) {
-        ledger.update(write, null);
-        session.verified.delete(write);
-      }
+      // A restore may need the whole batch again, so its parts leave together.
+      if (isOld(write) && ledger.queue.partsOf(write).every(isOld)) ledger.update(write, null);
+      else if (isDenied(known) || (known?.isGone && write.isIn)) ledger.purge(write);
+      else continue;
+      session.verified.delete(write);
     }
     const isRegular = this.#isWanted || now.steady >= session.fullAt;
     if (isRegular) {
       session.fullAt = now.steady + settings.every;
       for (const [key, isRefusal] of session.deferred) if (!isRefusal) session.deferred.delete(key);
     }
-    this.#isQuick = !isRegular && offers(session, 'delta');
+    this.#isQuick = !isRegular && !session.blocked && offers(session, 'delta');
     this.#isWanted = this.#isDirty = false;
     this.round++;
     this.goal = ledger.queue.all().at(-1)?.seq ?? 0;
@@ -451,7 +486,11 @@ export class Machine {
       if (notBefore > now.steady) this.due = Math.min(this.due, notBefore);
     }
     const stuck = open.find((write) => write.seq <= this.goal && lacksVerdict(write));
-    const error = stuck && `a write to ${stuck.type} '${stuck.id}' is waiting: ${stuck.why ?? 'the gateway is busy'}`;
+    let error = stuck && `a write to ${stuck.type} '${stuck.id}' is waiting: ${stuck.why ?? 'the gateway is busy'}`;
+    if (session.blocked) {
+      error ??= 'a batch is waiting: the gateway is behind the device';
+      this.due = Math.min(this.due, now.steady + this.backoff(session.blocked - 1));
+    }
     this.#report(this.round, { code: error && 'waiting', error });
     this.#poll(session);
   }
@@ -459,7 +498,7 @@ export class Machine {
   /** @param {Session} session */
   #poll(session) {
     const { poll, answer } = this.settings;
-    if (!poll || (session.poll && this.now.steady < session.pollAt + poll + answer)) return;
+    if (!poll || session.blocked || (session.poll && this.now.steady < session.pollAt + poll + answer)) return;
     Object.assign(session, { poll: ++this.counter, pollAt: this.now.steady });
     this.send({ frame: 'got', ask: session.poll, from: this.ledger.progress.checkpoint, delay: poll });
   }

@@ -4,7 +4,7 @@
 import { demand } from './errors.js';
 import { frozen, isEqual } from './json.js';
 import { hasPrefixOf } from './ledger.js';
-import { isOnTop, keyOf, Queue } from './queue.js';
+import { commandOf, isOnTop, keyOf, Queue } from './queue.js';
 import { Table } from './table.js';
 import { NOTHING } from './tokens.js';
 
@@ -128,14 +128,18 @@ export class Mirror {
     return model;
   }
 
-  /** Shows a new command, or throws if its model refuses it. @param {Named} entity @param {Command} command @param {Write[]} writes its parts */
-  stage(entity, command, writes) {
-    const view = this.view(entity);
-    const next = this.#predict(view, command, writes.length);
+  /** Returns the view after a new command, or throws if that is refused. @param {View} view @param {Command} command @param {number} writes */
+  check(view, command, writes) {
+    const next = this.#predict(view, command, writes);
     this.validate?.(view, next.value, command);
-    this.#views.set(keyOf(entity), frozen(next));
+    return frozen(next);
+  }
+
+  /** Shows new writes. @param {View} view the result of `check` @param {Write[]} writes */
+  stage(view, writes) {
+    this.#views.set(keyOf(view), view);
     for (const write of writes) this.#unsaved.set(write.name, write);
-    this.#touch(entity, false);
+    this.#touch(view, false);
   }
 
   /** Takes back a write that could not be stored. @param {Write} write */
@@ -170,7 +174,7 @@ export class Mirror {
     view = this.confirmedView({ type, id }, this.states.get(key));
     for (const write of [...this.queue.of(view), ...this.#unsaved.values()]) {
       try {
-        if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, write.command);
+        if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, commandOf(write));
       } catch {
         view.isFinal = false;
         view.pending++; // it does not fit the new state; the gateway's verdict will tell

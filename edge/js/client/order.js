@@ -36,15 +36,17 @@ export class Waiting {
 
   /**
    * A write that waits for an upgrade or for the application may do so for days, so it holds up only its own entity.
-   * @param {Write} write @param {Write} cause the write that it waits for, or itself
+   * @param {Write[]} parts a write, or those of a batch @param {Write} [cause] the write that they wait for
    */
-  add(write, cause = write) {
+  add(parts, cause) {
     const isolated = this.#isolated;
-    const isIndefinite = cause.status === 'asked' || [write, cause].some((it) => isolated.has(keyOf(it)));
-    if (isIndefinite || write.rule === 'schema' || !isGoverned(this.#session)) isolated.add(keyOf(write));
-    else {
-      this.#ids.add(write.id);
-      this.#hasGrant ||= this.#grants(write);
+    const isIndefinite = [...parts, cause].some((it) => it && (it.status === 'asked' || isolated.has(keyOf(it))));
+    for (const write of parts) {
+      if (isIndefinite || write.rule === 'schema' || !isGoverned(this.#session)) isolated.add(keyOf(write));
+      else {
+        this.#ids.add(write.id);
+        this.#hasGrant ||= this.#grants(write);
+      }
     }
   }
 }

@@ -1,4 +1,4 @@
-/** @import { Moment, Named, Session, Write } from './types.js' */
+/** @import { Command, Moment, Named, Session, Write } from './types.js' */
 import { covers } from './tokens.js';
 
 /** @satisfies {Partial<Write>} */
@@ -13,8 +13,6 @@ export const UNSENT = {
   tries: 0,
   notBefore: 0,
 };
-/** What is left of a failed write to an erased entity. */
-export const ERASED = { command: { command: '~erased' }, rule: 'erased', errors: undefined };
 
 /** @param {Named} entity */
 export const keyOf = ({ type, id }) => `${type}|${id}`;
@@ -22,6 +20,8 @@ export const keyOf = ({ type, id }) => `${type}|${id}`;
 export const runOf = ({ name }) => name.slice(0, name.indexOf('.'));
 /** @param {Write} write */
 export const numberOf = ({ name }) => +name.slice(name.indexOf('.') + 1);
+/** Returns the application's command, which a part of a batch wraps. @param {Write} write @returns {Command} */
+export const commandOf = ({ batch, command }) => (batch ? command.c : command);
 /** @param {Write} write */
 export const hasFailed = ({ status }) => status === 'refused' || status === 'asked';
 /** @param {Write} write */
@@ -86,6 +86,14 @@ export class Queue {
   /** Returns the first write to an entity that passes a test. @param {Named} entity @param {(write: Write) => boolean} test */
   find(entity, test) {
     for (const write of this.#byEntity.get(keyOf(entity))?.values() ?? []) if (test(write)) return write;
+  }
+
+  /** Returns the parts of a write's batch, or else the write. An older client may have removed parts. @param {Write} write */
+  partsOf(write) {
+    const { seq, batch } = write;
+    return batch
+      ? Array.from({ length: batch.size }, (_, at) => this.get(seq - batch.index + at) ?? []).flat()
+      : [write];
   }
 
   all() {

@@ -14,9 +14,11 @@ const STATES_PER_PART = 256;
 /** Deletes all states, and queues again the writes that the cluster has lost. @param {Machine} machine @param {Frame} reset */
 export function takeReset(machine, { history, kept, removed }) {
   const { ledger } = machine;
-  for (const write of kept === undefined ? [] : ledger.queue.all()) {
-    ledger.update(write, { seen: meet(write.seen, kept) });
-    if (!write.place || covers(kept, write.place)) continue;
+  const writes = kept === undefined ? [] : ledger.queue.all();
+  // A part of a batch that had no effect has no place, but is lost with the others.
+  const lost = new Set(writes.flatMap((it) => (it.place && !covers(kept, it.place) ? ledger.queue.partsOf(it) : [])));
+  for (const write of writes) ledger.update(write, { seen: meet(write.seen, kept) });
+  for (const write of lost) {
     ledger.update(write, {
       status: 'sending',
       isIn: false,
@@ -25,6 +27,8 @@ export function takeReset(machine, { history, kept, removed }) {
       rule: undefined,
       why: undefined,
     });
+  }
+  for (const write of lost) {
     if (removed) machine.setAside(write, 'asked', 'rolled-back', 'an operator restored the cluster to an earlier time');
     else ledger.need(write);
   }

@@ -1,6 +1,9 @@
 // Encrypted fields of documents. The client does not load this module by itself.
 /** @import { SharedDocument } from './entities.js' */
+/** @import { InBatch } from './typed.js' */
 /** @import { Change, Command, Edit, Json, JsonObject, Named, OpenedView, Unreadable, View } from './types.js' */
+/** @import { Writer } from './writer.js' */
+/** @typedef {Pick<SharedDocument, 'view' | 'watch' | 'read' | 'write' | 'update'>} Stored */
 import { edited, editsBy } from './edits.js';
 import { demand, guarded } from './errors.js';
 import { sealedFiles, writeWithFiles } from './files-sealed.js';
@@ -106,9 +109,21 @@ export class Sealing {
 
   /**
    * Wraps a document so that its methods accept and return plaintext. Methods other than `watch` return promises.
-   * @param {Pick<SharedDocument, 'view' | 'watch' | 'read' | 'write' | 'update'>} stored
+   * @param {Stored | InBatch<Stored>} handle of a client or of a batch
    */
-  document(stored) {
+  document(handle) {
+    const methods = this.#methodsOf(/** @type {Stored} */ (handle));
+    const { writer } = /** @type {{ writer?: Writer }} */ (handle);
+    // Encryption is asynchronous, and a batch must not end without its result.
+    for (const [name, method] of writer ? Object.entries(methods) : [])
+      Reflect.set(methods, name, (/** @type {Json[]} */ ...args) =>
+        writer?.track(Reflect.apply(method, methods, args)),
+      );
+    return methods;
+  }
+
+  /** @param {Stored} stored */
+  #methodsOf(stored) {
     /** @param {(view: View) => Promise<Command | undefined>} make @param {Change['files']} [files] */
     const writeFrom = (make, files) =>
       this.#inTurn(async () => {

@@ -64,7 +64,7 @@ export class Tab extends Emitter {
       device: '',
       run,
       client: options.client ?? 'converge-edge-js',
-      can: ['delta', 'groups', 'gzip', 'history', 'patch', 'problems'],
+      can: ['batches', 'delta', 'groups', 'gzip', 'history', 'patch', 'problems'],
       models: modelsOf(options),
       keepUsed: options.keepUsed,
       nextName: () => `${run}.${++number}`,

@@ -1,11 +1,12 @@
 // The types of `EdgeClient.open<Documents>()`. They have no code.
-import type { SharedDocument } from './entities.js';
+import type { Entity, SharedDocument, SharedList, SharedText, SharedValue } from './entities.js';
 import type { EdgeClient } from './index.js';
 import type {
   Condition,
   DocumentState,
   Edit,
   Filter,
+  Json,
   JsonObject,
   Query,
   Scalar,
@@ -53,11 +54,39 @@ export interface TypedDocument<F>
   update(change: (draft: Partial<F>) => void): Promise<Write | undefined>;
 }
 
+type Returning<M, R> = M extends (...args: infer A) => unknown ? (...args: A) => R : never;
+
+/** A handle whose commands become parts of a batch. Only the batch has a result. */
+export type InBatch<H> = {
+  [K in keyof H]: K extends 'after'
+    ? (write: Write) => InBatch<H>
+    : K extends 'update' | 'detach'
+      ? Returning<H[K], Promise<unknown>>
+      : K extends 'write' | 'patch' | 'replace' | 'edit' | 'delete' | 'do' | 'splice' | 'push'
+        ? Returning<H[K], void>
+        : H[K];
+};
+
+/** The argument of the function that builds a batch. It has the same handles as the client. */
+export interface Batch {
+  entity<T = Json>(type: string, id: string): InBatch<Entity<T>>;
+  document<F extends JsonObject = JsonObject>(type: string, id: string): InBatch<SharedDocument<F>>;
+  value(id: string): InBatch<SharedValue>;
+  text(id: string): InBatch<SharedText>;
+  list<E = Json>(id: string): InBatch<SharedList<E>>;
+}
+
+export interface TypedBatch<Documents> extends Omit<Batch, 'document'> {
+  document<N extends keyof Documents>(type: N, id: string): InBatch<TypedDocument<Documents[N]>>;
+}
+
 type QueryMethod = 'query' | 'watch' | 'count' | 'find' | 'findCount' | 'isComplete';
 
 /** A client that is typed with the names and fields of its document types. */
-export interface TypedClient<Documents> extends Omit<EdgeClient, 'document' | 'want' | 'leave' | QueryMethod> {
+export interface TypedClient<Documents>
+  extends Omit<EdgeClient, 'batch' | 'document' | 'want' | 'leave' | QueryMethod> {
   document<N extends keyof Documents>(type: N, id: string): TypedDocument<Documents[N]>;
+  batch(build: (batch: TypedBatch<Documents>) => unknown): Promise<Write>;
   query<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): readonly DocumentView<Documents[N]>[];
   count<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): number;
   find<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): Promise<DocumentView<Documents[N]>[]>;

@@ -283,6 +283,11 @@ export interface Write extends Named {
   needs?: Named & { seq: number };
   /** Shared by a write that creates a document and by those that build on it, which are refused if it is. */
   creation?: string;
+  /**
+   * The position of a part in its batch. The parts are consecutive in the queue, and `command.c` is the command that the
+   * application gave.
+   */
+  batch?: { index: number; size: number };
 }
 
 export interface Confirmed extends Named {
@@ -437,6 +442,8 @@ export interface Session {
   queried: WeakSet<Write>;
   /** Responses to requests up to this one may be older than a removal that the device has stored. */
   fence: number;
+  /** The number of responses in a row whose batches the device could not take. */
+  blocked: number;
   /** Entities with a problem, which are not asked for: true until the next `welcome`, false until the next regular sync. */
   deferred: Map<string, boolean>;
   conflicts: Write[];
@@ -466,7 +473,7 @@ export interface SyncResult {
   downloaded: number;
   conflicts: number;
   refused: number;
-  /** A code as in `status`, or `waiting` if a write has no verdict yet. */
+  /** A code as in `status`, or `waiting` if a write has no verdict yet or a batch cannot be shown yet. */
   code?: Code;
   error?: string;
 }

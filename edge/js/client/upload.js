@@ -33,27 +33,31 @@ function pick(machine, session, isDue) {
   /** @type {Write[]} */
   const batch = [];
   const waiting = new Waiting(session);
+  let end = 0;
   for (const write of ledger.queue.open()) {
-    if (write.seq > machine.horizon || verified.has(write) || !isDue(write)) continue;
-    const cause = awaitedBy(machine, write);
+    if (write.seq < end || write.seq > machine.horizon || verified.has(write) || !isDue(write)) continue;
+    // The parts of a batch go or wait together, even those that are done.
+    const parts = ledger.queue.partsOf(write);
+    for (const part of parts) end = part.seq + 1;
+    const cause = parts.map((part) => awaitedBy(machine, part)).find(Boolean);
     if (hasFailed(write)) continue;
-    const why = versionProblem(session, write);
-    if (why && why !== write.why) ledger.update(write, { rule: 'schema', why });
-    if (why || cause || waiting.has(write) || Math.max(write.notBefore, slow?.until ?? 0) > now.steady) {
-      waiting.add(write, cause);
+    const why = parts.map((part) => versionProblem(session, part)).find(Boolean);
+    for (const part of parts) if (why && why !== part.why) ledger.update(part, { rule: 'schema', why });
+    if (why || cause || parts.some((it) => waiting.has(it) || Math.max(it.notBefore, slow?.until ?? 0) > now.steady)) {
+      waiting.add(parts, cause);
       continue;
     }
-    const length = lengthOf(machine, write);
-    if (!length) continue;
-    if (length < LARGE_COMMAND || !offers(session, 'parts')) left -= length;
+    const length = parts.reduce((sum, part) => sum + lengthOf(machine, part), 0);
+    if (hasFailed(write)) continue;
+    if (length < LARGE_COMMAND || write.batch || !offers(session, 'parts')) left -= length;
     else if (!(upload?.write === write && upload.isWhole)) {
       // Later ones wait for the next round, or a stream of them would never let this one end.
       if (write.seq <= machine.goal) large ??= write;
-      waiting.add(write);
+      waiting.add(parts);
       continue;
     }
-    if (batch.length >= most || (batch.length && (left < 0 || suspects.has(write)))) break;
-    batch.push(write);
+    if (batch.length && (batch.length + parts.length > most || left < 0 || suspects.has(write))) break;
+    batch.push(...parts);
     if (suspects.has(write)) break;
   }
   return { batch, large };

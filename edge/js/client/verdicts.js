@@ -2,7 +2,7 @@
 /** @import { Frame, JsonObject, Session, Write } from './types.js' */
 import { offers } from './handshake.js';
 import { isDenied } from './ledger.js';
-import { ERASED, isBeyond, keyOf, resend, UNSENT } from './queue.js';
+import { isBeyond, keyOf, resend, UNSENT } from './queue.js';
 import { covers, NOTHING } from './tokens.js';
 
 /** @param {Machine} machine @param {Session} session @param {Frame} frame */
@@ -20,7 +20,7 @@ export function takeVerdicts(machine, session, { batch, run, items, safe = [] })
     machine.failures = 0;
     machine.suspects.delete(write);
     if (['wait', 'again', 'renamed'].includes(verdict.is))
-      postpone(machine, session, write, verdict, items.length === 1);
+      postpone(machine, session, write, verdict, items.length === (write.batch?.size ?? 1));
     else judge(machine, session, write, verdict);
     session.flying.delete(write);
   }
@@ -44,7 +44,7 @@ function judge(machine, session, write, { is, rule, why, errors, place = NOTHING
     result.refused++;
     if (errors) ledger.update(write, { errors });
     machine.setAside(write, 'refused', rule, why);
-    if (rule === 'erased') ledger.update(write, ERASED);
+    if (rule === 'erased') ledger.purge(write);
   } else {
     if (conflict && !write.conflict) {
       result.conflicts++;
@@ -91,10 +91,10 @@ function countFailure(machine, write, rule, why) {
   if (tries >= machine.settings.maxTries) machine.setAside(write, 'asked', rule, why);
 }
 
-/** Finds the write for which a whole message was refused, by sending its writes one by one. @param {Machine} machine @param {Session} session @param {string} code @param {string} why */
+/** Finds the write for which a whole message was refused, by sending its writes and batches one by one. @param {Machine} machine @param {Session} session @param {string} code @param {string} why */
 export function blame(machine, { flying }, code, why) {
   for (const write of flying.keys()) {
     machine.suspects.add(write);
-    if (flying.size === 1) countFailure(machine, write, code, why);
+    if (flying.size === (write.batch?.size ?? 1)) countFailure(machine, write, code, why);
   }
 }

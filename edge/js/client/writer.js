@@ -1,18 +1,21 @@
 /** @import { Tab } from './tab.js' */
 /** @import { Change, Command, Json, Model, Named, View, Write } from './types.js' */
+/** @typedef {{ entity: Named & Pick<Write, 'needs'>, command: Command, files?: Change['files'], seen?: string }} Draft */
 import { demand, storageFailure } from './errors.js';
 import { plain, stringify, utf8 } from './json.js';
 import { moment } from './leader.js';
-import { isOnTop, keyOf, newWrite } from './queue.js';
+import { commandOf, isOnTop, keyOf, newWrite } from './queue.js';
 import { NOTHING } from './tokens.js';
 
 /** Until a node has told its limit, commands are split at the default one, and refused only above a generous one. */
 const DEFAULT_LIMIT = 256 << 10;
 const GENEROUS_LIMIT = 1e6;
+/** The parts of a batch are not uploaded in pieces, so their commands have to fit into one message. */
+const BATCH_LIMIT = 256 << 10;
 /** Further writes of a burst share one `change` event, so that an import does not run each query for each write. */
 const EAGER_WRITES = 8;
 
-/** Splits a command until nodes take each part. @param {Named} entity @param {Command} command @param {Model} model @param {number} [largest] @returns {Command[]} */
+/** Splits a command until nodes take each part. @param {Named} entity @param {Command} command @param {Pick<Model, 'split'>} model @param {number} [largest] @returns {Command[]} */
 function fitted(entity, command, model, largest) {
   const { length } = utf8(stringify([entity.type, entity.id, command], true));
   const halves = length > (largest ?? DEFAULT_LIMIT) && model.split?.(command);
@@ -39,44 +42,71 @@ export class Writer {
     this.#tab = tab;
   }
 
+  /** @param {Draft['entity']} entity @param {Command} command @param {Change['files']} [files] */
+  write(entity, command, files) {
+    return this.writeAll([{ entity, command, files }]);
+  }
+
+  /** Lets a batch wait for a call that writes later. Other writes have nothing to wait for. @template T @param {T} call */
+  track(call) {
+    return call;
+  }
+
   /**
-   * Shows a write at once and resolves when it is stored, in one transaction with the rows of its files.
-   * @param {Named & Pick<Write, 'needs'>} entity @param {Command} given @param {Change['files']} [files]
+   * Shows a write or a batch at once, and resolves when it is stored, in one transaction with the rows of its files.
+   * @param {Draft[]} drafts
    */
-  write({ type, id, needs }, given, files) {
-    const { closed, mirror, self } = this.#tab;
+  writeAll(drafts) {
+    const tab = this.#tab;
+    const size = drafts.length;
+    tab.closed.signal.throwIfAborted();
+    const checked = drafts.map((draft, index) => this.#check(draft, size > 1 && { index, size }));
+    const length = size > 1 && stringify(checked.map(({ last }) => last.command)).length;
+    demand(+length <= BATCH_LIMIT, `a batch must have at most ${BATCH_LIMIT} characters`, 'too-large', RangeError);
+    if (!this.#added.length) this.saved = this.saved.catch(() => {}).then(() => this.#save());
+    for (const { view, writes, last, files = [] } of checked) {
+      tab.mirror.stage(view, writes);
+      this.#unsaved.set(keyOf(last), last);
+      this.#files.push(...files);
+      this.#added.push(...writes);
+    }
+    const stored = this.saved.then(() => /** @type {Write} */ (checked[0]?.last));
+    // A controlled input of React loses its caret unless it learns of its own write within the event. Queries must not
+    // learn of a batch later than the watchers of its entities.
+    if (size > 1 || this.#added.length <= EAGER_WRITES) tab.emitChanges();
+    for (const { last } of checked) tab.emit('staged', last);
+    return stored;
+  }
+
+  /** Returns the writes for a command and the view after it, or throws. @param {Draft} draft @param {Write['batch'] | false} batch */
+  #check({ entity: { type, id, needs }, command: given, files, seen }, batch) {
+    const { mirror, self, options } = this.#tab;
     const entity = { type, id };
-    closed.signal.throwIfAborted();
     demand(!/^\.\.?$|\ufffd/.test(id), "cannot write to an id that is '.' or '..' or has U+FFFD");
     const command = plain(given, 16); // leaves levels for the frames around it
     const model = mirror.model(type);
-    const view = mirror.view(entity);
-    const made = { ...entity, seen: view.seen, version: model.version ?? 1, ...(needs && { needs }) };
-    const writes = fitted(entity, command, model, mirror.progress.largest).map((part) =>
-      newWrite({ ...made, name: self.nextName(), command: part }, moment()),
+    const before = mirror.view(entity);
+    const made = { ...entity, seen: seen ?? before.seen, version: model.version ?? 1, ...(needs && { needs }) };
+    // A part is stored as it is sent, so that no gateway runs it alone if an older client sends it.
+    const sent = batch ? { command: '~batch', i: batch.index, of: batch.size, c: command } : command;
+    const writes = fitted(entity, sent, batch ? {} : model, mirror.progress.largest).map((part) =>
+      newWrite({ ...made, ...(batch && { batch }), name: self.nextName(), command: part }, moment()),
     );
+    const last = /** @type {Write} */ (writes.at(-1));
+    const creation = options.documents?.includes(type) && this.#creationOf(last, before);
+    if (creation) last.creation = creation;
     try {
-      mirror.stage(entity, command, writes);
+      return { view: mirror.check(before, command, writes.length), writes, last, files };
     } catch (error) {
       if (error instanceof Error && !('code' in error)) Reflect.set(error, 'code', 'command');
+      if (batch) Reflect.set(Object(error), 'part', batch.index);
       throw error;
     }
-    const last = /** @type {Write} */ (writes.at(-1));
-    const creation = this.#tab.options.documents?.includes(type) && this.#creationOf(last, view);
-    if (creation) last.creation = creation;
-    this.#unsaved.set(keyOf(entity), last);
-    if (!this.#added.length) this.saved = this.saved.catch(() => {}).then(() => this.#save());
-    this.#files.push(...(files ?? []));
-    const stored = this.saved.then(() => last);
-    // A controlled input of React loses its caret unless it learns of its own write within the event.
-    if (this.#added.push(...writes) <= EAGER_WRITES) this.#tab.emitChanges();
-    this.#tab.emit('staged', entity);
-    return stored;
   }
 
   /** Names the creation that a write to a document is, or builds on. @param {Write} write @param {View} view before it */
   #creationOf(write, { pending, seen, value }) {
-    const { command } = write.command;
+    const { command } = commandOf(write);
     const last = pending
       ? (this.#unsaved.get(keyOf(write)) ?? this.#tab.mirror.queue.of(write).findLast(isOnTop))
       : undefined;
