@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { minifySync } from 'vite';
+import { renamed } from './bundle-names.js';
+import { ordered } from './bundle-order.js';
 import { SHORT_NAMES } from './internal-names.js';
 
 const SOURCE = fileURLToPath(new URL('client', import.meta.url));
@@ -28,17 +29,19 @@ async function compile(input, external) {
     return path ? { path, external: true } : undefined;
   };
   const { outputFiles, metafile } = await build({
-    ...input,
     absWorkingDir: SOURCE,
     bundle: true,
     format: 'esm',
     charset: 'utf8',
     // The names of public methods and properties stay. The npm package has the sources, for debugging.
-    minify: true,
+    minifySyntax: true,
+    minifyWhitespace: true,
+    minifyIdentifiers: true,
     mangleProps: new RegExp(`^(${Object.keys(SHORT_NAMES).join('|')})$`),
     mangleCache: SHORT_NAMES,
     metafile: true,
     write: false,
+    ...input,
     plugins: [{ name: 'external', setup: (plugin) => plugin.onResolve({ filter: /^\.\// }, resolve) }],
   });
   return { text: outputFiles[0].text, inputs: Object.keys(metafile.inputs) };
@@ -59,11 +62,11 @@ const markPart = (request) =>
   ifDynamic(request) ?? (parts.includes(basename(request.path)) ? `part:${basename(request.path)}` : request.path);
 
 const modules = {};
-/** The short name under which index.js exports each function or class of its parts. */
+/** The provisional name under which index.js exports each function or class of its parts. */
 const shared = new Map();
 function aliasOf(name, part) {
   const key = `${name} ${part}`;
-  if (!shared.has(key)) shared.set(key, `_${shared.size.toString(36)}`);
+  if (!shared.has(key)) shared.set(key, `_part${shared.size}`);
   return shared.get(key);
 }
 
@@ -81,11 +84,12 @@ for (const name of optional.sort()) {
 }
 const exports = [...shared].map(([key, alias]) => `export { ${key.replace(' ', ` as ${alias} } from './`)}';`);
 const contents = [`export * from './${ENTRY}';`, ...exports].join('\n');
-const { text } = await compile({ stdin: { contents, resolveDir: SOURCE } }, ifDynamic);
-// Vite's minifier chooses names that compress better than those of esbuild.
-const { code, errors } = minifySync(ENTRY, text, { module: true, compress: { target: 'es2022' } });
-if (errors.length) throw new Error(errors[0].message);
-modules[ENTRY] = code;
+const { text } = await compile({ stdin: { contents, resolveDir: SOURCE }, minifyIdentifiers: false }, ifDynamic);
+// The parts are exported under their minified names, which costs fewer bytes than the aliases.
+const code = renamed(ordered(text));
+const locals = new Map([...code.matchAll(/([\w$]+) as (_part\d+)/g)].map(([, local, alias]) => [alias, local]));
+for (const name in modules) modules[name] = modules[name].replace(/_part\d+/g, (alias) => locals.get(alias));
+modules[ENTRY] = code.replace(/(,[\w$]+ as _part\d+)+/, `,${[...new Set(locals.values())].sort()}`);
 modules[LIST] = `globalThis.convergeModules=${JSON.stringify([...Object.keys(modules), LIST].sort())};\n`;
 
 const sizeOf = (name) => gzipSync(modules[name]).length;

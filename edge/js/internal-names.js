@@ -9,10 +9,13 @@ const NAMES = `
   isKnown table onChange refresh nextName chance resolved queried fullAt staysBehind reload unlisted watchers
   emitChanges calls withdraw stable order receive sentAt isWhole isInParts takeChange isInUse tellWanted hasGap take
   stage unstage confirmedView followers plan isStopped lacks readStates writeStates rank hasSynced prefetch prepare
-  shed skips idSign
+  shed skips idSign asked conditions signedOut hasToken partsOf purge blocked writeAll track check hasListed
+  arrangeLikeBefore mergeInto unwatch
 `;
 /** The frames of the protocol use c, k, n, s, t and v. */
 const LETTERS = [...'eirouldfhpmgbywxjqzABCDEFGHIJKLMNOPQRSTUVWXYZ'];
-const SHORT = ['', '$', '_'].flatMap((prefix) => LETTERS.map((letter) => prefix + letter));
+/** Frequent letters compress best. A pair must not be the name of a real property, such as `at`, `id` or `lt`. */
+const PAIRS = [...'etrslc'].flatMap((first) => [...'etnriascludfpmh'].map((second) => first + second));
+const SHORT = [...LETTERS, ...PAIRS.filter((it) => it !== 'lt')];
 
 export const SHORT_NAMES = Object.fromEntries(NAMES.match(/\w+/g).map((name, at) => [name, SHORT[at]]));

@@ -1,1 +1,1 @@
-import{_17 as o}from"./index.js";import{_18 as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};
+import{em as o}from"./index.js";import{u as h}from"./index.js";function c(t,r){return t.watch(o(t,(e,i)=>r(i,e)))}export{h as splicesBetween,c as watchSplices};

@@ -57,3 +57,17 @@ inferred.document('tasks', 'a');
 await inferred.document('task', 'a').patch({ due: 'soon' });
 // @ts-expect-error a wrong path
 inferred.query({ type: 'task', orderBy: [{ path: 'fields.dew' }] });
+
+const write = await client.batch(async (batch) => {
+  batch.document('job', 'a').patch({ title: 'pump' });
+  batch.text('a').splice(0, 0, 'notes');
+  await batch.document('job', 'b').update((draft) => draft.lines?.push({ id: 'x' }));
+  await new Sealing(['title'], []).document(batch.document('job', 'c')).patch({ title: 'secret' });
+  // @ts-expect-error a wrong type name
+  batch.document('jobs', 'a');
+  // @ts-expect-error a wrong value
+  batch.document('job', 'a').patch({ title: 1 });
+  // @ts-expect-error a part has no result of its own
+  await client.verdict(await batch.document('job', 'a').delete());
+});
+await untyped.batch((batch) => batch.entity('counter', 'a').after(write).write({ command: 'increment' }));
