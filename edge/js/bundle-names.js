@@ -26,7 +26,13 @@ function symbolsOf(text) {
       if (!isPrivate && /^(key|property|exported|label)$/.test(key) && !parent.computed) return;
       const name = isPrivate ? `#${node.name}` : node.name;
       if ((isPrivate ? key === 'key' : declares) && !scope.names.has(name)) {
-        const symbol = { name: node.name, isPrivate, isFixed: !scope.outer || node.name.length > 1, at: [], rivals: new Set() };
+        const symbol = {
+          name: node.name,
+          isPrivate,
+          isFixed: !scope.outer || node.name.length > 1,
+          at: [],
+          rivals: new Set(),
+        };
         scope.names.set(name, symbol);
         symbols.push(symbol);
       }

@@ -7,7 +7,8 @@ const GRAM = 5;
 const MAX_OWNERS = 30;
 const PASSES = 4;
 /** The approximate cost of a reference by its distance, in bits. Beyond the window, the text has to be repeated. */
-const costOf = (distance) => Math.round(8*Math.log2(Math.min(distance, 32_000) + 100))/8 + (distance > 30_000 ? 5 : 0);
+const costOf = (distance) =>
+  Math.round(8 * Math.log2(Math.min(distance, 32_000) + 100)) / 8 + (distance > 30_000 ? 5 : 0);
 
 /** Vite's minifier chooses names that compress better than those of esbuild. */
 export function minified(text, options) {
@@ -27,7 +28,8 @@ function similarities(texts) {
   }
   const weights = texts.map(() => new Float64Array(texts.length));
   for (const all of owners.values()) {
-    if (all.size < MAX_OWNERS) for (const a of all) for (const b of all) if (a !== b) weights[a][b] += 1 / (all.size - 1);
+    if (all.size < MAX_OWNERS)
+      for (const a of all) for (const b of all) if (a !== b) weights[a][b] += 1 / (all.size - 1);
   }
   return weights;
 }
@@ -72,7 +74,8 @@ function unitOf(node, textOf) {
   const { id, init } = node;
   const unit = { name: textOf(id), text: textOf(node), run: '' };
   if (node.type === 'FunctionDeclaration') {
-    if (node.generator || /\b(this|arguments)\b(?! )/.test(unit.text)) throw new Error(`${unit.name} cannot be an arrow`);
+    if (node.generator || /\b(this|arguments)\b(?! )/.test(unit.text))
+      throw new Error(`${unit.name} cannot be an arrow`);
     const parameters = textOf({ start: id.end, end: node.body.start });
     return { ...unit, text: `${unit.name}=${node.async ? 'async' : ''}${parameters}=>${textOf(node.body)}` };
   }
@@ -95,7 +98,9 @@ function split(text) {
   const textOf = ({ start, end }) => text.slice(start, end);
   const { body } = parseSync('module.js', text).program;
   const isExport = ({ type }) => type === 'ExportNamedDeclaration';
-  const units = body.flatMap((node) => (isExport(node) ? [] : (node.declarations ?? node))).map((it) => unitOf(it, textOf));
+  const units = body
+    .flatMap((node) => (isExport(node) ? [] : (node.declarations ?? node)))
+    .map((it) => unitOf(it, textOf));
   return { units: units.sort((a, b) => !!a.run - !!b.run), exports: body.filter(isExport).map(textOf).join(';') };
 }
 
