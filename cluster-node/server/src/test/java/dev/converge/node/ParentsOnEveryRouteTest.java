@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -168,6 +169,36 @@ class ParentsOnEveryRouteTest {
     assertThat(late.rule()).isEqualTo("not-allowed");
     assertThat(late.why()).contains("its parent must be an existing task");
     device.awaitKeys("task|o/t");
+  }
+
+  private HttpResponse<String> batch(String token, String... parts) throws Exception {
+    String commands =
+        Stream.of(parts)
+            .map(part -> (Object[]) part.split(" ", 3))
+            .map("{'type':'%s','id':'%s','body':{'command':'patch','fields':{%s}}}"::formatted)
+            .collect(Collectors.joining(","));
+    return node.send(token, "POST", "/v1/batch", "{'commands':[" + commands + "]}");
+  }
+
+  @Test
+  void aBatchAddsChildrenToStoredParentsAndToItsEarlierParts() throws Exception {
+    String eli = node.member("eli", "batching", "write");
+    node.put(eli, "job/b%2Fj", "'team':'batching'");
+    node.put(OPERATOR, "job/b%2Fforeign", "'team':'others'");
+    String[] parts = {
+      "task b/t 'job':'b/j'", "note b/n 'task':'b/t'", "task b/u 'job':'b/foreign'"
+    };
+    HttpResponse<String> refused = batch(eli, parts);
+    assertThat(refused.statusCode()).as(refused.body()).isEqualTo(403);
+    assertThat(json(refused).path("part").asInt()).isEqualTo(2);
+    assertThat(status(eli, "task/b%2Ft")).isEqualTo(404);
+
+    assertThat(batch(eli, parts[0], parts[1]).statusCode()).isEqualTo(200);
+    assertThat(status(eli, "note/b%2Fn")).isEqualTo(200);
+    // After the first part, the task is under a job that its author can no longer read.
+    assertThat(batch(eli, "job b/j 'team':'others'", "note b/o 'task':'b/t'").statusCode())
+        .isEqualTo(403);
+    assertThat(status(eli, "note/b%2Fn")).isEqualTo(200);
   }
 
   @Test

@@ -330,6 +330,18 @@ public final class ClockedCluster implements AutoCloseable {
     return HTTP.sendAsync(request, BodyHandlers.ofByteArray()).join();
   }
 
+  Response postAs(String user, int node, String path, JsonNode body) {
+    clock.advance(Duration.ofMillis(1));
+    Response response =
+        send(
+            request(node, path)
+                .setHeader("Authorization", "Bearer " + accounts().token(user))
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofByteArray(Json.write(body))));
+    acknowledge(response.context());
+    return response;
+  }
+
   public Response get(int node, String path) {
     return send(request(node, path));
   }

@@ -4,6 +4,7 @@ import static dev.converge.node.lifecycle.ClockedCluster.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,13 +200,40 @@ final class TeamSimulation implements AutoCloseable {
 
   private void operateOnFamily(int node) {
     String task = "p/" + random.nextInt(TASKS);
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(11)) {
+      case 8, 9, 10 -> batch(node, task);
       case 0, 1, 2 -> patch(node, "task/" + task, Map.of("job", anyProject()));
       case 3 -> patch(node, "remark/" + newChild(), Map.of("task", task));
       case 4 -> delete(node, random.nextBoolean() ? "job/" + anyProject() : "task/" + task);
       default -> patch(node, "job/" + anyProject(), assignment());
     }
     comparisons += ChildRoutes.verify(cluster, RULES, node, pick(USERS)) ? 1 : 0;
+  }
+
+  /**
+   * A project's assignee adds a task with a remark, and may also move a task, as only leads can.
+   */
+  private void batch(int node, String moved) {
+    String project = anyProject();
+    String id = newChild();
+    JsonNode job = cluster.states(node, "job").getOrDefault(project, json("{}"));
+    String user = job.at("/fields/assignee").asText(STRANGER);
+    String part = "{'type':'%s','id':'%s','body':{'command':'patch','fields':{'%s':'%s'}}}";
+    ObjectNode body = json("{}");
+    body.putArray("commands")
+        .add(json(part, "task", id, "job", project))
+        .add(json(part, "remark", id, "task", id));
+    if (random.nextBoolean()) {
+      body.withArray("commands").add(json(part, "task", moved, "job", project));
+    }
+    int status =
+        ClockedCluster.await("a batch at " + cluster.name(node))
+            .until(() -> cluster.postAs(user, node, "/v1/batch", body).status(), it -> it != 503);
+    log.add(user + " at " + cluster.name(node) + ": " + body + " gets " + status);
+    assertThat(status).isIn(200, 403);
+    for (String type : TeamRules.PARENTS.keySet()) {
+      assertThat(cluster.states(node, type).containsKey(id)).as(type).isEqualTo(status == 200);
+    }
   }
 
   /** The parent may have been moved or deleted by the time that the write arrives. */
