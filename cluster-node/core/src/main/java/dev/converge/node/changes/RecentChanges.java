@@ -1,5 +1,7 @@
 package dev.converge.node.changes;
 
+import dev.converge.pekko.wire.BatchMark;
+import java.util.stream.Collectors;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.RowListener;
@@ -33,8 +35,10 @@ public final class RecentChanges implements RowListener {
    * The changes between two positions, for a worker that follows the partition.
    *
    * @param newest the positions of each changed entity's newest events; null if they are unknown
+   * @param batched those of the entities that a batch may have changed; null if the partition has
+   *     never had a batch
    */
-  public record Delta(VersionVector upTo, @Nullable Map<String, VersionVector> newest) {}
+  public record Delta(VersionVector upTo, @Nullable Map<String, VersionVector> newest, @Nullable Set<String> batched) {}
 
   private final int capacity;
   private final Executor executor;
@@ -48,6 +52,9 @@ public final class RecentChanges implements RowListener {
   /** The same keys by the positions of their newest events. */
   private final Map<ReplicaId, NavigableMap<Long, String>> byPosition = new HashMap<>();
 
+  /** The positions of the newest batches, for the keys of {@link #newest} that have any. */
+  private final Map<String, VersionVector> batched = new HashMap<>();
+
   private final Map<String, Set<CompletableFuture<Void>>> waitingForKey = new HashMap<>();
   private final Map<String, Set<CompletableFuture<Void>>> waitingForPrefix = new HashMap<>();
 
@@ -59,6 +66,8 @@ public final class RecentChanges implements RowListener {
 
   /** The positions up to which commits have been applied. */
   private VersionVector upTo;
+
+  private volatile boolean hasBatches;
 
   /**
    * Starts without changes.
@@ -76,6 +85,22 @@ public final class RecentChanges implements RowListener {
   /** Returns {origin → LSN} up to which commits have been taken in. */
   public synchronized VersionVector upTo() {
     return upTo;
+  }
+
+  /** Notes that the partition has had batches, of which this instance may not have seen any. */
+  public void expectBatches() {
+    hasBatches = true;
+  }
+
+  /** Returns whether the partition has ever had a batch. */
+  public boolean hasBatches() {
+    return hasBatches;
+  }
+
+  /** Returns false only if no batch up to {@link #upTo} has changed an entity after a position. */
+  public synchronized boolean mayHaveBatch(String key, VersionVector position) {
+    return hasBatches
+        && !(position.covers(since) && position.covers(batched.getOrDefault(key, position)));
   }
 
   @Override
@@ -134,19 +159,19 @@ public final class RecentChanges implements RowListener {
    * Returns the changes after {@code position}, unless they are too old or more than {@code most}.
    */
   public synchronized Delta after(VersionVector position, int most) {
-    if (!position.covers(since)) {
-      return new Delta(upTo, null);
-    }
+    if (!position.covers(since)) { return new Delta(upTo, null, null); }
     Map<String, VersionVector> changed = new LinkedHashMap<>();
     for (Map.Entry<ReplicaId, NavigableMap<Long, String>> log : byPosition.entrySet()) {
       for (String key : log.getValue().tailMap(position.get(log.getKey()), false).values()) {
         changed.put(key, Objects.requireNonNull(newest.get(key)));
         if (changed.size() > most) {
-          return new Delta(upTo, null);
-        }
-      }
-    }
-    return new Delta(upTo, changed);
+          return new Delta(upTo, null, null); } } } return delta(position, upTo, changed); }
+
+  /** Returns the delta with these changes between two positions. */
+  public Delta delta(VersionVector from, VersionVector to, Map<String, VersionVector> changed) {
+    return new Delta(to, changed, hasBatches
+            ? changed.keySet().stream().filter(key -> mayHaveBatch(key, from)).collect(Collectors.toSet())
+            : null);
   }
 
   /** Takes in what another instance has returned {@link #after} this one's {@link #upTo}. */
@@ -158,7 +183,9 @@ public final class RecentChanges implements RowListener {
     }
     List<CompletableFuture<Void>> woken = new ArrayList<>();
     synchronized (this) {
-      changed.forEach((key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, woken)));
+      Set<String> byBatches = Objects.requireNonNullElse(delta.batched(), Set.of());
+      hasBatches |= delta.batched() != null;
+      changed.forEach((key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key), woken)));
       upTo = upTo.merge(delta.upTo());
     }
     wake(woken);
@@ -179,11 +206,17 @@ public final class RecentChanges implements RowListener {
       upTo = upTo.with(row.origin(), row.lsn());
     }
     if (row.entry() instanceof LogEntry.Event event) {
-      note(event.key(), row.origin(), row.lsn(), woken);
+      // Nothing is decoded for an application without batches.
+      boolean isInBatch = (hasBatches || event.known() != null) && BatchMark.of(row) != null;
+      note(event.key(), row.origin(), row.lsn(), isInBatch, woken);
     }
   }
 
-  private void note(String key, ReplicaId origin, long lsn, List<CompletableFuture<Void>> woken) {
+  private void note(String key, ReplicaId origin, long lsn, boolean isInBatch, List<CompletableFuture<Void>> woken) {
+    if (isInBatch) {
+      hasBatches = true;
+      batched.merge(key, VersionVector.empty().with(origin, lsn), VersionVector::merge);
+    }
     VersionVector known = Objects.requireNonNullElse(newest.remove(key), VersionVector.empty());
     newest.put(key, known.with(origin, lsn));
     keys.add(key);
@@ -207,7 +240,7 @@ public final class RecentChanges implements RowListener {
     Map.Entry<String, VersionVector> eldest = newest.entrySet().iterator().next();
     since = since.merge(eldest.getValue());
     eldest.getValue().entries().forEach((origin, lsn) -> positions(origin).remove(lsn));
-    keys.remove(eldest.getKey());
+    keys.remove(eldest.getKey()); batched.remove(eldest.getKey());
     newest.remove(eldest.getKey());
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.node.recording;
 
+import dev.converge.edge.protocol.BatchPart;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
@@ -220,7 +221,7 @@ final class EntityReplay<C, E, S> {
       Effect<E> effect =
           entity.onCommand(
               fold.state(),
-              DeviceCommands.parse(type, item),
+              DeviceCommands.parse(type, item.withCommand(BatchPart.unwrapped(item.command()))),
               () -> authorsState(seen.positions(), write.earlier()));
       if (effect instanceof Effect.Persist<E> persist) {
         return outcome(persist.events());

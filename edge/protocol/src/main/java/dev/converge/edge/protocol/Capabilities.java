@@ -58,6 +58,9 @@ public final class Capabilities {
    */
   public static final String SUBJECTS = "subjects";
 
+  /** The gateway runs {@link BatchPart}s; the device honors {@link EntityState#together}. */
+  public static final String BATCHES = "batches";
+
   /** The name of this protocol in {@code Sec-WebSocket-Protocol}. */
   public static final String SUBPROTOCOL = "converge-sync.1";
 

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     no state then
  * @param problem why the gateway sends no state of this entity; null if it does
  * @param groups those of the user's groups that may read it; empty if no access rules apply
+ * @param together whether a batch may have changed it, so that the device stores it only with the
+ *     other such items of its frame
  */
 public record EntityState(
     String type,
@@ -35,11 +37,9 @@ public record EntityState(
     @Nullable StatePatch patch,
     boolean gone,
     Frame.@Nullable Problem problem,
-    List<String> groups) {
+    List<String> groups, boolean together) {
   /** Copies the groups. */
-  public EntityState {
-    groups = List.copyOf(groups);
-  }
+  public EntityState { groups = List.copyOf(groups); }
 
   /** Creates an item without groups. */
   public EntityState(
@@ -54,7 +54,7 @@ public record EntityState(
       @Nullable StatePatch patch,
       boolean gone,
       Frame.@Nullable Problem problem) {
-    this(type, id, seen, time, state, form, version, erased, patch, gone, problem, List.of());
+    this(type, id, seen, time, state, form, version, erased, patch, gone, problem, List.of(), false);
   }
 
   /** Creates an item without a problem. */
@@ -107,7 +107,7 @@ public record EntityState(
     long size = FrameCodec.bytes(made.steps()).length + (long) base.seen.length();
     return size * 10 < FrameCodec.bytes(state).length * 8L
         ? new EntityState(
-            type, id, seen, time, null, form, version, null, made, false, null, groups)
+            type, id, seen, time, null, form, version, null, made, false, null, groups, together)
         : this;
   }
 
@@ -125,13 +125,17 @@ public record EntityState(
     }
     JsonNode whole = patch.apply(base.state, form);
     return new EntityState(
-        type, id, seen, time, whole, form, version, null, null, false, null, groups);
+        type, id, seen, time, whole, form, version, null, null, false, null, groups, together);
   }
 
   /** Returns a copy with other groups. */
   public EntityState withGroups(List<String> other) {
     return new EntityState(
-        type, id, seen, time, state, form, version, erased, patch, gone, problem, other);
+        type, id, seen, time, state, form, version, erased, patch, gone, problem, other, together); }
+
+  /** Returns a copy that has {@link #together}. */
+  public EntityState asTogether() {
+    return new EntityState(type, id, seen, time, state, form, version, erased, patch, gone, problem, groups, true);
   }
 
   /** Returns a state in the JSON form of the HTTP API. */

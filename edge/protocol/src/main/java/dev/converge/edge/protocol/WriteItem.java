@@ -53,6 +53,11 @@ public record WriteItem(
     return new WriteItem(name, type, id, other, seen, own, at, how, schema, tried, sum);
   }
 
+  /** Returns this write with another value of {@link #tried}. */
+  public WriteItem withTried(long until) {
+    return new WriteItem(name, type, id, command, seen, own, at, how, schema, until, sum);
+  }
+
   /** Returns this write without its checksum: see {@link Capabilities#CRC}. */
   public WriteItem withoutSum() {
     return new WriteItem(name, type, id, command, seen, own, at, how, schema, tried, "");

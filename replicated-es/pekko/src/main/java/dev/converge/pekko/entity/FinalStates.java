@@ -1,5 +1,9 @@
 package dev.converge.pekko.entity;
 
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.SessionToken;
+import java.util.Optional;
+import java.util.function.Predicate;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
@@ -26,7 +30,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds the state that an entity had at a final time. It reads the journal directly, so a pass over
+ * Folds the state that an entity had at a final time, or at a position. It reads the journal directly, so a pass over
  * all entities evicts none from memory. Thread-safe; blocks on the database.
  */
 public final class FinalStates {
@@ -57,7 +61,22 @@ public final class FinalStates {
   public record Present(Object state, VersionVector version, HybridTimestamp time, long bytes)
       implements Result {}
 
-  /** The events up to a time, and the snapshots from which they can be folded. */
+  /** Selects an entity's earlier events, and the snapshots that contain no others. */
+  private record Bound(Predicate<LoggedEvent> hasRow, Predicate<byte[]> hasSnapshot) {
+    static Bound of(HybridTimestamp time) {
+      return new Bound(
+          row -> decoded(row).time().compareTo(time) <= 0,
+          snapshot -> SnapshotHeader.timeOf(snapshot).compareTo(time) <= 0);
+    }
+
+    static Bound of(VersionVector rows) {
+      return new Bound(
+          row -> row.lsn() <= rows.get(decoded(row).dot().replica()),
+          snapshot -> rows.covers(SnapshotHeader.read(snapshot).covered()));
+    }
+  }
+
+  /** The events up to a bound, and the snapshots from which they can be folded. */
   private record Prefix(VersionVector dots, List<StoredSnapshot> snapshots) {}
 
   /**
@@ -85,27 +104,50 @@ public final class FinalStates {
     }
   }
 
+  /**
+   * Returns an entity as it was when the journal held exactly these rows.
+   *
+   * @return empty if compaction, an erasure or missing code prevents that
+   */
+  <S> Optional<EntityAnswer<S>> at(EntityType<?, ?, S> type, String id, VersionVector rows) {
+    String key = type.key(id);
+    EntityMemory<S, ?> memory;
+    try {
+      memory = load(type, key, prefix(key, Bound.of(rows)));
+    } catch (FeedGoneException e) {
+      return Optional.empty();
+    }
+    if (runtime.isErased(key) || !memory.parked().isEmpty()) {
+      return Optional.empty();
+    }
+    VersionVector version = memory.replica().vector();
+    return Optional.of(
+        new EntityAnswer<>(id, memory.replica().state(), version, false,
+            SessionToken.of(memory.positions().lsnsOf(version)), List.of(), 0, SessionToken.EMPTY,
+            memory.replica().latestTime(), null));
+  }
+
   private Result read(@Nullable EntityType<?, ?, ?> type, String key, HybridTimestamp time) {
-    Prefix prefix = prefix(key, time);
+    Prefix prefix = prefix(key, Bound.of(time));
     if (prefix.dots().isEmpty()) {
       return new Absent();
     }
     return type == null ? new UnknownType() : fold(type, key, prefix);
   }
 
-  private Prefix prefix(String key, HybridTimestamp time) {
+  private Prefix prefix(String key, Bound bound) {
     CheckpointStore store = runtime.checkpoints();
     List<StoredSnapshot> before = store.checkpoints(key);
     while (true) {
-      StoredSnapshot start = newestUpTo(before, time);
-      VersionVector dots = dotsUpTo(key, start, time);
+      StoredSnapshot start = newestUpTo(before, bound);
+      VersionVector dots = dotsUpTo(key, start, bound);
       // Compaction removes older snapshots before it removes rows, so this proves that the scan has
       // missed no row.
       List<StoredSnapshot> after = store.checkpoints(key);
       if (start == null ? isIntact(key, after) : reachesBackTo(after, start.position())) {
         return new Prefix(dots, after);
       }
-      if (start == null && newestUpTo(after, time) == null) {
+      if (start == null && newestUpTo(after, bound) == null) {
         throw compacted(key);
       }
       before = after;
@@ -122,24 +164,22 @@ public final class FinalStates {
   }
 
   private static @Nullable StoredSnapshot newestUpTo(
-      List<StoredSnapshot> newestFirst, HybridTimestamp time) {
+      List<StoredSnapshot> newestFirst, Bound bound) {
     for (StoredSnapshot snapshot : newestFirst) {
       if (FoldStart.dotsOf(snapshot) != null
-          && SnapshotHeader.timeOf(snapshot.bytes()).compareTo(time) <= 0) {
+          && bound.hasSnapshot().test(snapshot.bytes())) {
         return snapshot;
       }
     }
     return null;
   }
 
-  private VersionVector dotsUpTo(String key, @Nullable StoredSnapshot start, HybridTimestamp time) {
+  private VersionVector dotsUpTo(String key, @Nullable StoredSnapshot start, Bound bound) {
     VersionVector dots =
         start == null ? VersionVector.empty() : SnapshotHeader.dotsOf(start.bytes());
     long position = start == null ? 0 : SnapshotHeader.read(start.bytes()).position();
     for (LoggedEvent row : EntityStorage.rows(runtime.log(), key, position)) {
-      EventRecord event = decoded(row);
-      Dot dot = event.dot();
-      if (event.time().compareTo(time) <= 0 && !dots.contains(dot)) {
+      Dot dot = decoded(row).dot(); if (bound.hasRow().test(row) && !dots.contains(dot)) {
         dots = dots.with(dot.replica(), dot.sequence());
       }
     }
@@ -154,7 +194,14 @@ public final class FinalStates {
     }
   }
 
-  private <C, E, S> Result fold(EntityType<C, E, S> type, String key, Prefix prefix) {
+  private <S> Result fold(EntityType<?, ?, S> type, String key, Prefix prefix) {
+    EntityMemory<S, ?> memory = load(type, key, prefix);
+    return memory.parked().isEmpty()
+        ? new Present(memory.replica().state(), memory.replica().vector(), memory.replica().latestTime(), memory.bytes())
+        : new NeedsUpgrade();
+  }
+
+  private <C, E, S> EntityMemory<S, E> load(EntityType<C, E, S> type, String key, Prefix prefix) {
     EntityMemory<S, E> memory;
     try {
       memory =
@@ -169,9 +216,7 @@ public final class FinalStates {
     } catch (Throwable e) {
       throw UserCode.failure("the entity's factory, emptyState, a codec or an upcaster", e);
     }
-    if (!memory.parked().isEmpty()) {
-      return new NeedsUpgrade();
-    }
+    if (!memory.parked().isEmpty()) { return memory; }
     VersionVector version = memory.replica().vector();
     if (!prefix.dots().covers(version)) {
       throw compacted(key);
@@ -180,8 +225,7 @@ public final class FinalStates {
       throw new EntityUnavailableException(
           Keys.shown(key) + " was compacted while it was read; retry the request", null);
     }
-    return new Present(
-        memory.replica().state(), version, memory.replica().latestTime(), memory.bytes());
+    return memory;
   }
 
   private static FeedGoneException compacted(String key) {

@@ -385,6 +385,11 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
     return give(new EntityMsg.Query<>(LiveEntity::response, response, true), response, deadline);
   }
 
+  /** Works like {@link FinalStates#at(EntityType, String, VersionVector)}, without blocking. */
+  public CompletionStage<Optional<EntityAnswer<S>>> getAt(VersionVector rows) {
+    return CompletableFuture.supplyAsync(() -> new FinalStates(runtime).at(type, id, rows), runtime.blocking());
+  }
+
   @Override
   public CompletionStage<HistoryPage<E>> history(int from, int limit) {
     return history(from, limit, Long.MAX_VALUE);

@@ -36,7 +36,7 @@ final class Handshakes {
 
   private static final Set<String> CAN =
       Set.of(
-          Capabilities.CRC,
+          Capabilities.BATCHES, Capabilities.CRC,
           Capabilities.DELTA,
           Capabilities.GZIP,
           Capabilities.HISTORY,

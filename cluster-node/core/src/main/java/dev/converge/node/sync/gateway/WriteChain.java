@@ -32,6 +32,8 @@ final class WriteChain {
   /** The most runs of a device that a write may build on. */
   static final int MOST_RUNS = 2_000;
 
+  static final String TOO_MANY_RUNS = "'own' contains too many runs";
+
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** Runs a write on top of these requests; the result is empty if one of them is missing. */
@@ -63,6 +65,23 @@ final class WriteChain {
     links.add(new Link(item, attempt));
   }
 
+  /**
+   * Adds a write that the caller runs, and then reports as {@link #decided}. All earlier ones must
+   * have verdicts.
+   *
+   * @return the requests that it is made on; empty if one of them must be sent again
+   */
+  synchronized Optional<List<OriginId>> addPart(WriteItem item) {
+    add(item, own -> CompletableFuture.completedFuture(Optional.empty()));
+    Set<WriteName> own = resolveAll().get(links.size() - 1);
+    return own.stream().anyMatch(this::isStuck) ? Optional.empty() : Optional.of(own.stream().map(this::request).toList());
+  }
+
+  /** Returns the verdict on a write whose device must send the earlier ones again. */
+  static Verdict lacksEarlier(WriteName name) {
+    return Verdict.again(name, "own", "an earlier write from this device has not reached this node yet", 0);
+  }
+
   synchronized Verdict verdict(WriteName name) {
     return Objects.requireNonNull(verdicts.get(name));
   }
@@ -90,7 +109,7 @@ final class WriteChain {
     return CompletableFuture.allOf(running).thenCompose(done -> again());
   }
 
-  private synchronized void decided(Verdict verdict) {
+  synchronized void decided(Verdict verdict) {
     verdicts.put(verdict.name(), verdict);
   }
 
@@ -172,12 +191,7 @@ final class WriteChain {
             repeats < links.size()
                 && (!own.equals(earlier.get(i)) || own.stream().anyMatch(retried::contains));
         if (own.stream().anyMatch(this::isStuck) || (isOver && !isOther)) {
-          decided(
-              Verdict.again(
-                  name,
-                  "own",
-                  "an earlier write from this device has not reached this node yet",
-                  0));
+          decided(lacksEarlier(name));
         } else {
           isLeft = true;
           hasChanged |= isOther && retried.add(name);

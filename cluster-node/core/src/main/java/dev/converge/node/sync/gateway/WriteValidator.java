@@ -1,5 +1,7 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.Decision;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -63,6 +65,9 @@ final class WriteValidator {
   private static final long UPGRADE_PAUSE = 30_000;
 
   private static final long ACCESS_PAUSE = 1_000;
+
+  /** Shorter than the pause of an undecided write, so that later ones come again without it. */
+  private static final long ORDER_PAUSE = 100;
   private static final Set<Verdict.Is> UNSETTLED =
       Set.of(Verdict.Is.WAIT, Verdict.Is.AGAIN, Verdict.Is.RENAMED);
 
@@ -102,17 +107,20 @@ final class WriteValidator {
    * @param isDuplicate whether the batch may have run before
    */
   CompletionStage<List<Verdict>> run(OpenSession open, Frame.Write write, boolean isDuplicate) {
-    Batch batch = new Batch(open, write, isDuplicate);
+    Upload upload = new Upload(open, write, isDuplicate);
     User user = open.who().user().orElse(null);
-    CompletionStage<Void> done =
-        user == null
-            ? batch.run(write.items(), null)
-            : batch.runInStages(WriteStages.of(write.items(), node.rules()), user);
-    return done.thenApply(all -> batch.verdicts);
+    CompletionStage<Void> done = CompletableFuture.allOf();
+    for (List<WriteItem> group : DeviceBatch.split(write.items())) {
+      boolean isOneStage = user == null || DeviceBatch.isPart(group.get(0));
+      for (List<WriteItem> stage : isOneStage ? List.of(group) : WriteStages.of(group, node.rules())) {
+        done = done.thenCompose(before -> upload.runStage(stage, user));
+      }
+    }
+    return done.thenApply(all -> upload.verdicts);
   }
 
-  /** A batch in progress. Used by one thread at a time. */
-  private final class Batch {
+  /** An upload in progress. Used by one thread at a time. */
+  private final class Upload {
     private final OpenSession open;
     private final Frame.Write write;
     private final boolean isDuplicate;
@@ -122,21 +130,22 @@ final class WriteValidator {
     /** The verdicts on the first writes. */
     private final List<Verdict> verdicts = new ArrayList<>();
 
-    Batch(OpenSession open, Frame.Write write, boolean isDuplicate) {
+    Upload(OpenSession open, Frame.Write write, boolean isDuplicate) {
       this.open = open;
       this.write = write;
       this.isDuplicate = isDuplicate;
     }
 
     /** Runs the next writes concurrently. */
-    CompletionStage<Void> run(List<WriteItem> items, @Nullable User user) {
+    private CompletionStage<Void> run(List<WriteItem> items, @Nullable User user) {
+      BatchPart first = BatchPart.of(items.get(0).command());
+      if (first != null) {
+        return runTogether(items, first, user);
+      }
       List<WriteChain> chains = new ArrayList<>();
       Principal writer = open.record().writer(open.who());
       for (WriteItem item : items) {
-        WriteChain chain =
-            byEntity.computeIfAbsent(
-                List.of(item.type(), item.id()),
-                key -> new WriteChain(open.device(), earlier, commands));
+        WriteChain chain = chainOf(item);
         chain.add(item, new Checked(commands, open, writer, user, item, write.until()).attempt());
         chains.add(chain);
       }
@@ -156,16 +165,37 @@ final class WriteValidator {
               });
     }
 
-    /** Runs each stage with the groups that the user has after the one before. */
-    CompletionStage<Void> runInStages(List<List<WriteItem>> stages, User user) {
-      CompletionStage<Void> all = CompletableFuture.allOf();
-      for (List<WriteItem> stage : stages) {
-        all = all.thenCompose(before -> runStage(stage, user));
-      }
-      return all;
+    private WriteChain chainOf(WriteItem item) {
+      return byEntity.computeIfAbsent(List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier, commands));
     }
 
-    private CompletionStage<Void> runStage(List<WriteItem> stage, User user) {
+    private CompletionStage<Void> runTogether(List<WriteItem> items, BatchPart first, @Nullable User user) {
+      Principal writer = open.record().writer(open.who());
+      long tried = items.stream().mapToLong(WriteItem::tried).max().orElse(0);
+      List<DeviceBatch.Part> all = new ArrayList<>();
+      for (WriteItem item : items) {
+        Checked checked = new Checked(commands, open, writer, user, item.withTried(tried), write.until());
+        all.add(checked.asPart(chainOf(item).addPart(item)));
+      }
+      return new DeviceBatch(all, commands)
+          .run(first, node.layout(), user)
+          .thenAccept(
+              decided -> {
+                for (int i = 0; i < items.size(); i++) {
+                  chainOf(items.get(i)).decided(decided.get(i));
+                }
+                verdicts.addAll(decided);
+              });
+    }
+
+    /** Runs a stage with the groups that the user has after the one before. */
+    CompletionStage<Void> runStage(List<WriteItem> stage, @Nullable User user) {
+      if (user == null) {
+        // Each stage could take as long, and together they would outlast the device's patience.
+        return verdicts.stream().anyMatch(verdict -> Verdict.UNDECIDED.equals(verdict.rule()))
+            ? defer(stage, "order", "an earlier write has no verdict", ORDER_PAUSE)
+            : run(stage, null);
+      }
       if (verdicts.stream().anyMatch(verdict -> UNSETTLED.contains(verdict.is()))) {
         return defer(stage, "an earlier write that may affect the user's access has no verdict");
       }
@@ -189,10 +219,14 @@ final class WriteValidator {
     }
 
     private CompletionStage<Void> defer(List<WriteItem> items, String why) {
-      String rule = isDuplicate ? Verdict.UNDECIDED : Verdict.ACCESS;
+      return defer(items, Verdict.ACCESS, why, ACCESS_PAUSE);
+    }
+
+    private CompletionStage<Void> defer(List<WriteItem> items, String cause, String why, long pause) {
+      String rule = isDuplicate ? Verdict.UNDECIDED : cause;
       for (WriteItem item : items) {
         verdicts.add(
-            new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, ACCESS_PAUSE));
+            new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, pause));
       }
       return CompletableFuture.allOf();
     }
@@ -253,8 +287,7 @@ final class WriteValidator {
       this.commands = commands;
       this.writer = writer;
       this.user = user;
-      this.item = item;
-      this.lacking = Parts.referredTo(item.command());
+      this.item = item.withCommand(BatchPart.unwrapped(item.command())); this.lacking = Parts.referredTo(item.command());
       byte[] content = Checksum.content(item.type(), item.id(), item.command());
       String sum = Checksum.of(content);
       this.size = content.length;
@@ -272,6 +305,26 @@ final class WriteValidator {
     }
 
     Attempt attempt() {
+      WriteCheck check = check();
+      if (check instanceof WriteCheck.Passed passed) {
+        return own ->
+            own.size() > WriteChain.MOST_RUNS
+                ? refuse(Frame.Problem.TOO_LARGE, WriteChain.TOO_MANY_RUNS)
+                : passed.command().run(options.withSeen(passed.seen(), own));
+      }
+      return check instanceof WriteCheck.Refused refused
+          ? own -> refuse(refused.rule(), refused.why())
+          : own -> completedFuture(Optional.of(((WriteCheck.Deferred) check).verdict()));
+    }
+
+    DeviceBatch.Part asPart(Optional<List<OriginId>> own) {
+      WriteCheck check = Decision.is(item.command())
+              ? refused("command", "the decision of a conflict cannot be part of a batch")
+              : check();
+      return new DeviceBatch.Part(item, types.find(item.type()), options, check, own, mayRead());
+    }
+
+    private WriteCheck check() {
       if (!writer.role().includes(Role.WRITE)) {
         return refused(
             Frame.Problem.NOT_ALLOWED,
@@ -282,8 +335,7 @@ final class WriteValidator {
             Frame.Problem.NOT_ALLOWED, ScopedFilters.refusal(item.type(), item.id()).detail());
       }
       if (lacking != null && !parts.isTooLarge(sender(open), lacking)) {
-        return decided(
-            Verdict.again(
+        return new WriteCheck.Deferred(Verdict.again(
                 item.name(), Parts.MISSING, "the gateway does not have the command's parts", 0));
       }
       HostedType<?, ?, ?> type = types.find(item.type());
@@ -305,7 +357,7 @@ final class WriteValidator {
           : refused(Frame.Problem.BAD_CHECKSUM, "the command does not match its checksum");
     }
 
-    private Attempt parsed(HostedType<?, ?, ?> type) {
+    private WriteCheck parsed(HostedType<?, ?, ?> type) {
       try {
         Key.checkNew(item.id());
         Numbers.check(item.command());
@@ -317,11 +369,7 @@ final class WriteValidator {
               "the write is based on a state that the cluster has lost; submit it again"
                   + " based on the current state");
         }
-        Commands.Command command = commands.parse(type, item, user);
-        return own ->
-            own.size() > WriteChain.MOST_RUNS
-                ? refused(Frame.Problem.TOO_LARGE, "'own' contains too many runs").apply(own)
-                : command.run(options.withSeen(seen, own));
+        return new WriteCheck.Passed(type, commands.parse(type, item, user), seen);
       } catch (BadInputException
           | StoreLimitException
           | IllegalArgumentException
@@ -333,20 +381,23 @@ final class WriteValidator {
       }
     }
 
-    private Attempt refused(String rule, String why) {
-      boolean mayRead = user == null && open.who().scopes().hasEntity(item.type(), item.id());
-      Commands.Refusal refusal = new Commands.Refusal(mayRead, rule, why);
-      return own -> commands.refuse(types.find(item.type()), item, options, refusal);
+    private static WriteCheck refused(String rule, String why) {
+      return new WriteCheck.Refused(rule, why);
     }
 
-    private Attempt afterUpgrade(String why) {
-      return decided(
+    private boolean mayRead() {
+      return user == null && open.who().scopes().hasEntity(item.type(), item.id());
+    }
+
+    private CompletionStage<Optional<Verdict>> refuse(String rule, String why) {
+      return commands.refuse(types.find(item.type()), item, options, new Commands.Refusal(mayRead(), rule, why));
+    }
+
+    private WriteCheck afterUpgrade(String why) { return new WriteCheck.Deferred(
           new Verdict(
               item.name(), Verdict.Is.WAIT, null, Frame.Problem.SCHEMA, why, null, UPGRADE_PAUSE));
     }
   }
 
-  private static Attempt decided(Verdict verdict) {
-    return own -> completedFuture(Optional.of(verdict));
-  }
+  
 }

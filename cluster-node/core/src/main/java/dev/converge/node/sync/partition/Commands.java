@@ -1,5 +1,6 @@
 package dev.converge.node.sync.partition;
 
+import java.util.List;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.entity.HostedType;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the writes of a batch at their entities, and returns verdicts. Thread-safe. */
+/** Runs the writes of an upload at their entities, and returns verdicts. Thread-safe. */
 public interface Commands {
   /** A write that can be run; the result is empty if an earlier one of its device is missing. */
   interface Command {
@@ -24,6 +25,17 @@ public interface Commands {
    *     that the name is stored and where, and only to the caller that wrote it
    */
   record Refusal(boolean mayRead, String rule, String why) {}
+
+  /** A part of an all-or-nothing batch, with its command unwrapped. */
+  record Part(HostedType<?, ?, ?> type, WriteItem item, RunOptions options) {}
+
+  /**
+   * Runs all parts or none. They must have passed {@link #parse} and {@code LocalBatch.check}.
+   *
+   * @return the verdict on each part if the batch is stored. Otherwise only parts that prevent it
+   *     have one, as if they were single writes; none has if an earlier write is missing
+   */
+  CompletionStage<List<Optional<Verdict>>> runTogether(List<Part> parts, @Nullable User user);
 
   /**
    * Reads a write's command; throws as its type does if it is none.

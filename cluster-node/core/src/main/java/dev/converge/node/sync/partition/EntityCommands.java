@@ -101,13 +101,8 @@ public final class EntityCommands implements Commands {
       isNew.set(false);
       return write
           .apply(entity, options)
-          .thenCompose(
-              response ->
-                  user == null || isNew.get()
-                      ? completedFuture(response)
-                      : ifVisible(partition, item, user, options, response))
-          .thenCompose(response -> committed(type.type(), entity, item, response))
-          .thenCompose(verdict -> masked(verdict, item, user))
+          .thenCompose( response -> user == null || isNew.get() ? completedFuture(response) : ifVisible(partition, item, user, options, response))
+ .thenCompose(response -> verdict(type.type(), entity, item, user, response))
           .thenApply(Optional::of)
           .exceptionally(
               error ->
@@ -117,11 +112,24 @@ public final class EntityCommands implements Commands {
     };
   }
 
+  @Override
+  public CompletionStage<List<Optional<Verdict>>> runTogether(List<Part> parts, @Nullable User user) {
+    WriteItem first = parts.get(0).item();
+    return node.hosting(first.id())
+        .map(partition -> new BatchAttempt(this, partition, parts, user).run(node.rules()))
+        .orElseGet(() -> completedFuture(parts.stream().map(it -> Optional.of(unavailable(it.item()))).toList()));
+  }
+
+  /** Returns the verdict on a write that its entity has accepted. */
+  <C, E, S> CompletionStage<Verdict> verdict(EntityType<C, E, S> type, EntityRef<C, E, S> entity, WriteItem item, @Nullable User user, EntityAnswer<S> response) {
+    return committed(type, entity, item, response).thenCompose(verdict -> masked(verdict, item, user));
+  }
+
   /**
    * Passes on the outcome of a stored write only to its author and to the entity's readers. Others
    * get the same refusal as for a name that is not stored.
    */
-  private <S> CompletionStage<EntityAnswer<S>> ifVisible(
+  <S> CompletionStage<EntityAnswer<S>> ifVisible(
       HostedPartition partition,
       WriteItem item,
       User user,
@@ -323,7 +331,7 @@ public final class EntityCommands implements Commands {
     return new Verdict(item.name(), Verdict.Is.APPLIED, position, rule, lost, null, 0);
   }
 
-  private Verdict failed(
+  Verdict failed(
       GatewayPartition partition, WriteItem item, Throwable cause, long finalTo) {
     if (!node.isOpen(partition)) {
       return unavailable(item); // a stopped component can throw anything

@@ -96,6 +96,12 @@ public interface GatewayPartition {
       EntityType<?, ?, S> type, String id, ReadLevel level, Duration limit);
 
   /**
+   * Reads an entity as it was when the partition held exactly these rows; empty if it cannot be
+   * folded any more.
+   */
+  <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String id, VersionVector rows);
+
+  /**
    * Works like {@link RecentChanges#since} on the scope index; empty if that cannot tell either.
    */
   default CompletionStage<Optional<KeyPage>> changed(

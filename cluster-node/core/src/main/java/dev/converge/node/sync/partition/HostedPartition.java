@@ -1,5 +1,7 @@
 package dev.converge.node.sync.partition;
 
+import dev.converge.pekko.entity.LocalBatch;
+import java.util.List;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
@@ -11,6 +13,9 @@ import java.util.concurrent.CompletionStage;
 /** A partition that is open in this process, so that commands can run in it. */
 public interface HostedPartition extends GatewayPartition {
   <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String id);
+
+  /** Works like {@link LocalBatch#run}, and returns the response of each part. */
+  CompletionStage<List<EntityAnswer<?>>> run(List<LocalBatch.Part<?, ?, ?>> batch);
 
   /** Returns whether the journal has events at these positions, and they all bear that author. */
   CompletionStage<Boolean> isWrittenBy(VersionVector rows, String author);

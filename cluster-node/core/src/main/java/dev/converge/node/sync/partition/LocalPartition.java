@@ -1,5 +1,8 @@
 package dev.converge.node.sync.partition;
 
+import dev.converge.pekko.entity.LocalBatch;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
@@ -92,7 +95,10 @@ public final class LocalPartition implements HostedPartition {
   public CompletionStage<RecentChanges.Delta> changesInJournal(
       VersionVector position, VersionVector upTo) {
     return CompletableFuture.supplyAsync(
-        () -> new RecentChanges.Delta(upTo, newestBetween(position, upTo)), worker);
+        () -> {
+          Map<String, VersionVector> newest = newestBetween(position, upTo);
+          return newest == null ? new RecentChanges.Delta(upTo, null, null) : recent.delta(position, upTo, newest);
+        }, worker);
   }
 
   private @Nullable Map<String, VersionVector> newestBetween(VersionVector from, VersionVector to) {
@@ -134,7 +140,7 @@ public final class LocalPartition implements HostedPartition {
   }
 
   /** Follows the partition's commits from now on. Call it once. */
-  void track() {
+  void track() { noteBatches();
     log.addRowListener(recent);
     if (!id.isWhole()) {
       log.addRowListener(this::noteTimes);
@@ -144,7 +150,7 @@ public final class LocalPartition implements HostedPartition {
   }
 
   /** Accounts for rows of which no listener was notified; returns whether there were any. */
-  boolean catchUp() {
+  boolean catchUp() { noteBatches();
     boolean isBehind = !recent.upTo().covers(heldBefore);
     if (isBehind) {
       noteUnseenRows();
@@ -152,6 +158,13 @@ public final class LocalPartition implements HostedPartition {
     }
     heldBefore = log.held();
     return isBehind;
+  }
+
+  /** The first batch is what raises the cluster format version. */
+  private void noteBatches() {
+    if (replicas.level() >= BatchMark.FORMAT_VERSION) {
+      recent.expectBatches();
+    }
   }
 
   private void noteUnseenRows() {
@@ -278,5 +291,15 @@ public final class LocalPartition implements HostedPartition {
   @Override
   public <C, E, S> EntityRef<C, E, S> entity(EntityType<C, E, S> type, String entity) {
     return entities.get(type, entity);
+  }
+
+  @Override
+  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String entity, VersionVector rows) {
+    return ((LocalRef<?, ?, S>) entities.get(type, entity)).getAt(rows);
+  }
+
+  @Override
+  public CompletionStage<List<EntityAnswer<?>>> run(List<LocalBatch.Part<?, ?, ?>> batch) {
+    return entities.runHere(batch).thenApply(LocalBatch.Outcome::answers);
   }
 }

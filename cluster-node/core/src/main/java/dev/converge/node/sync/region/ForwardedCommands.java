@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the writes of one batch to their hosts. Calls can overtake each other, so those that start
+ * Sends the writes of one upload to their hosts. Calls can overtake each other, so those that start
  * together travel in one call for each partition. Thread-safe.
  */
 final class ForwardedCommands implements Commands {
@@ -32,7 +32,7 @@ final class ForwardedCommands implements Commands {
   private int starting;
 
   /**
-   * Creates the commands of a batch.
+   * Creates the commands of an upload.
    *
    * @param local gives the verdicts that need no entity
    */
@@ -53,6 +53,15 @@ final class ForwardedCommands implements Commands {
     return item.tried() == 0
         ? local.refuse(type, item, options, refusal)
         : add(new ForwardedWrite(item, options, null, refusal));
+  }
+
+  @Override
+  public CompletionStage<List<Optional<Verdict>>> runTogether(List<Part> parts, @Nullable User user) {
+    List<ForwardedWrite> writes = parts.stream().map(it -> new ForwardedWrite(it.item(), it.options(), user, null)).toList();
+    int partition = node.layout().partitionOf(parts.get(0).item().id());
+    return CompletableFuture.allOf()
+        .thenCompose(now -> node.require(partition).writeTogether(writes))
+        .exceptionally(error -> writes.stream().map(one -> one.undecided(error)).toList());
   }
 
   private CompletionStage<Optional<Verdict>> add(ForwardedWrite write) {

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.region;
 
+import dev.converge.node.sync.partition.Commands;
 import static dev.converge.node.changes.remote.SyncWire.TEXT;
 import static dev.converge.node.changes.remote.SyncWire.TEXT_SET;
 import static dev.converge.node.changes.remote.SyncWire.VARINT;
@@ -88,16 +89,27 @@ record ForwardedWrite(
   }
 
   private CompletionStage<Optional<Verdict>> attempt(DeviceTypes types, EntityCommands commands) {
+    return refusal != null
+        ? commands.refuse(types.find(item.type()), item, options, refusal)
+        : commands.parse(typeIn(types), item, user).run(options);
+  }
+
+  /** Runs the parts of a batch at the host; see {@link Commands#runTogether}. Never fails. */
+  static CompletionStage<List<Optional<Verdict>>> runTogether(List<ForwardedWrite> parts, DeviceTypes types, EntityCommands commands) {
+    return CompletableFuture.allOf()
+        .thenApply(now -> parts.stream().map(it -> new Commands.Part(it.typeIn(types), it.item, it.options)).toList())
+        .thenCompose(typed -> commands.runTogether(typed, parts.get(0).user))
+        .exceptionally(error -> parts.stream().map(it -> it.undecided(error)).toList());
+  }
+
+  private HostedType<?, ?, ?> typeIn(DeviceTypes types) {
     HostedType<?, ?, ?> type = types.find(item.type());
-    if (refusal != null) {
-      return commands.refuse(type, item, options, refusal);
-    }
     if (type == null || item.schema() > types.version(type)) {
       throw new EntityUnavailableException(
           "the partition's host lacks this version of '" + item.type() + "'; upgrade all workers",
           null);
     }
-    return commands.parse(type, item, user).run(options);
+    return type;
   }
 
   /** Returns the verdict for an attempt whose outcome is unknown. */

@@ -74,6 +74,8 @@ public final class PartitionServices {
 
   record Read(String type, String id, ReadLevel level, Duration limit) {}
 
+  record ReadAt(String type, String id, VersionVector rows) {}
+
   sealed interface ReadResult {}
 
   /** An entity, in the format that {@link ResponseWires} has for its type. */
@@ -131,6 +133,9 @@ public final class PartitionServices {
               reply(READ_RESULT))
           .withTimeout(Region.DEFAULT_TIMEOUT.plusSeconds(2));
 
+  static final Service<ReadAt, Reply<Optional<byte[]>>> READ_AT =
+      SyncServices.query("sync-read-at/1", Wire.of(ReadAt.class, TEXT.at("type"), TEXT.at("id")), reply(Wire.REST.optional()));
+
   static final Service<Safe, Reply<Empty>> SAFE =
       SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
           .withTimeout(GatewayPartition.SAFE_LIMIT.plusSeconds(5));
@@ -141,6 +146,9 @@ public final class PartitionServices {
   /** Used only for users with claims, so that other writes still reach a host of release 3. */
   static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE_WITH_CLAIMS =
       writeService("sync-write/2", ForwardedWrite.WITH_CLAIMS);
+
+  static final Service<List<ForwardedWrite>, Reply<List<Optional<Verdict>>>> WRITE_TOGETHER =
+      writeService("sync-batch/1", ForwardedWrite.WITH_CLAIMS);
 
   /** A worker that has missed more changed entities than this finds them in the scope index. */
   private static final int MOST_CHANGES = 20_000;
@@ -185,6 +193,8 @@ public final class PartitionServices {
     serve(SAFE, (local, it) -> local.safe(it.rows(), it.limit()).thenApply(done -> Empty.VALUE));
     serve(WRITE, (local, writes) -> write(commands, writes));
     serve(WRITE_WITH_CLAIMS, (local, writes) -> write(commands, writes));
+    serve(WRITE_TOGETHER, (local, parts) -> ForwardedWrite.runTogether(parts, types, commands));
+    serve(READ_AT, (local, it) -> readAt(local, typeOf(it.type()), it));
   }
 
   private <Q, R> void serve(
@@ -244,8 +254,9 @@ public final class PartitionServices {
   private static CompletionStage<RecentChanges.Delta> changes(
       LocalPartition local, PartitionStatus.Request request, boolean isContinuous) {
     if (!isContinuous) {
-      return CompletableFuture.completedFuture(
-          new RecentChanges.Delta(local.recent().upTo(), null));
+      // The worker starts afresh, and takes only the position and whether there are batches.
+      VersionVector upTo = local.recent().upTo();
+      return CompletableFuture.completedFuture(local.recent().delta(upTo, upTo, Map.of()));
     }
     RecentChanges.Delta recent = local.recent().after(request.position(), MOST_CHANGES);
     return recent.newest() != null || request.opening() == local.opening()
@@ -274,6 +285,10 @@ public final class PartitionServices {
               }
               throw new CompletionException(Failures.cause(error));
             });
+  }
+
+  private <S> CompletionStage<Optional<byte[]>> readAt(LocalPartition local, EntityType<?, ?, S> type, ReadAt read) {
+    return local.readAt(type, read.id(), read.rows()).thenApply(found -> found.map(responseWires.of(type)::encode));
   }
 
   /** Never fails, as that could be taken to mean that nothing was written. */

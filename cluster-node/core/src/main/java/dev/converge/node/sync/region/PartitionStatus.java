@@ -1,5 +1,9 @@
 package dev.converge.node.sync.region;
 
+import java.util.LinkedHashMap;
+import java.util.Set;
+import java.util.HashSet;
+import org.jspecify.annotations.Nullable;
 import static dev.converge.node.changes.remote.SyncWire.STAMP;
 import static dev.converge.node.changes.remote.SyncWire.TEXT;
 import static dev.converge.node.changes.remote.SyncWire.VARINT;
@@ -37,8 +41,41 @@ record PartitionStatus(
           Wire.REPLICA
               .mapTo(Wire.of(LogEnd.class, VARINT.at("cutOff"), VARINT.at("givenUpAfter")))
               .at("ends"),
-          Wire.of(RecentChanges.Delta.class, TEXT.mapTo(Wire.VECTOR).nullableAt("newest"))
+          Wire.of(Changes.class, TEXT.mapTo(Wire.VECTOR).nullableAt("newest")).as(Changes::delta, Changes::of)
               .at("changes"));
+
+  /**
+   * A delta in the format of release 3. Batches travel as entries without positions, which such a
+   * worker ignores: {@link #BATCHED} by itself, and before each key that a batch has changed.
+   */
+  record Changes(VersionVector upTo, @Nullable Map<String, VersionVector> newest) {
+    /** No key starts with it. */
+    private static final String BATCHED = "~";
+
+    static Changes of(RecentChanges.Delta delta) {
+      Map<String, VersionVector> newest = delta.newest();
+      Set<String> batched = delta.batched();
+      if (newest == null || batched == null) {
+        return new Changes(delta.upTo(), newest);
+      }
+      Map<String, VersionVector> all = new LinkedHashMap<>(newest);
+      all.put(BATCHED, VersionVector.empty());
+      batched.forEach(key -> all.put(BATCHED + key, VersionVector.empty()));
+      return new Changes(delta.upTo(), all);
+    }
+
+    RecentChanges.Delta delta() {
+      Map<String, VersionVector> all = newest;
+      if (all == null || !all.containsKey(BATCHED)) {
+        return new RecentChanges.Delta(upTo, all, null);
+      }
+      Map<String, VersionVector> changed = new LinkedHashMap<>(all);
+      changed.values().removeIf(VersionVector::isEmpty);
+      Set<String> batched = new HashSet<>(changed.keySet());
+      batched.removeIf(key -> !all.containsKey(BATCHED + key));
+      return new RecentChanges.Delta(upTo, changed, batched);
+    }
+  }
 
   /**
    * What the replica set says about one log.
@@ -87,7 +124,7 @@ record PartitionStatus(
 
   /** Returns a copy that does not hold on to the changed keys. */
   PartitionStatus withoutChanges() {
-    RecentChanges.Delta none = new RecentChanges.Delta(changes.upTo(), null);
+    RecentChanges.Delta none = new RecentChanges.Delta(changes.upTo(), null, null);
     return new PartitionStatus(isContinuous, finalTo, newestEvent, isRolledBack, ends, none);
   }
 }

@@ -147,6 +147,11 @@ final class RemotePartition implements GatewayPartition {
     return call(hasClaims ? PartitionServices.WRITE_WITH_CLAIMS : PartitionServices.WRITE, writes);
   }
 
+  /** Works like {@code Commands.runTogether}. */
+  CompletionStage<List<Optional<Verdict>>> writeTogether(List<ForwardedWrite> parts) {
+    return call(PartitionServices.WRITE_TOGETHER, parts);
+  }
+
   @Override
   public PartitionId id() {
     return id;
@@ -243,5 +248,11 @@ final class RemotePartition implements GatewayPartition {
               }
               return responseWires.of(type).decode(((Found) result).answer());
             });
+  }
+
+  @Override
+  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String entity, VersionVector rows) {
+    return call(PartitionServices.READ_AT, new PartitionServices.ReadAt(type.name(), entity, rows))
+        .thenApply(found -> found.map(responseWires.of(type)::decode));
   }
 }
