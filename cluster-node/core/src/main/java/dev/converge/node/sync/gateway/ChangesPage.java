@@ -62,6 +62,7 @@ final class ChangesPage {
   private final EncodedStates states;
   private final Function<String, CompletableFuture<Encoded>> reader;
   private final @Nullable UserPage user;
+  private final @Nullable ConsistentPage consistent;
   private final OpenSession open;
   private final SyncCursor from;
   private final KeySelection behind;
@@ -69,6 +70,9 @@ final class ChangesPage {
   private final int room;
   private final List<String> keys;
   private final List<EntityState> items = new ArrayList<>();
+  /** The positions of the items that a batch may have changed. */
+  private final List<Integer> together = new ArrayList<>();
+
   private final AtomicLong cost = new AtomicLong();
   private int next;
   private long size;
@@ -78,8 +82,7 @@ final class ChangesPage {
   ChangesPage(
       EncodedStates states,
       Function<String, CompletableFuture<Encoded>> reader,
-      @Nullable UserPage user,
-      OpenSession open,
+      @Nullable UserPage user, @Nullable ConsistentPage consistent, OpenSession open,
       SyncCursor from,
       KeySelection behind,
       KeyPage listing,
@@ -90,12 +93,12 @@ final class ChangesPage {
     this.isBusy = isBusy;
     this.states = states;
     this.reader = reader;
-    this.user = user;
+    this.user = user; this.consistent = consistent;
     this.open = open;
     this.from = from;
     this.behind = behind;
     this.end = listing.end();
-    this.room = room;
+    this.room = consistent == null ? room : consistent.room(listing, room);
     this.keys = new ArrayList<>(behind.keys());
     listing.keys().stream().filter(key -> !behind.keys().contains(key)).forEach(keys::add);
   }
@@ -215,6 +218,9 @@ final class ChangesPage {
   }
 
   private void add(String key, Encoded encoded) {
+    if (encoded == ConsistentPage.LATER) {
+      return;
+    }
     EntityState state = encoded.state();
     if (state.problem() != null) {
       if (open.can(Capabilities.PROBLEMS)) {
@@ -238,14 +244,21 @@ final class ChangesPage {
       add(key, EncodedStates.unavailable(key, e));
       return;
     }
+    // Erasures and the loss of access must never wait.
+    boolean isTogether = hasChanged && state.state() != null && consistent != null && consistent.isTogether(key);
+    int position = items.size();
     if (isWanted) {
-      items.add(states.send(open, key, encoded, behind.has(key)));
+      boolean isWhole = behind.has(key) || (isTogether && open.lists().isRepeated(from.token()));
+      items.add(states.send(open, key, encoded, isWhole));
       size += ENVELOPE + key.length() + encoded.size();
     } else if (behind.keys().contains(key)
         || (hasChanged && !from.token().equals(SessionToken.EMPTY))) {
       open.with(session -> session.sent(key, null));
       items.add(EntityState.gone(state.type(), state.id(), state.seen()));
       size += ENVELOPE + key.length();
+    }
+    if (isTogether && items.size() > position) {
+      together.add(position);
     }
   }
 
@@ -270,6 +283,10 @@ final class ChangesPage {
       reached =
           new SyncCursor(
               from.token(), new SyncCursor.Page(upTo, last, fingerprint), time, open.narrowedBy());
+    }
+    if (last == null && !together.isEmpty()) {
+      together.forEach(position -> items.set(position, items.get(position).asTogether()));
+      open.lists().sentTogether(from.token());
     }
     return new Frame.Changes(ask, items, reached.text(), finalTo, last != null);
   }

@@ -1,5 +1,8 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.node.sync.session.ListMemory;
+import dev.converge.node.sync.session.ListMemory.Start;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
@@ -116,6 +119,11 @@ final class Downstream {
       Frame.Got got,
       SyncCursor from,
       @Nullable GroupCursor held) {
+    /** Returns whether there may be batches, and the device shows them together. */
+    boolean hasBatches() {
+      return wanted.hasBatches() && open.can(Capabilities.BATCHES);
+    }
+
     /** Returns a response that makes no progress. */
     Frame.Changes unchanged(long finalTo) {
       String cursor = from.text() + (held == null ? "" : held.text());
@@ -159,8 +167,7 @@ final class Downstream {
                 return completedFuture(changes);
               }
               UserPage user = page.user();
-              CompletableFuture<Void> wake =
-                  user != null
+              CompletableFuture<Void> wake = page.isOutdated() ? CompletableFuture.allOf() : user != null
                       ? user.nextChange()
                       : wanted.nextChange(SyncCursor.parse(changes.from()).token().positions());
               open.state().wakeOnNotification(wake);
@@ -201,13 +208,13 @@ final class Downstream {
    * A response.
    *
    * @param lacksPartition whether nothing more can be sent until a partition opens
+   * @param isOutdated whether it holds back newer states
    * @param user what access rules have added to it; null if nothing
    */
   private record Page(
       Frame.Changes changes,
       boolean isDeferred,
-      boolean lacksPartition,
-      long cost,
+      boolean lacksPartition, boolean isOutdated, long cost,
       @Nullable UserPage user) {}
 
   /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
@@ -229,7 +236,7 @@ final class Downstream {
             error ->
                 Failures.cause(error) instanceof CallerScheduler.NoTurnException
                     ? completedFuture(
-                        new Page(request.unchanged(wanted.finalTo()), true, false, 0, null))
+                        new Page(request.unchanged(wanted.finalTo()), true, false, false, 0, null))
                     : CompletableFuture.failedFuture(error));
   }
 
@@ -237,32 +244,53 @@ final class Downstream {
   private CompletionStage<Page> page(Request request) {
     SelectedPartitions wanted = request.wanted();
     if (!wanted.isCurrent()) {
-      return completedFuture(new Page(request.unchanged(0), false, true, 0, null));
+      return completedFuture(new Page(request.unchanged(0), false, true, false, 0, null));
     }
     // Read first, so that the listings include all events up to it.
     long finalTo = wanted.finalTo();
     GroupCursor held = request.held();
-    CompletionStage<Page> made =
-        held == null
-            ? fill(request, finalTo, null)
-            : UserPage.begin(node, request.open(), wanted, held)
-                .thenCompose(user -> fill(request, finalTo, user));
+    CompletionStage<Page> made = held == null ? fill(request, finalTo, null, null) : userPage(request, finalTo, held);
     return made.handle((page, error) -> wanted.isCurrent())
         .thenCompose(isCurrent -> isCurrent ? made : page(request));
   }
 
-  private CompletionStage<Page> fill(Request request, long finalTo, @Nullable UserPage user) {
+  private CompletionStage<Page> userPage(Request request, long finalTo, GroupCursor held) {
+    ListMemory lists = request.open().lists();
+    Set<String> known = lists.groups();
+    // Unlike the position of the index, this never lies inside a batch.
+    VersionVector cut = request.hasBatches() ? request.wanted().upTo() : null;
+    return UserPage.begin(node, request.open(), request.wanted(), held)
+        .thenCompose(
+            user -> {
+              // States from before the user joined a group must not be sent.
+              if (request.hasBatches() && (cut == null || !known.equals(user.user().groups()))) {
+                lists.regroup(user.user().groups());
+                return userPage(request, finalTo, held);
+              }
+              return fill(request, finalTo, user, cut);
+            });
+  }
+
+  /** Fills a page; {@code cut} is the latest position at which a user's list may end. */
+  private CompletionStage<Page> fill(Request request, long presentFinalTo, @Nullable UserPage user, @Nullable VersionVector cut) {
     OpenSession open = request.open();
     SelectedPartitions wanted = request.wanted();
     Frame.Got got = request.got();
-    SyncCursor from = user == null ? request.from() : user.resume(request.from());
-    SyncCursor.Page page = from.page();
-    String fingerprint = wanted.fingerprint();
+    SyncCursor given = user == null ? request.from() : user.resume(request.from());
+    SyncCursor.Page page = given.page();
+    boolean isCompleting = given.isCompleting(wanted.fingerprint());
+    String fingerprint = page != null && isCompleting ? page.fingerprint() : wanted.fingerprint();
     // With another fingerprint the list restarts, since it may have skipped what is lacking now.
     String after = page != null && page.fingerprint().equals(fingerprint) ? page.last() : "";
-    SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from));
+    SyncCursor from = isCompleting && after.isEmpty() ? given.withoutPage() : given;
+    boolean hasBatches = user == null ? request.hasBatches() : cut != null;
+    SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from), cut);
+    Start start = from.page() == null ? new Start(upTo, presentFinalTo) : open.lists().startAt(upTo);
+    ConsistentPage consistent = hasBatches ? new ConsistentPage(node, states, open, from, upTo, start != null) : null;
+    long finalTo = hasBatches && start != null ? start.finalTo() : presentFinalTo;
     CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);
-    for (SelectedPartitions.Part part : wanted.parts()) {
+    for (SelectedPartitions.Part whole : wanted.parts()) {
+      SelectedPartitions.Part part = isCompleting ? whole.withoutLacking() : whole;
       listed = listed.thenCompose(others -> list(part, from, after, user).thenApply(others::and));
     }
     wanted.requestFinality();
@@ -271,39 +299,39 @@ final class Downstream {
     return listed
         .thenCompose(
             listing ->
-                new ChangesPage(
-                        states,
-                        key -> latest(open, key, user),
-                        user,
-                        open,
-                        from,
-                        wanted.behind(),
-                        listing,
-                        room,
-                        responseLimits.timeout(),
-                        isBusy)
+                new ChangesPage(states, key -> forList(open, key, user, consistent), user, consistent, open, from, wanted.behind(), listing, room, responseLimits.timeout(), isBusy)
                     .fill())
-        .<Page>thenCompose(
+        .thenCompose(
             filled -> {
-              Frame.Changes changes =
-                  filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
-              if (user != null) {
-                return user.finish(got, changes)
-                    .thenApply(
-                        all -> new Page(all, filled.isDeferred(), false, filled.cost(), user));
+              Frame.Changes changes = filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
+              if (consistent != null && changes.more()) {
+                open.lists().continues(consistent.isTorn() ? null : start, user == null ? Set.of() : user.user().groups());
               }
-              if (changes.more() || wanted.isComplete()) {
-                return completedFuture(
-                    new Page(changes, filled.isDeferred(), false, filled.cost(), null));
-              }
-              return completedFuture(
-                  new Page(
-                      new Frame.Changes(got.ask(), changes.items(), changes.from(), finalTo, true),
-                      false,
-                      true,
-                      filled.cost(),
-                      null));
+              return finish(request, filled, changes, user, consistent);
             });
+  }
+
+  private static CompletionStage<Page> finish(Request request, ChangesPage filled, Frame.Changes changes, @Nullable UserPage user, @Nullable ConsistentPage consistent) {
+    SelectedPartitions wanted = request.wanted();
+    boolean lacksPartition = user == null && !changes.more() && !wanted.isComplete();
+    boolean mustComplete = consistent != null && consistent.isTorn() && !changes.more() && !lacksPartition;
+    Frame.Changes own =
+        mustComplete
+            ? new Frame.Changes(changes.ask(), changes.items(), SyncCursor.parse(changes.from()).beforeCompletion(wanted.fingerprint()).text(), changes.finalTo(), false)
+            : changes;
+    boolean isOutdated = consistent != null && consistent.isOutdated();
+    CompletionStage<Frame.Changes> all = user == null ? completedFuture(own) : user.finish(request.got(), own);
+    return all.thenApply(
+        frame -> new Page(mustComplete || lacksPartition ? withMore(frame) : frame, filled.isDeferred(), lacksPartition, isOutdated, filled.cost(), user));
+  }
+
+  private static Frame.Changes withMore(Frame.Changes frame) {
+    return new Frame.Changes(frame.ask(), frame.items(), frame.from(), frame.finalTo(), true, frame.access(), frame.sums());
+  }
+
+  private CompletableFuture<Encoded> forList(OpenSession open, String key, @Nullable UserPage user, @Nullable ConsistentPage consistent) {
+    CompletableFuture<Encoded> latest = latest(open, key, user);
+    return consistent == null ? latest : latest.thenCompose(state -> consistent.rewound(key, state, user == null ? null : user.user()));
   }
 
   private CompletableFuture<Encoded> latest(OpenSession open, String key, @Nullable UserPage page) {

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -131,7 +132,8 @@ final class EncodedStates {
     }
   }
 
-  private record Name(String key, boolean code) {}
+  /** Identifies a read; {@code at} is null for the latest state. */
+  private record Name(String key, boolean code, @Nullable VersionVector at) {}
 
   private record Read(VersionVector at, CompletableFuture<Encoded> result, int size) {}
 
@@ -178,7 +180,7 @@ final class EncodedStates {
       return CompletableFuture.failedFuture(node.unavailable(number));
     }
     RecentChanges recent = partition.recent();
-    Name name = new Name(key, code);
+    Name name = new Name(key, code, null);
     Read cached = reads.getIfPresent(name);
     if (cached != null
         && !cached.result().isCompletedExceptionally()
@@ -197,6 +199,38 @@ final class EncodedStates {
                         ? CompletableFuture.failedFuture(error)
                         : completedFuture(unavailable(key, Failures.cause(error))))
             .toCompletableFuture();
+    return cached(name, at, result);
+  }
+
+  /**
+   * Returns an entity as it was at a position, or a problem if that cannot be told. Devices that
+   * one commit has woken share the read. Fails as {@link #latest} does.
+   */
+  CompletableFuture<Encoded> at(String key, boolean code, SessionToken position) {
+    HostedType<?, ?, ?> type = types.find(Keys.typeOf(key));
+    GatewayPartition partition = node.findFor(Keys.idOf(key)).orElse(null);
+    Encoded unknown = Encoded.failed(key, Frame.Problem.of(Frame.Problem.UNAVAILABLE, "the earlier state cannot be read"));
+    if (type == null || partition == null) {
+      return completedFuture(unknown);
+    }
+    VersionVector rows = position.positions().meet(partition.held());
+    Name name = new Name(key, code, rows);
+    Read cached = reads.getIfPresent(name);
+    if (cached != null && !cached.result().isCompletedExceptionally()) {
+      return cached.result();
+    }
+    return cached(name, rows,
+        throttle
+            .run(1, () -> readAt(partition, type, Keys.idOf(key), rows, code).exceptionally(error -> Optional.empty()))
+            .thenApply(state -> state.orElseThrow(ReadDeferredException::new).orElse(unknown))
+            .toCompletableFuture());
+  }
+
+  private <S> CompletionStage<Optional<Encoded>> readAt(GatewayPartition partition, HostedType<?, ?, S> type, String id, VersionVector rows, boolean code) {
+    return partition.readAt(type.type(), id, rows).thenApply(found -> found.map(it -> withLink(encode(type, id, it, code), it)));
+  }
+
+  private CompletableFuture<Encoded> cached(Name name, VersionVector at, CompletableFuture<Encoded> result) {
     Read begun = new Read(at, result, 0);
     reads.put(name, begun);
     return result.thenApply(

@@ -36,7 +36,11 @@ final class SelectedPartitions {
    * @param want the session's filters that can match here
    * @param lacking the prefixes to list here whatever the cursor says
    */
-  record Part(GatewayPartition partition, KeySelection want, SortedSet<String> lacking) {}
+  record Part(GatewayPartition partition, KeySelection want, SortedSet<String> lacking) {
+    Part withoutLacking() {
+      return new Part(partition, want, KeySelection.NOTHING.prefixes());
+    }
+  }
 
   private final GatewayNode node;
   private final KeySelection want;
@@ -70,8 +74,7 @@ final class SelectedPartitions {
       SortedSet<String> keys = new TreeSet<>(behind.keys());
       keys.removeIf(key -> closed.contains(node.layout().partitionOf(Keys.idOf(key))));
       this.behind = new KeySelection(keys, KeySelection.NOTHING.prefixes());
-      parts.replaceAll(
-          part -> new Part(part.partition(), part.want(), KeySelection.NOTHING.prefixes()));
+      parts.replaceAll(Part::withoutLacking);
     }
   }
 
@@ -87,6 +90,11 @@ final class SelectedPartitions {
 
   List<Part> parts() {
     return parts;
+  }
+
+  /** Returns whether any of the open partitions has ever had a batch. */
+  boolean hasBatches() {
+    return parts.stream().anyMatch(part -> part.partition().recent().hasBatches());
   }
 
   /** Returns whether all the partitions were open. */

@@ -47,6 +47,9 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
 
   private static final String BETWEEN = ".";
 
+  /** Precedes the fingerprint in a list that only completes the batches of the one before. */
+  private static final String COMPLETING = "-";
+
   public SyncCursor(SessionToken token, @Nullable Page page) {
     this(token, page, 0, 0);
   }
@@ -66,6 +69,23 @@ public record SyncCursor(SessionToken token, @Nullable Page page, long time, int
     return prefixes.isEmpty()
         ? ""
         : Integer.toUnsignedString(List.copyOf(prefixes).hashCode(), Character.MAX_RADIX);
+  }
+
+  /**
+   * Returns the cursor between a list that may contain part of a batch and the list that completes
+   * it. The device still names the same prefixes as behind, but they need not be listed again.
+   */
+  SyncCursor beforeCompletion(String fingerprint) {
+    return new SyncCursor(token, new Page(token, "", COMPLETING + fingerprint), time, scopes);
+  }
+
+  /** Returns whether it is {@linkplain #beforeCompletion before} or within such a list. */
+  boolean isCompleting(String fingerprint) {
+    return page != null && page.fingerprint().equals(COMPLETING + fingerprint);
+  }
+
+  SyncCursor withoutPage() {
+    return new SyncCursor(token, null, time, scopes);
   }
 
   /** Returns the positions in the logs that it relies on. */

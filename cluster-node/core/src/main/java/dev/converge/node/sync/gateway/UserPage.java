@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import org.jspecify.annotations.Nullable;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
@@ -116,13 +117,12 @@ final class UserPage {
    */
   SyncCursor resume(SyncCursor from) {
     return groupsHash.equals(held.groupsHash())
-        ? from
-        : new SyncCursor(from.token(), null, from.time(), from.scopes());
+        ? from : from.withoutPage();
   }
 
-  /** Keeps a cursor from passing the index. */
-  SessionToken cap(SessionToken upTo) {
-    return SessionToken.of(upTo.positions().meet(indexed));
+  /** Keeps a cursor from passing the index, and {@code limit} if there is one. */
+  SessionToken cap(SessionToken upTo, @Nullable VersionVector limit) {
+    return SessionToken.of(upTo.positions().meet(limit == null ? indexed : indexed.meet(limit)));
   }
 
   /** Lists the next entities of a partition that the device may lack, or may have to drop. */

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import java.util.function.Function;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -40,11 +41,17 @@ final class UserStates {
           false);
 
   private final GatewayNode node;
-  private final EncodedStates states;
+  private final Function<String, CompletionStage<Encoded>> source;
 
+  /** Decides by the entities with all that their hosts have committed before each read. */
   UserStates(GatewayNode node, EncodedStates states) {
+    this(node, key -> node.refresh(Set.of(node.layout().partitionOf(Keys.idOf(key))), VersionVector.empty())
+                .thenCompose(fresh -> states.latest(key, false)));
+  }
+
+  UserStates(GatewayNode node, Function<String, CompletionStage<Encoded>> source) {
     this.node = node;
-    this.states = states;
+    this.source = source;
   }
 
   /** Returns a state with only the user's groups as its readers, or the notice that it is gone. */
@@ -72,7 +79,7 @@ final class UserStates {
     String missing = chain.missing();
     if (missing != null) {
       // Read after the state, so that it is never older.
-      return present(missing)
+      return source.apply(missing)
           .thenCompose(
               next ->
                   next.state().problem() != null
@@ -109,16 +116,12 @@ final class UserStates {
   /** Returns whether a user may read an entity that is not deleted. */
   CompletionStage<Boolean> mayJoin(User user, String key) {
     // The state of a text changes with every key stroke, and does not matter here.
-    CompletionStage<Encoded> own = isLike(key) ? completedFuture(UNREAD) : present(key);
+    CompletionStage<Encoded> own = isLike(key) ? completedFuture(UNREAD) : source.apply(key);
     return own.thenCompose(read -> shownTo(user, key, read))
         .thenApply(shown -> !shown.state().gone() && linkOf(key, shown).status() != Status.DELETED);
   }
 
-  /** Returns an entity with all that its host has committed before the call. */
-  private CompletionStage<Encoded> present(String key) {
-    return node.refresh(Set.of(partitionOf(key)), VersionVector.empty())
-        .thenCompose(fresh -> states.latest(key, false));
-  }
+  
 
   /**
    * Tells the problem of an entity or its ancestor only to those who could read that one when it

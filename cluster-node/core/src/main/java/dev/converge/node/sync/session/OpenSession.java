@@ -32,6 +32,7 @@ public final class OpenSession {
   private final long since;
   private final GroupComparisons comparisons = new GroupComparisons();
   private final PartitionWaits waits = new PartitionWaits();
+  private final ListMemory lists = new ListMemory();
 
   /** Whether the scopes of the token leave out something that the device wants. */
   private final AtomicBoolean denies = new AtomicBoolean();
@@ -82,6 +83,8 @@ public final class OpenSession {
   public GroupComparisons comparisons() {
     return comparisons;
   }
+
+  public ListMemory lists() { return lists; }
 
   public PartitionWaits waits() {
     return waits;

@@ -1,0 +1,57 @@
+package dev.converge.node.sync.session;
+
+import dev.converge.pekko.SessionToken;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+/**
+ * What a session remembers of its lists of changes once there are batches. A device can forge its
+ * cursor, so old states are read only at a position that the session itself has chosen.
+ * Thread-safe.
+ */
+public final class ListMemory {
+  /**
+   * The start of a list.
+   *
+   * @param finalTo the final time that its states include
+   */
+  public record Start(SessionToken upTo, long finalTo) {}
+
+  private Set<String> groups = Set.of();
+  private @Nullable Start start;
+  private @Nullable SessionToken answered;
+
+  /** Returns the user's groups at the last page. */
+  public synchronized Set<String> groups() {
+    return groups;
+  }
+
+  /** Forgets the start too, since it may be older than the user's right to read. */
+  public synchronized void regroup(Set<String> next) {
+    groups = Set.copyOf(next);
+    start = null;
+  }
+
+  /** Returns the start of the list in progress if it is at this position. */
+  public synchronized @Nullable Start startAt(SessionToken upTo) {
+    return start != null && start.upTo().equals(upTo) ? start : null;
+  }
+
+  /**
+   * Notes a list that has further pages, for a user who had these groups before it began.
+   *
+   * @param list null if it is not consistent
+   */
+  public synchronized void continues(@Nullable Start list, Set<String> ofUser) {
+    start = groups.equals(ofUser) ? list : null;
+  }
+
+  /** Notes that the response to a cursor has states that the device stores all or none. */
+  public synchronized void sentTogether(SessionToken from) {
+    answered = from;
+  }
+
+  /** Returns whether the device may have ignored such states, which patches cannot build on. */
+  public synchronized boolean isRepeated(SessionToken from) {
+    return from.equals(answered);
+  }
+}
