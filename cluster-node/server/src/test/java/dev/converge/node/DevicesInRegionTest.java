@@ -157,6 +157,15 @@ class DevicesInRegionTest {
   }
 
   @Test
+  void batchesRunAtTheHostOfAnotherWorkerAndAreShownWhole() throws Exception {
+    String prefix = region.workers.idAt(2, "bank-") + "/";
+    region.invite("tia", "tia", region.partitionAt(1));
+    region.invite("tom", "tia", region.partitionAt(1));
+    PagedTransfer.run(deviceOf("tia", 1), deviceOf("tom", 1), prefix + "paged-", "tia");
+    new DeviceTransfers("job", prefix + "account-").run(region.client("teller-1", region.workers.http(1).toString()), region.client("teller-2", region.workers.http(2).toString()), region.client("auditor", region.workers.http(1).toString()));
+  }
+
+  @Test
   void rulesAndSchemasHoldAtTheHostAndAStrangerLearnsNothing() throws Exception {
     String foreign = region.workers.idAt(2, "hidden-");
     region.run("job", foreign, "{'command':'patch','fields':{'team':'others','title':'secret'}}");

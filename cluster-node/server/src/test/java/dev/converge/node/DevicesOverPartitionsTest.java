@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.edge.client.Written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -76,7 +77,7 @@ class DevicesOverPartitionsTest {
                     dev.converge.node.config.EdgeConfig.DEFAULT.withTelemetry(
                         new TelemetryConfig(Duration.ZERO, Optional.empty(), Duration.ZERO)))
                 .build(),
-            ConfigFactory.parseString("converge.partitions { count = 4, key-segments = 1 }"));
+            ConfigFactory.parseString("converge.partitions { count = 4, key-segments = 1 }, converge.documents.account {}"));
   }
 
   @AfterAll
@@ -160,6 +161,24 @@ class DevicesOverPartitionsTest {
       office.want("cart", "load-");
       settle(office);
       assertThat(office.entities("cart", "load-")).hasSameSizeAs(carts);
+    }
+  }
+
+  @Test
+  void devicesShowTransfersWhole() {
+    new DeviceTransfers("account", "bank/").run(device("teller-1").documents("account"), device("teller-2").documents("account"), device("auditor").documents("account"));
+  }
+
+  @Test
+  void aBatchAcrossPartitionKeysIsRefusedWithTheRemedy() throws Exception {
+    try (EdgeClient till = EdgeClient.open(device("spanning"))) {
+      Written batch = till.batch(b -> {
+        b.entity("cart", "east/span").write(add("tea"));
+        b.entity("cart", "north/span").write(add("tea"));
+      });
+
+      assertThat(batch.verdict().get(LIMIT.toSeconds(), TimeUnit.SECONDS).why()).contains("partition keys", "common prefix");
+      assertThat(till.queue().refused()).hasSize(2);
     }
   }
 

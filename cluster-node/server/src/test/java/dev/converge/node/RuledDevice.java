@@ -1,5 +1,7 @@
 package dev.converge.node;
 
+import dev.converge.edge.protocol.BatchPart;
+import java.util.stream.IntStream;
 import static dev.converge.node.SecuredCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -180,6 +182,20 @@ final class RuledDevice {
 
   WriteItem patch(String type, String id, String fields) {
     return item(type, id, "{'command':'patch','fields':{" + fields + "}}");
+  }
+
+  /** Returns writes as the parts of one batch. */
+  static WriteItem[] batch(WriteItem... items) {
+    return IntStream.range(0, items.length)
+        .mapToObj(i -> items[i].withCommand(new BatchPart(i, items.length, items[i].command()).wrapper()))
+        .toArray(WriteItem[]::new);
+  }
+
+  /** Announces the capability {@code batches} in a new session. */
+  RuledDevice withBatches() throws Exception {
+    can = Set.of(Capabilities.BATCHES, Capabilities.GROUPS, Capabilities.PROBLEMS);
+    assertThat(hello()).isInstanceOf(Frame.Welcome.class);
+    return this;
   }
 
   List<Verdict> send(WriteItem... items) throws Exception {

@@ -1,5 +1,8 @@
 package dev.converge.edge.client;
 
+import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.Decision;
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.protocol.Checksum;
@@ -77,6 +80,28 @@ final class Commands {
   /** Returns whether a write is within a gateway's limit; 0 means that the limit is unknown. */
   static boolean fits(EntityName name, JsonNode command, int limit) {
     return limit == 0 || Checksum.content(name.type(), name.id(), command).length <= limit;
+  }
+
+  /**
+   * Throws {@link RefusedException} if a command cannot join a batch.
+   *
+   * @param others the entities of the batch so far
+   * @param size the characters of their commands
+   */
+  static void checkPart(EntityName name, JsonNode command, Set<EntityName> others, int size) {
+    if (others.contains(name)) {
+      throw new RefusedException(RefusedException.COMMAND, "the batch has two commands for " + name + "; combine them into one");
+    }
+    if (Decision.is(command)) {
+      throw new RefusedException(RefusedException.COMMAND, "the decision of a conflict cannot be part of a batch");
+    }
+    if (others.size() == BatchPart.MAX_COUNT || size + command.toString().length() > BatchPart.MAX_SIZE) {
+      throw new RefusedException(
+          RefusedException.TOO_LARGE,
+          ("a batch must have at most " + BatchPart.MAX_COUNT + " writes and " + BatchPart.MAX_SIZE)
+              + (" characters; write " + name + " in another one"));
+    }
+    checked(new BatchPart(0, 1, command).wrapper()); // which nests it one level deeper
   }
 
   /** Returns why no gateway could read a message with a stored command, or null. */

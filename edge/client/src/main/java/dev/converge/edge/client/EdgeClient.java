@@ -108,8 +108,7 @@ public final class EdgeClient implements AutoCloseable {
                 config.client(),
                 schemas,
                 new TreeSet<>(schemas.keySet()),
-                Set.of(
-                    Capabilities.GROUPS,
+                Set.of(Capabilities.BATCHES, Capabilities.GROUPS,
                     Capabilities.GZIP,
                     Capabilities.HISTORY,
                     Capabilities.PATCH,
@@ -405,8 +404,45 @@ public final class EdgeClient implements AutoCloseable {
 
   /** Stores a write, and ensures that the files which it references are uploaded for its entity. */
   Written write(EntityName name, Handling handling, JsonNode command) {
-    Supplier<Written> write = () -> writes.write(name, handling, command);
-    return attachments == null ? write.get() : attachments.withCopies(name, command, write);
+    return withFiles(name, command, () -> writes.write(name, handling, command));
+  }
+
+  private Written withFiles(EntityName name, JsonNode command, Supplier<Written> write) {
+    return attachments == null || writes.isInBatch() ? write.get() : attachments.withCopies(name, command, write);
+  }
+
+  /**
+   * Makes the writes of {@code writer} an all-or-nothing batch, also offline. They are stored and
+   * shown together when it returns, and nothing is if it throws. The cluster applies or refuses
+   * them together, and the operations of the {@linkplain #queue queue} affect all of them.
+   *
+   * <pre>{@code
+   * client.batch(b -> {
+   *   b.document("order", "shop-1/o7").patch(Map.of("state", "placed"));
+   *   b.document("stock", "shop-1/bolt").increment("count", -2);
+   * });
+   * }</pre>
+   *
+   * <p>A batch has one write each for at most 100 entities, which must share a partition key if the
+   * cluster has several partitions. Views do not change while {@code writer} runs, so it must not
+   * wait for a read or a sync. It cannot attach files.
+   *
+   * @param writer gets this client; every write that it makes on the calling thread is a part
+   * @return the number and view of the first part. The verdict completes when all parts have one:
+   *     with the part at fault, or else one that has lost to a concurrent write, or else any
+   * @throws RefusedException if a write is invalid, or the batch is empty or too large
+   */
+  public Written batch(Consumer<EdgeClient> writer) {
+    return writes.batch(() -> writer.accept(this), this::withFiles);
+  }
+
+  /**
+   * Returns whether the device has all that it has subscribed to, as of one sync since it was
+   * opened. It then shows every {@linkplain #batch batch} completely or not at all. A query reads
+   * all its entities at one moment; separate views may be of different moments.
+   */
+  public boolean isLoaded() {
+    return loop.state().isLoaded();
   }
 
   /**

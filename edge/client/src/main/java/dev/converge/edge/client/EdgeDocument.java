@@ -192,7 +192,8 @@ public final class EdgeDocument extends EdgeEntity {
    * @throws IllegalStateException if the client has no data directory or no HTTP gateway
    */
   public JsonNode attach(String field, byte[] content, String mediaType) {
-    return client.attachments().attach(this, field, content, mediaType);
+    client.writes.requireNoBatch("attaching a file");
+ return client.attachments().attach(this, field, content, mediaType);
   }
 
   /** Removes a reference that was {@linkplain #attach attached} to a field. */

@@ -71,8 +71,8 @@ public final class EdgeQueue {
     return select(write -> write.conflict() != null);
   }
 
-  /** Removes a {@linkplain #refused failed} write from the queue. */
-  public void drop(long number) {
+  /** Removes a {@linkplain #refused failed} write from the queue, with the other parts of its batch. */
+ public void drop(long number) {
     left(number);
     loop.request(new Input.Drop(number), null);
   }
@@ -81,19 +81,22 @@ public final class EdgeQueue {
    * Retries a {@linkplain #refused failed} write. A write that was refused with the rule {@code
    * stale-context} or {@code not-loaded} is resent as if it were based on the device's current
    * state. One that was refused with its document's creation ({@code needs}) stays refused until
-   * that is retried, edited or dropped; behind an edited creation, it gets a new number.
+   * that is retried, edited or dropped; behind an edited creation, it gets a new number. A part of a batch is retried with all others.
    */
   public void again(long number) {
     Queued write = left(number);
-    client.writes.requireNotErased(write.entity());
+    loop.state().queue().unit(write).forEach(part -> client.writes.requireNotErased(part.entity()));
     if (!client.writes.moveBehindCreation(write)) {
       loop.request(new Input.Again(number), null);
     }
   }
 
-  /** Replaces a {@linkplain #refused failed} write with a new command. */
+  /** Replaces a {@linkplain #refused failed} write with a new command. It must not be part of a batch. */
   public Written edit(long number, JsonNode command) {
     Queued write = left(number);
+    if (loop.state().queue().position(write) != null) {
+      throw new IllegalArgumentException("write " + number + " is part of a batch and cannot be edited; drop it, and make a new batch");
+    }
     Written written = client.entity(write.entity().type(), write.entity().id()).write(command);
     loop.take(new Input.Drop(number));
     return written;
@@ -120,7 +123,7 @@ public final class EdgeQueue {
     return written;
   }
 
-  private Queued left(long number) {
+  private Queued left(long number) { client.writes.requireNoBatch("changing the queue");
     Queued write = loop.state().queue().get(number);
     if (write == null || !write.status().isLeft()) {
       throw new IllegalArgumentException(
@@ -137,15 +140,19 @@ public final class EdgeQueue {
 
   /**
    * Exports the {@linkplain #unsent unsent} writes as JSON, so that they can be archived or
-   * delivered by other means.
+   * delivered by other means. The parts of a batch have the name of the first as {@code batch}.
    */
   public ArrayNode export() {
-    ArrayNode all = JsonNodeFactory.instance.arrayNode();
+    ArrayNode all = JsonNodeFactory.instance.arrayNode(); DeviceState state = loop.state();
     for (QueuedWrite write : unsent()) {
       ObjectNode one = all.addObject();
       one.put("name", write.name()).put("type", write.type()).put("id", write.id());
       one.set("command", write.command());
       one.put("status", write.status().word()).put("at", write.at().toString());
+      Queued queued = state.queue().get(write.number());
+      if (queued != null && state.queue().position(queued) != null) {
+        one.put("batch", state.queue().unit(queued).get(0).name().text());
+      }
       if (write.why() != null) {
         one.put("why", write.why());
       }

@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import dev.converge.edge.protocol.BatchPart;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.DeviceState;
@@ -125,8 +126,7 @@ final class Loop implements Transport.Listener {
     return store.state(name);
   }
 
-  synchronized JsonNode command(long seq) {
-    return store.command(seq);
+  synchronized JsonNode command(long seq) { return BatchPart.unwrapped(store.command(seq));
   }
 
   /** See {@link DeviceStore#keys}. The result is to be used under this object's lock. */

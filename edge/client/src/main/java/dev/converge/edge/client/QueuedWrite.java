@@ -1,5 +1,8 @@
 package dev.converge.edge.client;
 
+import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.Verdict;
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
@@ -51,6 +54,17 @@ public record QueuedWrite(
         write.rule(),
         write.why(),
         write.conflict());
+  }
+
+  /** Returns the part that explains a batch's outcome: the one at fault, or one that has lost. */
+  static QueuedWrite ofBatch(List<QueuedWrite> parts) {
+    for (QueuedWrite part : parts) {
+      boolean hasOwnRule = part.rule != null && !part.rule.equals(BatchPart.RULE) && !part.rule.equals(Verdict.NO_EFFECT);
+      if (hasOwnRule || part.conflict != null) {
+        return part;
+      }
+    }
+    return parts.stream().filter(part -> part.rule == null).findFirst().orElse(parts.get(0));
   }
 
   /** Returns the entry by which a sign-out reports a lost file. It was never in the queue. */

@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import java.util.HashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -201,6 +202,22 @@ final class ViewCache {
       loop.take(new Input.Outdated(name, false));
     }
     return new CachedView(loop.state().entities().get(name), confirmed, stack);
+  }
+
+  /** Stores the commands of a batch, which are valid, and applies them to the cached views. */
+  void addAll(Map<EntityName, JsonNode> commands, Runnable store) {
+    Map<EntityName, CachedView> before = new HashMap<>(kept);
+    kept.keySet().removeAll(commands.keySet());
+    long seq = loop.state().nextSeq();
+    store.run();
+    for (Map.Entry<EntityName, JsonNode> part : commands.entrySet()) {
+      CachedView view = before.get(part.getKey());
+      if (view != null) {
+        view.add(seq, part.getValue()); // the next use compares its writes with the queue
+        kept.put(part.getKey(), view);
+      }
+      seq++;
+    }
   }
 
   /**

@@ -1,5 +1,11 @@
 package dev.converge.edge.client;
 
+import dev.converge.edge.protocol.BatchPart;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -38,6 +44,22 @@ final class Writes {
   private final Validation validation;
   private final boolean hasToken;
 
+  /** The batch that the application is filling, under the lock of the loop; otherwise null. */
+  private @Nullable OpenBatch batch;
+
+  /** Stores a write together with the files that it references. */
+  interface FileKeeper {
+    Written write(EntityName name, JsonNode command, Supplier<Written> write);
+  }
+
+  /** The parts of a batch that is not stored yet. */
+  private static final class OpenBatch {
+    final Map<EntityName, JsonNode> commands = new LinkedHashMap<>();
+    final List<Handling> handlings = new ArrayList<>();
+    final List<CompletableFuture<QueuedWrite>> verdicts = new ArrayList<>();
+    int size;
+  }
+
   Writes(
       Loop loop,
       DeviceTypes types,
@@ -75,19 +97,102 @@ final class Writes {
       requireNotErased(name);
       JsonNode command = encrypted(name, given);
       int limit = loop.state().facts().commandLimit();
-      if (!Commands.fits(name, command, limit)) {
+      JsonNode sent = batch == null ? command : new BatchPart(BatchPart.MAX_COUNT, BatchPart.MAX_COUNT, command).wrapper();
+      if (!Commands.fits(name, sent, limit)) {
         throw new RefusedException(
             RefusedException.TOO_LARGE,
             ("a write to " + name + " must be at most " + limit + " bytes; split it,")
                 + " or increase converge.edge.max-write on the nodes");
       }
       validation.check(name, command);
+      if (batch != null) {
+        return addPart(batch, name, handling, command);
+      }
       long seq = add(name, type, handling, command);
       return new Written(
           seq,
           reads.view(name),
           verdicts.computeIfAbsent(seq, number -> new CompletableFuture<>()));
     }
+  }
+
+  /** Returns whether the calling thread is filling a batch. */
+  boolean isInBatch() {
+    return Thread.holdsLock(loop) && batch != null;
+  }
+
+  void requireNoBatch(String what) {
+    if (isInBatch()) {
+      throw new IllegalStateException(what + " is not possible within a batch; call it before or after");
+    }
+  }
+
+  /** Collects the writes of {@code fill}, and stores them as one batch. */
+  Written batch(Runnable fill, FileKeeper files) {
+    requireNoBatch("another batch");
+    OpenBatch open = new OpenBatch();
+    synchronized (loop) {
+      loop.requireOpen();
+      try {
+        batch = open;
+        fill.run();
+        batch = null;
+        Supplier<Written> store = () -> store(open);
+        for (Map.Entry<EntityName, JsonNode> part : open.commands.entrySet()) {
+          Supplier<Written> inner = store;
+          store = () -> files.write(part.getKey(), part.getValue(), inner);
+        }
+        return store.get();
+      } catch (RuntimeException e) {
+        open.verdicts.forEach(verdict -> callbacks.complete(() -> verdict.completeExceptionally(e)));
+        throw e;
+      } finally {
+        batch = null;
+      }
+    }
+  }
+
+  private Written addPart(OpenBatch open, EntityName name, Handling given, JsonNode command) {
+    Commands.checkPart(name, command, open.commands.keySet(), open.size);
+    ViewCache.CachedView view = views.of(name, types.get(name.type()));
+    String refusal = view.stack.fork().add(command);
+    if (refusal != null) {
+      throw new RefusedException(RefusedException.COMMAND, name + ": " + refusal);
+    }
+    long first = loop.state().nextSeq();
+    // The parts depend on each other anyway, and none could wait for another's verdict.
+    Handling handling = new Handling(given.priority(), false, given.needs() < first ? given.needs() : 0);
+    CompletableFuture<QueuedWrite> verdict = new CompletableFuture<>();
+    open.handlings.add(onCreation(handling, view.creationUnder(command)));
+    open.verdicts.add(verdict);
+    open.commands.put(name, command);
+    open.size += command.toString().length();
+    return new Written(first + open.commands.size() - 1, reads.view(name), verdict);
+  }
+
+  private Written store(OpenBatch open) {
+    loop.requireOpen();
+    if (open.commands.isEmpty()) {
+      throw new RefusedException(RefusedException.COMMAND, "a batch must have at least one write");
+    }
+    long first = loop.state().nextSeq();
+    List<Input.Command> parts = new ArrayList<>();
+    ArrayNode wrappers = Json.array();
+    open.commands.forEach(
+        (name, command) -> {
+          JsonNode wrapper = new BatchPart(parts.size(), open.commands.size(), command).wrapper();
+          wrappers.add(wrapper);
+          parts.add(new Input.Command(name, types.get(name.type()).schema(), wrapper.toString().length(), open.handlings.get(parts.size())));
+        });
+    views.addAll(open.commands, () -> loop.request(new Input.Batch(parts), wrappers));
+    for (int i = 0; i < parts.size(); i++) {
+      verdicts.put(first + i, open.verdicts.get(i));
+    }
+    return new Written(
+        first,
+        reads.view(parts.get(0).entity()),
+        CompletableFuture.allOf(open.verdicts.toArray(CompletableFuture[]::new))
+            .thenApply(all -> QueuedWrite.ofBatch(open.verdicts.stream().map(CompletableFuture::join).toList())));
   }
 
   private long add(EntityName name, EngineView<?, ?, ?> type, Handling handling, JsonNode command) {
@@ -117,7 +222,7 @@ final class Writes {
       EntityName name = held.entity();
       EngineView<?, ?, ?> type = types.get(name.type());
       JsonNode command = loop.command(held.seq());
-      if (!RefusedException.NEEDS.equals(held.rule())
+      if (!RefusedException.NEEDS.equals(held.rule()) || loop.state().queue().position(held) != null
           || views.of(name, type).creationUnder(command) < held.seq()) {
         return false;
       }
@@ -179,7 +284,7 @@ final class Writes {
       } catch (CommandRefusedException e) {
         throw new RefusedException(RefusedException.COMMAND, String.valueOf(e.getMessage()));
       }
-      List<Splice> halves = Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
+      List<Splice> halves = batch != null || Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
       if (halves.isEmpty()) {
         // A string needs no check beyond that of its conversion, and keystrokes should be cheap.
         return writeChecked(

@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import java.util.Set;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -26,7 +27,8 @@ final class ScriptedGateway implements Transport {
   volatile boolean isSilent;
   volatile List<EntityState> states = List.of();
   volatile Map<String, Frame.Versions> types = Map.of();
-  volatile Limits limits = Limits.DEFAULT;
+  volatile Set<String> can = Set.of();
+ volatile Limits limits = Limits.DEFAULT;
   volatile @Nullable String refusal;
   final AtomicInteger connections = new AtomicInteger();
   private volatile @Nullable Listener listener;
@@ -74,7 +76,7 @@ final class ScriptedGateway implements Transport {
   private void answer(Frame frame, List<Frame> answers) {
     if (frame instanceof Frame.Hello hello) {
       answers.add(
-          new Frame.Welcome(1, "node-1", "s", 1_000_000, types, hello.want(), limits, 1L << 40));
+          new Frame.Welcome(1, "node-1", "s", 1_000_000, types, hello.want(), limits, 1L << 40, can));
     } else if (frame instanceof Frame.Write write) {
       taken.addAll(write.items());
       List<Verdict> items = write.items().stream().map(verdicts).toList();

@@ -1,5 +1,6 @@
 package dev.converge.node.sync.gateway;
 
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -84,19 +85,24 @@ class GatewayHistoriesTest {
 
   @Test
   void each_write_counts_once_and_all_see_the_same() {
-    play(PartitionLayout.SINGLE, HISTORIES);
+    play(PartitionLayout.SINGLE, false, HISTORIES);
   }
 
   /** The entities are in two of the partitions; a device that wants all needs the others too. */
   @Test
   void each_write_counts_once_across_partitions_that_close_and_reopen() {
-    play(new PartitionLayout(4, 1), HISTORIES / 3);
+    play(new PartitionLayout(4, 1), false, HISTORIES / 3); }
+
+  @Test
+  void a_batch_counts_once_or_not_at_all_and_loaded_devices_show_it_whole() {
+    play(PartitionLayout.SINGLE, true, HISTORIES / 3);
+    play(new PartitionLayout(4, 1), true, HISTORIES / 6);
   }
 
-  private static void play(PartitionLayout layout, int histories) {
+  private static void play(PartitionLayout layout, boolean hasBatches, int histories) {
     Long only = Long.getLong("converge.seed");
     if (only != null) {
-      new World(only, layout).play();
+      new World(only, layout, hasBatches).play();
       return;
     }
     LongStream.range(FIRST, FIRST + histories)
@@ -104,7 +110,7 @@ class GatewayHistoriesTest {
         .forEach(
             seed -> {
               try {
-                new World(seed, layout).play();
+                new World(seed, layout, hasBatches).play();
               } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                     "replay with -Dconverge.seed=" + seed + ": " + e.getMessage(), e);
@@ -144,13 +150,21 @@ class GatewayHistoriesTest {
     /** The number of rows in each node's last copy of its files. */
     private final Map<SimulatedNode, Integer> copies = new HashMap<>();
 
+    private final boolean hasBatches;
+
+    /** The tags of each batch, with their entities. */
+    private final List<Map<String, EntityName>> batches = new ArrayList<>();
+
+    /** The phones that were loading from a gateway that lacked some of what they had. */
+    private final Set<String> misled = new HashSet<>();
+
     private boolean wasPutBack;
     private int requests;
     private double trouble;
     private long order;
     private long now = 1_000_000;
 
-    World(long seed, PartitionLayout layout) {
+    World(long seed, PartitionLayout layout, boolean hasBatches) { this.hasBatches = hasBatches;
       this.layout = layout;
       random = new Random(seed);
       trouble = random.nextDouble() * 0.4;
@@ -308,6 +322,7 @@ class GatewayHistoriesTest {
     /** Posts a message as the HTTP transports do. */
     private List<Frame> post(SimulatedPhone phone, String link, byte[] message, int repetitions) {
       int node = isBalanced ? requests++ % gateways.size() : links.getOrDefault(link, 0);
+      if (!phone.state().isLoaded() && lacksStatesOf(nodes.get(node), phone)) { misled.add(phone.name); }
       Principal who = narrowed.contains(phone.name) ? NORTH : ANYBODY;
       CompletableFuture<byte[]> answer =
           gateways
@@ -319,6 +334,10 @@ class GatewayHistoriesTest {
       return repetitions > 0 && frames.equals(List.of(Sessions.ELSEWHERE))
           ? post(phone, link, message, repetitions - 1)
           : frames;
+    }
+
+    private static boolean lacksStatesOf(SimulatedHost node, SimulatedPhone phone) {
+      return phone.state().entities().findKey((name, known) -> !node.partitionOf(name.id()).vector().covers(known.seen().positions())) != null;
     }
 
     private static Frame atOnce(Frame frame) {
@@ -343,6 +362,13 @@ class GatewayHistoriesTest {
         int node = random.nextInt(nodes.size());
         if (layout.isPartitioned()) {
           closeOrReopen(node);
+        }
+        if (hasBatches && random.nextBoolean()) {
+          // Often enough to arrive between the pages of a list, and between a write and its states.
+          for (int burst = random.nextInt(6); burst >= 0; burst--) {
+            batch(phones.get(random.nextInt(phones.size())));
+            run(now + random.nextInt(150));
+          }
         }
         switch (random.nextInt(isEventful ? 15 : 12)) {
           case 0 -> {
@@ -389,6 +415,48 @@ class GatewayHistoriesTest {
         nodes.forEach(to -> nodes.forEach(from -> to.pull(from, Integer.MAX_VALUE)));
       }
       phones.forEach(this::checkEnd);
+      Map<EntityName, List<String>> stored = new TreeMap<>();
+      ENTITIES.forEach(it -> stored.put(it, nodes.get(0).partitionOf(it.id()).replica("tags|" + it.id()).state()));
+      assertWhole(stored, "the cluster");
+    }
+
+    private void batch(SimulatedPhone phone) {
+      Map<EntityName, String> commands = new TreeMap<>();
+      // With partitions, some of them span two keys and are refused.
+      String prefix = List.of("north/", "north/", "south/", "").get(random.nextInt(4));
+      while (commands.size() < 2 || happens(0.3)) {
+        EntityName entity = any();
+        if (entity.id().startsWith(prefix)) {
+          commands.put(entity, happens(0.8) ? "add" : List.of("picky", "nothing", "malformed").get(random.nextInt(3)));
+        }
+      }
+      batches.add(phone.batch(commands, "batch-" + batches.size()));
+      check(phone);
+      wake(phone);
+    }
+
+    /** A loaded phone shows all the parts of a batch that it wants and may read, or none. */
+    private void checkBatches(SimulatedPhone phone) {
+      if (batches.isEmpty() || !phone.state().isLoaded() || misled.contains(phone.name)) {
+        return;
+      }
+      Map<EntityName, List<String>> views = new TreeMap<>();
+      ENTITIES.stream().filter(phone.state()::isFetched).forEach(entity -> views.put(entity, phone.view(entity)));
+      assertWhole(views, phone.name);
+    }
+
+    private void assertWhole(Map<EntityName, List<String>> states, String where) {
+      for (Map<String, EntityName> batch : batches) {
+        Set<Boolean> isShown = new HashSet<>();
+        batch.forEach((tag, entity) -> {
+          if (states.containsKey(entity)) {
+            isShown.add(states.get(entity).contains(tag));
+          }
+        });
+        if (isShown.size() > 1) {
+          throw new AssertionError("%s has part of %s at %d: %s".formatted(where, batch, now, states));
+        }
+      }
     }
 
     private void closeOrReopen(int node) {
@@ -416,7 +484,7 @@ class GatewayHistoriesTest {
     }
 
     /** Own writes are shown once, except while a discarded state has not come back. */
-    private void check(SimulatedPhone phone) {
+    private void check(SimulatedPhone phone) { checkBatches(phone);
       phone.made.forEach(
           (tag, entity) ->
               assertThat(Collections.frequency(phone.view(entity), tag))
@@ -431,6 +499,7 @@ class GatewayHistoriesTest {
     private void checkEnd(SimulatedPhone phone) {
       DeviceState state = phone.state();
       assertThat(state.queue().open()).as("%s is through", phone.name).isEmpty();
+      assertThat(state.isLoaded() || narrowed.contains(phone.name)).as("%s is loaded", phone.name).isTrue();
       for (EntityName entity : ENTITIES) {
         List<String> all =
             nodes.get(0).partitionOf(entity.id()).replica("tags|" + entity.id()).state();

@@ -1,5 +1,11 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.entity.LocalBatch;
+import dev.converge.pekko.batch.BatchRefusedException;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.LinkedHashMap;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
@@ -36,6 +42,12 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
   private final String id;
   private final String key;
 
+  /** Whether {@link #run} only notes its command, as a part of a batch. */
+  private boolean isPart;
+
+  private Tag noted = new Tag("", false);
+  private RunOptions notedOptions = RunOptions.DEFAULT;
+
   SimulatedEntity(SimulatedNode node, String id) {
     this.node = node;
     this.id = id;
@@ -49,16 +61,60 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
 
   @Override
   public CompletionStage<EntityAnswer<List<String>>> run(Tag command, RunOptions options) {
-    return node.writeGate.thenApply(now -> decided(command, options));
+    if (isPart) {
+      noted = command;
+      notedOptions = options;
+      return new CompletableFuture<>();
+    }
+    return node.writeGate.thenApply(now -> decided(command, options)); }
+
+  /** Works like {@link LocalBatch#run}. */
+  @SuppressWarnings("unchecked") // there is one type
+  static List<EntityAnswer<?>> runTogether(SimulatedNode node, List<LocalBatch.Part<?, ?, ?>> batch) {
+    List<SimulatedEntity> parts = new ArrayList<>();
+    for (LocalBatch.Part<?, ?, ?> part : batch) {
+      SimulatedEntity entity = new SimulatedEntity(node, part.id());
+      entity.isPart = true;
+      var unused = ((LocalBatch.Part<Tag, Tag, List<String>>) part).write().apply(entity);
+      parts.add(entity);
+    }
+    Map<SimulatedEntity, CausalContext> effects = new LinkedHashMap<>();
+    if (parts.stream().allMatch(part -> part.counted(part.notedOptions).isEmpty())) {
+      for (SimulatedEntity part : parts) {
+        try {
+          part.admit(part.noted, part.notedOptions).ifPresent(context -> effects.put(part, context));
+        } catch (RuntimeException e) {
+          throw new BatchRefusedException(parts.indexOf(part), part.key, e);
+        }
+      }
+    }
+    int following = effects.size();
+    for (Map.Entry<SimulatedEntity, CausalContext> effect : effects.entrySet()) {
+      SimulatedEntity part = effect.getKey();
+      node.next(part.key);
+      part.store(part.noted, part.notedOptions, effect.getValue(), new BatchMark(--following, 0, 0));
+    }
+    requireTimelyCommit(node);
+    return parts.stream().<EntityAnswer<?>>map(part -> part.answer(part.counted(part.notedOptions))).toList();
+  }
+
+  private List<Dot> counted(RunOptions options) {
+    return node.replica(key).find(Objects.requireNonNull(options.request())).stream().toList();
   }
 
   private EntityAnswer<List<String>> decided(Tag command, RunOptions options) {
-    EntityReplica<List<String>, Tag> replica = node.replica(key);
-    OriginId request = Objects.requireNonNull(options.request());
-    Optional<Dot> counted = replica.find(request);
-    if (counted.isPresent()) {
-      return answer(List.of(counted.get()));
+    if (counted(options).isEmpty()) {
+      admit(command, options).ifPresent(context -> {
+        store(command, options, context, null);
+        requireTimelyCommit(node);
+      });
     }
+    return answer(counted(options));
+  }
+
+  /** Returns the context of a command's event; empty if it has no effect. */
+  private Optional<CausalContext> admit(Tag command, RunOptions options) {
+    EntityReplica<List<String>, Tag> replica = node.replica(key);
     SessionToken seen = Objects.requireNonNull(options.seen());
     requireHere(seen);
     CausalContext context = CausalContext.empty();
@@ -85,20 +141,25 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
     if (effect instanceof Effect.Refuse<Tag> refuse) {
       throw new CommandRefusedException(refuse.reason());
     }
-    if (!(effect instanceof Effect.Persist<Tag>)) {
-      return answer(List.of());
-    }
+    if (!(effect instanceof Effect.Persist<Tag>)) { return Optional.empty(); }
     long late = node.next(key) - Objects.requireNonNull(options.notAfter());
     if (late > 0) {
       throw new CommandTooLateException(late);
     }
-    Dot written = node.mint(key, command, request, context);
+    return Optional.of(context);
+  }
+
+  private void store(Tag command, RunOptions options, CausalContext context, @Nullable BatchMark mark) {
+    OriginId request = Objects.requireNonNull(options.request());
+    node.mint(key, command, request, context, mark);
     node.commandHashes.put(request, Objects.requireNonNull(options.commandHash()));
     node.authors.put(request, Objects.requireNonNullElse(options.author(), ""));
-    if (node.commitIsSlow.getAsBoolean()) {
+    }
+
+ private static void requireTimelyCommit(SimulatedNode node) { if (node.commitIsSlow.getAsBoolean()) {
       throw new EntityUnavailableException("there is no answer within 3000 ms", null);
     }
-    return answer(List.of(written));
+    
   }
 
   private void requireHere(SessionToken seen) {

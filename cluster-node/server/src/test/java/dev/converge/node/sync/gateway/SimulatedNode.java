@@ -1,5 +1,12 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.pekko.wire.BatchMark;
+import dev.converge.engine.event.EventFields;
+import dev.converge.pekko.wire.EventRecord;
+import dev.converge.pekko.entity.LocalBatch;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.ReadLevel;
+import org.jspecify.annotations.Nullable;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridLogicalClock;
@@ -41,8 +48,8 @@ import java.util.function.Supplier;
  * One partition of a gateway's node, without threads: replicas of entities, and a log of its own.
  */
 final class SimulatedNode implements HostedPartition {
-  /** An event in a log. */
-  record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event) {}
+  /** An event in a log; {@code mark} is null unless it is part of a batch. */
+  record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event, @Nullable BatchMark mark) {}
 
   private record Wait(VersionVector rows, CompletableFuture<Void> done) {}
 
@@ -116,7 +123,7 @@ final class SimulatedNode implements HostedPartition {
 
   /** Forgets the recent changes, as when the partition opens. */
   void restart() {
-    recent = new RecentChanges(3, vector, Runnable::run);
+    recent = new RecentChanges(3, vector, Runnable::run); if (journal.stream().anyMatch(row -> row.mark() != null)) { recent.expectBatches(); }
   }
 
   @Override
@@ -276,12 +283,27 @@ final class SimulatedNode implements HostedPartition {
     return (EntityRef<C, E, S>) new SimulatedEntity(this, entity);
   }
 
+  @Override
+  public CompletionStage<List<EntityAnswer<?>>> run(List<LocalBatch.Part<?, ?, ?>> batch) {
+    return writeGate.thenApply(now -> SimulatedEntity.runTogether(this, batch));
+  }
+
+  @Override
+  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String entity, VersionVector rows) {
+    SimulatedNode then = new SimulatedNode(name(), partition, time, new ArrayList<>());
+    journal.stream().filter(row -> row.lsn() <= rows.get(row.origin())).forEach(then.journal::add);
+    then.putBack(then.journal.size());
+    return then.read(type, entity, ReadLevel.local(), Duration.ZERO).thenApply(Optional::of);
+  }
+
   /** Makes an event of a command. */
-  Dot mint(String key, Tag tag, OriginId request, CausalContext seen) {
+  Dot mint(String key, Tag tag, OriginId request, CausalContext seen) { return mint(key, tag, request, seen, null); }
+
+  Dot mint(String key, Tag tag, OriginId request, CausalContext seen, @Nullable BatchMark mark) {
     EntityReplica<List<String>, Tag> replica = replica(key);
     ReplicatedEvent<Tag> event = replica.mint(tag, new byte[0], clock.last(), 1, request, seen);
     replica.applied(List.of(event));
-    store(new Row(id, vector.get(id) + 1, key, event));
+    store(new Row(id, vector.get(id) + 1, key, event, mark));
     return event.dot();
   }
 
@@ -294,21 +316,23 @@ final class SimulatedNode implements HostedPartition {
   private void store(Row row) {
     journal.add(row);
     vector = vector.with(row.origin(), row.lsn());
-    LogEntry entry = new LogEntry.Event(row.key(), new byte[0]);
+    BatchMark mark = row.mark();
+    EventFields fields = mark == null ? EventFields.NONE : mark.addedTo(EventFields.NONE);
+    ReplicatedEvent<Tag> event = row.event();
+    byte[] none = {};
+    LogEntry entry = new LogEntry.Event(row.key(), none, new EventRecord(event.dot(), event.time(), event.context(), 1, null, fields, event.hash().bytes(), none));
     recent.committed(List.of(new LogRow(row.origin(), row.lsn(), VersionVector.empty(), entry, 0)));
     all.forEach(SimulatedNode::tellSafe);
   }
 
   /** Takes what another node has and this lacks, or the first rows of it. */
   void pull(SimulatedNode other, int most) {
-    int taken = 0;
+    int taken = 0; boolean isInBatch = false;
     for (Row row : vector.covers(other.vector) ? List.<Row>of() : List.copyOf(other.journal)) {
       if (row.lsn() <= vector.get(row.origin())) {
         continue;
       }
-      if (taken++ == most) {
-        return;
-      }
+      if (taken++ >= most && !isInBatch) { return; } isInBatch = row.mark() != null && row.mark().following() > 0;
       EntityReplica<List<String>, Tag> replica = replica(row.key());
       replica.applied(replica.admit(List.of(row.event())).toPersist());
       clock = clock.observe(row.event().time());

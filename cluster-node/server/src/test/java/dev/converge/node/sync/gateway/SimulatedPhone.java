@@ -1,5 +1,7 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.BatchPart;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.DeviceState;
@@ -68,7 +70,7 @@ final class SimulatedPhone {
             "test",
             Map.of("tags", 1),
             new TreeSet<>(),
-            Set.of(Capabilities.HISTORY, Capabilities.PROBLEMS));
+            Set.of(Capabilities.BATCHES, Capabilities.HISTORY, Capabilities.PROBLEMS));
     this.state = DeviceState.of(Settings.DEFAULT, self, store.load(), run, network.now(started));
   }
 
@@ -82,6 +84,34 @@ final class SimulatedPhone {
   }
 
   void write(EntityName entity, String command, String tag) {
+    JsonNode json = command(entity, command, tag);
+    take(new Input.Command(entity, 1, json.toString().length()), json);
+  }
+
+  /** Makes a batch with these commands by entity, and returns the tags that it adds. */
+  Map<String, EntityName> batch(Map<EntityName, String> commands, String name) {
+    Map<String, EntityName> tags = new TreeMap<>();
+    List<Input.Command> parts = new ArrayList<>();
+    ArrayNode wrappers = Json.array();
+    commands.forEach(
+        (entity, command) -> {
+          String tag = name + "." + parts.size();
+          JsonNode wrapper = new BatchPart(parts.size(), commands.size(), command(entity, command, tag)).wrapper();
+          wrappers.add(wrapper);
+          parts.add(new Input.Command(entity, 1, wrapper.toString().length()));
+          if (made.containsKey(tag)) {
+            tags.put(tag, entity);
+          }
+        });
+    take(new Input.Batch(parts), wrappers);
+    return tags;
+  }
+
+  private String tagOf(Queued write) {
+    return BatchPart.unwrapped(store.command(write.seq())).path("tag").asText();
+  }
+
+  private JsonNode command(EntityName entity, String command, String tag) {
     ObjectNode json =
         command.equals("nothing")
             ? Json.object().put("command", command)
@@ -90,9 +120,7 @@ final class SimulatedPhone {
       json.put("unknown", true);
     }
     if (!command.equals("nothing")) {
-      made.put(tag, entity);
-    }
-    take(new Input.Command(entity, 1, json.toString().length()), json);
+      made.put(tag, entity); } return json;
   }
 
   void take(Input input) {
@@ -109,7 +137,7 @@ final class SimulatedPhone {
           store.save(save, command);
           save.writes().stream()
               .filter(write -> write.status() == Status.REFUSED)
-              .map(write -> store.command(write.seq()).path("tag").asText())
+              .map(this::tagOf)
               .forEach(
                   tag -> {
                     made.remove(tag);
@@ -135,7 +163,7 @@ final class SimulatedPhone {
       confirmed.state().forEach(tag -> tags.add(tag.asText()));
     }
     for (Queued write : state.queue().of(entity)) {
-      String tag = store.command(write.seq()).path("tag").asText();
+      String tag = tagOf(write);
       if (write.isOnTop() && !tag.isEmpty()) {
         tags.add(tag);
       }

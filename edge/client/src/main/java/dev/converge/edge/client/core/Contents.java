@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param finalTo see {@link DeviceState#finalTo}
  * @param lastSync when the last sync completed; 0 for never
  * @param facts what it has learned about the cluster
+ * @param parts the writes that belong to batches, by {@link Queued#seq}
  */
 public record Contents(
     String device,
@@ -26,9 +27,9 @@ public record Contents(
     @Nullable String checkpoint,
     long finalTo,
     long lastSync,
-    ClusterFacts facts) {
+    ClusterFacts facts, Map<Long, Batches.Position> parts) {
   /** Returns the contents of a device that was never used. */
   public static Contents none(String device) {
-    return new Contents(device, List.of(), Map.of(), Map.of(), null, 0, 0, ClusterFacts.NONE);
+    return new Contents(device, List.of(), Map.of(), Map.of(), null, 0, 0, ClusterFacts.NONE, Map.of());
   }
 }

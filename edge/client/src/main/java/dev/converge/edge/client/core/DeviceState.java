@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param connection the properties of the current link
  * @param schedule the alternation of uploads and downloads
  * @param health its problems
+ * @param batches whether its states contain whole batches
  */
 public record DeviceState(
     Settings settings,
@@ -75,7 +76,7 @@ public record DeviceState(
     ClusterFacts facts,
     Link connection,
     Schedule schedule,
-    Health health) {
+    Health health, Batches.Progress batches) {
   /** The value of {@link #wakeAt} when no wake-up is due. */
   public static final long NEVER = Long.MAX_VALUE;
 
@@ -98,6 +99,9 @@ public record DeviceState(
       boolean needsNoState = write.status() == Status.SAFE && !entities.containsKey(write.entity());
       queue = queue.put(needsNoState ? write.in(true) : write.old());
       last = Math.max(last, write.seq());
+    }
+    for (Map.Entry<Long, Batches.Position> part : contents.parts().entrySet()) {
+      queue = queue.inBatch(part.getKey(), part.getValue());
     }
     return new DeviceState(
         settings,
@@ -127,7 +131,7 @@ public record DeviceState(
         contents.facts(),
         Link.NONE,
         Schedule.NONE,
-        Health.NONE);
+        Health.NONE, Batches.Progress.NONE);
   }
 
   /** Returns when to give {@link Input.Wake}, by the monotonic clock, or {@link #NEVER}. */
@@ -155,6 +159,13 @@ public record DeviceState(
       case FINALIZING -> false;
       default -> true;
     };
+  }
+
+  /** Returns whether all that is wanted has arrived, and no list of changes is partly stored. */
+  public boolean isLoaded() {
+    return batches.isWhole()
+        && ranges.findKey((range, isLacking) -> isLacking && !health.isUnknown(range.type())) == null
+        && entities.findKey((name, tracked) -> tracked.isBehind() && !health.isDenied(name)) == null;
   }
 
   /** Returns the last failure; null once a sync has succeeded. */

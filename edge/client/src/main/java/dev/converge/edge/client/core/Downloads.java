@@ -131,8 +131,15 @@ final class Downloads {
     if (access != null) {
       Groups.changed(step, access);
     }
+    boolean isBlocked = false;
+    for (EntityState state : changes.items()) {
+      isBlocked |= state.together() && ResponseHandler.blocks(step, state, changes.finalTo());
+    }
     boolean lacksBase = false;
     for (EntityState state : changes.items()) {
+      if (isBlocked && state.together()) {
+        continue;
+      }
       ResponseHandler.state(step, state, changes.finalTo());
       lacksBase |=
           state.patch() != null && isBehind(step, new EntityName(state.type(), state.id()));
@@ -143,10 +150,11 @@ final class Downloads {
     if (sums != null) {
       Groups.compare(step, session.welcome().want(), sums);
     }
-    boolean mustRequestAgain = lacksBase || !step.connection.suspects().isEmpty();
-    step.checkpoint = changes.from();
-    step.connection = step.connection.caughtUp(!changes.more());
-    if (!changes.more()) {
+    step.batches = isBlocked ? step.batches.blockedAgain() : step.batches.stored(changes, step.counter + 1);
+    boolean mustRequestAgain = lacksBase || !step.connection.suspects().isEmpty() || (isBlocked && step.batches.blocked() == 1);
+    step.checkpoint = isBlocked ? step.checkpoint : changes.from();
+    step.connection = step.connection.caughtUp(!changes.more() && !isBlocked);
+    if (step.connection.isCaughtUp()) {
       caughtUp(step, changes);
     } else if (!changes.items().isEmpty()) {
       // The states may be of a partition that the earlier final time did not cover. Stores take 0
@@ -162,8 +170,7 @@ final class Downloads {
       step.session = session.polling(0, session.pollAt());
       boolean isEarly =
           !hasChanges && step.now.steady() < session.pollAt() + step.settings.poll() / 2;
-      if (step.phase == Phase.IDLE
-          && !isEarly
+      if (step.phase == Phase.IDLE && isBlocked) { step.due = Math.min(step.due, Batches.retryAt(step)); } else if (step.phase == Phase.IDLE && !isEarly
           && !changes.more()) { // otherwise the next sync polls again
         poll(step, step.session);
       }

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.edge.protocol.BatchPart;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.value.ClusterFacts;
 import dev.converge.edge.protocol.Checksum;
@@ -39,6 +40,7 @@ public sealed interface Effect {
    *     for erased states in any case
    * @param groups the {@code TrackedEntity.groups} of entities, stored after their states; empty to
    *     delete
+   * @param batch the parts of a new batch, each stored with its command
    */
   record Save(
       @Nullable Queued made,
@@ -55,8 +57,7 @@ public sealed interface Effect {
       @Nullable ClusterFacts facts,
       List<Long> scrubbed,
       boolean mustScrub,
-      Map<EntityName, List<String>> groups)
-      implements Effect {}
+      Map<EntityName, List<String>> groups, List<Queued> batch) implements Effect {}
 
   /**
    * Opens a connection.
@@ -88,7 +89,7 @@ public sealed interface Effect {
       for (Draft draft : writes) {
         Queued write = draft.write();
         EntityName name = write.entity();
-        JsonNode command = commands.apply(write.seq());
+        JsonNode command = draft.wrapped(commands.apply(write.seq()));
         items.add(
             new WriteItem(
                 write.name(),
@@ -113,9 +114,15 @@ public sealed interface Effect {
    * @param own see {@link WriteItem#own}
    * @param at when it was made, by the cluster's time
    * @param isInParts whether the gateway has the command already, see {@link SendPart}
+   * @param position in its all-or-nothing batch; null for a single write
    */
   record Draft(
-      Queued write, List<WriteName> own, long at, WriteItem.Corrected how, boolean isInParts) {}
+      Queued write, List<WriteName> own, long at, WriteItem.Corrected how, boolean isInParts, Batches.@Nullable Position position) {
+    /** A part is stored in its wrapper, unless its command was removed. */
+    private JsonNode wrapped(JsonNode stored) {
+      return position == null ? stored : new BatchPart(position.index(), position.count(), BatchPart.unwrapped(stored)).wrapper();
+    }
+  }
 
   /** Sends at most {@code length} bytes of a large command, from the offset {@code at}. */
   record SendPart(long link, long ask, long seq, int at, int length) implements Effect {

@@ -16,6 +16,9 @@ public sealed interface Input {
     }
   }
 
+  /** An all-or-nothing batch of the application, with commands for different entities. */
+  record Batch(List<Command> parts) implements Input {}
+
   /** The shell has merged a command into the write that {@link DeviceState#coalescible} found. */
   record Coalesced(Queued into, int size) implements Input {}
 

@@ -17,8 +17,7 @@ public final class PendingQueue {
       new PendingQueue(
           PersistentLongMap.empty(),
           PersistentLongMap.empty(),
-          PersistentMap.empty(),
-          PersistentMap.empty());
+          PersistentMap.empty(), PersistentMap.empty(), PersistentLongMap.empty());
 
   /** The writes that still need work, kept apart from the rest. */
   private final PersistentLongMap<Queued> open;
@@ -26,12 +25,13 @@ public final class PendingQueue {
   private final PersistentLongMap<Queued> done;
   private final PersistentMap<EntityName, PersistentLongMap<Queued>> byEntity;
   private final PersistentMap<WriteName, Queued> byName;
+  private final PersistentLongMap<Batches.Position> parts;
 
   private PendingQueue(
       PersistentLongMap<Queued> open,
       PersistentLongMap<Queued> done,
       PersistentMap<EntityName, PersistentLongMap<Queued>> byEntity,
-      PersistentMap<WriteName, Queued> byName) {
+      PersistentMap<WriteName, Queued> byName, PersistentLongMap<Batches.Position> parts) { this.parts = parts;
     this.open = open;
     this.done = done;
     this.byEntity = byEntity;
@@ -52,7 +52,7 @@ public final class PendingQueue {
         byEntity.put(
             write.entity(),
             (same == null ? PersistentLongMap.<Queued>empty() : same).put(write.seq(), write)),
-        names.put(write.name(), write));
+        names.put(write.name(), write), parts);
   }
 
   /** Removes a write. */
@@ -64,7 +64,51 @@ public final class PendingQueue {
         open.remove(write.seq()),
         done.remove(write.seq()),
         rest.isEmpty() ? byEntity.remove(write.entity()) : byEntity.put(write.entity(), rest),
-        byName.remove(write.name()));
+        byName.remove(write.name()), parts.remove(write.seq())); }
+
+  /** Marks a write as a part of a batch. */
+  PendingQueue inBatch(long seq, Batches.Position position) {
+    return new PendingQueue(open, done, byEntity, byName, parts.put(seq, position));
+  }
+
+  /** Returns the position of a write in its batch; null for a single write. */
+  public Batches.@Nullable Position position(Queued write) {
+    return parts.get(write.seq());
+  }
+
+  boolean hasBatches() {
+    return !parts.isEmpty();
+  }
+
+  /** Returns all parts of a write's batch, in order, or else only the write. */
+  public List<Queued> unit(Queued write) {
+    Batches.Position position = position(write);
+    if (position == null) {
+      return List.of(write);
+    }
+    List<Queued> all = new ArrayList<>();
+    for (int index = 0; index < position.count(); index++) {
+      // A damaged database may have lost parts, and their numbers may be in use again.
+      Queued part = get(write.seq() - position.index() + index);
+      if (part != null && new Batches.Position(index, position.count()).equals(position(part))) {
+        all.add(part);
+      }
+    }
+    return all;
+  }
+
+  /** Returns the {@linkplain #unit units} with writes that still need work, in order. */
+  List<List<Queued>> openUnits() {
+    List<List<Queued>> units = new ArrayList<>();
+    long last = 0;
+    for (Queued write : open()) {
+      if (write.seq() > last) {
+        List<Queued> unit = unit(write);
+        units.add(unit);
+        last = unit.get(unit.size() - 1).seq();
+      }
+    }
+    return units;
   }
 
   /** Returns the write with that number, or null. */

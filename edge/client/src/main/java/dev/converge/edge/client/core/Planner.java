@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Selects the next batch of writes to upload. Writes to one entity are sent in order and wait for
  * each other; writes to other entities may overtake them. A batch has the writes of one priority
  * and those that they depend on, grouped by entity, so that they share commits and need to name few
- * other writes. Under access rules, {@link OrderedWrites} writes also keep their order across
- * entities.
+ * other writes. Under access rules, {@link OrderedWrites} writes also keep their order across entities. The parts of an all-or-nothing batch are sent, and wait, as one unit.
  */
 final class Planner {
   private final SyncStep step;
@@ -91,6 +90,9 @@ final class Planner {
    *     are sent
    */
   static List<Queued> duringFetch(SyncStep step, Session session, boolean isUploading) {
+    if (step.batches.blocked() > 0) {
+      return List.of(); // steady writes must not block the states again
+    }
     return next(
         step,
         session,
@@ -123,7 +125,7 @@ final class Planner {
 
   private List<Queued> plan(Priority lowest) {
     for (Priority priority : EnumSet.range(Priority.CRITICAL, lowest)) {
-      if (Groups.govern(step)) {
+      if (Groups.govern(step) || step.queue.hasBatches()) {
         takeInOrder(priority);
       } else {
         takeByEntity(priority);
@@ -152,12 +154,8 @@ final class Planner {
 
   private void takeInOrder(Priority priority) {
     OrderedWrites waiting = new OrderedWrites(step);
-    for (Queued write : withPredecessors(priority)) {
-      if (waiting.includes(write) || mustWait(write)) {
-        waiting.addWaiting(write);
-      } else {
-        take(write);
-      }
+    for (List<Queued> unit : withPredecessors(priority)) {
+      if (unit.stream().anyMatch(write -> waiting.includes(write) || mustWait(write))) { unit.forEach(waiting::addWaiting); } else { take(unit); }
       if (isFull) {
         return;
       }
@@ -165,23 +163,22 @@ final class Planner {
   }
 
   /** Returns the writes of a priority, and the earlier ones that they must not overtake. */
-  private Deque<Queued> withPredecessors(Priority priority) {
-    Deque<Queued> writes = new ArrayDeque<>();
+  private Deque<List<Queued>> withPredecessors(Priority priority) { Deque<List<Queued>> units = new ArrayDeque<>();
     OrderedWrites later = new OrderedWrites(step);
     Set<Long> needed = new HashSet<>();
-    List<Queued> open = step.queue.open();
+    Predicate<Queued> isDue = write -> write.handling().priority() == priority || later.includes(write) || needed.contains(write.seq());
+    List<List<Queued>> open = step.queue.openUnits();
     for (int i = open.size() - 1; i >= 0; i--) {
-      Queued write = open.get(i);
-      if (isToGo.test(write)
-          && (write.handling().priority() == priority
-              || later.includes(write)
-              || needed.contains(write.seq()))) {
-        writes.addFirst(write);
-        later.add(write);
-        needed.add(write.handling().needs());
+      List<Queued> unit = open.get(i);
+      if (unit.stream().anyMatch(isToGo) && unit.stream().anyMatch(isDue)) {
+        units.addFirst(unit);
+        for (Queued write : unit) {
+          later.add(write);
+          needed.add(write.handling().needs());
+        }
       }
     }
-    return writes;
+    return units;
   }
 
   private boolean isNew(Queued write) {
@@ -210,9 +207,7 @@ final class Planner {
       if (mustWait(write)) {
         return Dependencies.awaited(step, write);
       }
-      take(write);
-      if (isFull) {
-        return null;
+      take(List.of(write)); if (isFull) { return null;
       }
     }
     return null;
@@ -220,18 +215,17 @@ final class Planner {
 
   private boolean mustWait(Queued write) {
     return Dependencies.awaited(step, write) != null
-        || write.notBefore() > step.now.steady()
-        || !isRead(write, session)
+        || write.status().isLeft() // the other parts are about to fail with it
+        || (write.notBefore() > step.now.steady() && !write.isDone()) || !isRead(write, session) || Batches.isUnsupported(step, session, write)
         || isHeld.test(write);
   }
 
-  /** Adds a write to the batch if there is room for it. */
-  private void take(Queued write) {
-    boolean goesAlone = Uploads.isLarge(step, session, write);
-    isFull |= !batch.isEmpty() && (goesAlone || size + write.size() > room);
-    if (!isFull) {
-      size += write.size();
-      batch.put(write.seq(), write);
+  /** Adds a unit to the batch if there is room for it, or if it is the first. */
+  private void take(List<Queued> unit) {
+    boolean goesAlone = Uploads.isLarge(step, session, unit.get(0));
+    int added = unit.stream().mapToInt(Queued::size).sum();
+    isFull |= !batch.isEmpty() && (goesAlone || size + added > room || batch.size() + unit.size() > most);
+    if (!isFull) { size += added; unit.forEach(write -> batch.put(write.seq(), write));
       isFull = goesAlone || batch.size() >= most;
     }
   }

@@ -92,6 +92,10 @@ final class Removals {
     String why = "the entity was erased";
     Set<Long> refused = new HashSet<>();
     for (Queued write : step.queue.of(name)) {
+      if (write.isUnsure() && step.queue.position(write) != null) {
+        step.scrub(write); // the other parts may be stored, so the gateway has to decide
+        continue;
+      }
       boolean hadEffect = write.status() == Status.APPLIED || write.status() == Status.SAFE;
       step.scrub(
           hadEffect

@@ -1,5 +1,7 @@
 package dev.converge.edge.client.core;
 
+import java.util.List;
+import java.util.Collections;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
@@ -12,25 +14,35 @@ final class Requests {
   private Requests() {}
 
   static void write(SyncStep step, Input.Command command) {
+    step.add(made(step, command));
+    queued(step, command.handling().priority());
+  }
+
+  static void batch(SyncStep step, List<Input.Command> parts) {
+    parts.forEach(part -> step.addPart(made(step, part), parts.size()));
+    queued(step, Collections.min(parts.stream().map(part -> part.handling().priority()).toList()));
+  }
+
+  private static Queued made(SyncStep step, Input.Command command) {
     want(step, command.entity());
     // One instance for all writes to the entity.
     EntityName name = Objects.requireNonNull(step.entities.presentKey(command.entity()));
     TrackedEntity tracked = step.entities.get(name);
-    step.add(
-        Queued.made(
-            step.nextSeq++,
+    return Queued.made(step.nextSeq++,
             new WriteName(step.self.run(), step.nextNumber++),
             name,
             tracked == null ? SessionToken.EMPTY : tracked.seen(),
             command.schema(),
             command.size(),
-            command.handling(),
-            step.now));
+            command.handling(), step.now);
+  }
+
+  private static void queued(SyncStep step, Priority priority) {
     if (step.phase == Phase.OFFLINE) {
       step.go(Phase.QUEUING);
     }
     soon(step);
-    if (command.handling().priority() == Priority.CRITICAL) {
+    if (priority == Priority.CRITICAL) {
       step.due = step.phase == Phase.IDLE ? step.now.steady() : step.due;
       SyncRound.go(step);
     }
@@ -73,35 +85,51 @@ final class Requests {
     } else if (input instanceof Input.Resolved resolved) {
       SyncRound.resolved(step, resolved);
     } else if (input instanceof Input.Drop drop) {
-      Queued write = step.queue.get(drop.seq());
-      if (write != null && write.status().isLeft()) {
-        step.forget(write);
-        step.mustScrub |= SyncError.NOT_ALLOWED.equals(write.rule());
-        if (write.status() == Status.ASKED) {
-          Dependencies.refuseWith(step, Set.of(write.seq()));
-        }
-      }
+      failedUnit(step, drop.seq()).forEach(write -> drop(step, write));
     } else if (input instanceof Input.Again again) {
-      Queued write = step.queue.get(again.seq());
-      if (write != null && write.status().isLeft() && !write.isScrubbed()) {
-        want(step, write.entity());
-        step.put(write.status() == Status.REFUSED ? retried(step, write) : write.again());
-        // The present session has given it a verdict, and would not send it a second time.
-        step.session = step.session == null ? null : step.session.unverified(write.seq());
-        Dependencies.refuseWithCreation(step, write);
-        soon(step);
-      }
+      again(step, failedUnit(step, again.seq()));
     }
   }
 
-  private static Queued retried(SyncStep step, Queued refused) {
+  /** Returns a failed write with the other parts of its batch; nothing if it has not failed. */
+  private static List<Queued> failedUnit(SyncStep step, long seq) {
+    Queued write = step.queue.get(seq);
+    return write != null && write.status().isLeft() ? step.queue.unit(write) : List.of();
+  }
+
+  private static void drop(SyncStep step, Queued write) {
+    step.forget(write);
+    step.mustScrub |= SyncError.NOT_ALLOWED.equals(write.rule());
+    if (write.status() == Status.ASKED) {
+      Dependencies.refuseWith(step, Set.of(write.seq()));
+    }
+  }
+
+  private static void again(SyncStep step, List<Queued> unit) {
+    if (unit.isEmpty() || unit.stream().anyMatch(Queued::isScrubbed)) {
+      return;
+    }
+    boolean isRefused = unit.stream().allMatch(write -> write.status() == Status.REFUSED);
+    boolean needsContext = unit.stream().anyMatch(Requests::needsContext);
+    for (Queued write : unit) {
+      want(step, write.entity());
+      step.put(isRefused ? retried(step, write, needsContext) : write.again());
+      // The present session has given it a verdict, and would not send it a second time.
+      step.session = step.session == null ? null : step.session.unverified(write.seq());
+    }
+    unit.forEach(write -> Dependencies.refuseWithCreation(step, write));
+    soon(step);
+  }
+
+  /** Returns whether a write would be refused again with its old context. */
+  private static boolean needsContext(Queued refused) {
+    return Verdict.STALE_CONTEXT.equals(refused.rule())
+        || Verdict.NOT_LOADED.equals(refused.rule())
+        || (Dependencies.RULE.equals(refused.rule()) && refused.seen().equals(SessionToken.EMPTY));
+  }
+
+  private static Queued retried(SyncStep step, Queued refused, boolean needsContext) {
     TrackedEntity tracked = step.entities.get(refused.entity());
-    // With its old context it would be refused again.
-    boolean needsContext =
-        Verdict.STALE_CONTEXT.equals(refused.rule())
-            || Verdict.NOT_LOADED.equals(refused.rule())
-            || (Dependencies.RULE.equals(refused.rule())
-                && refused.seen().equals(SessionToken.EMPTY));
     Queued write = tracked != null && needsContext ? refused.madeFrom(tracked.seen()) : refused;
     return write.renamed(new WriteName(step.self.run(), step.nextNumber++));
   }

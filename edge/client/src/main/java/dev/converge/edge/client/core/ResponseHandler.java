@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import java.util.Objects;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -33,15 +34,20 @@ final class ResponseHandler {
         0,
         verdict.is() == Verdict.Is.CONFLICT ? 1 : 0,
         verdict.is() == Verdict.Is.REFUSED ? 1 : 0);
-    if (write.isScrubbed()) {
+    boolean isPart = step.queue.position(write) != null;
+    if (write.isScrubbed() && !isPart) {
       return; // its entity was erased meanwhile
+    }
+    if (write.isScrubbed() && verdict.place() != null) {
+      step.put(write.ledToNothing(write.rule(), write.why()));
+      return;
     }
     switch (verdict.is()) {
       case APPLIED, CONFLICT -> {
         SessionToken place = step.tokens.parse(verdict.place());
-        step.put(
-            write
-                .applied(place, seen(step, write).covers(place), verdict.rule(), verdict.why())
+        // A part that had no effect may have one if another gateway runs its batch again.
+        Queued unapplied = isPart && write.place() == null ? write.lost() : write;
+        step.put(unapplied.applied(place, seen(step, write).covers(place), verdict.rule(), verdict.why())
                 .withConflict(verdict.conflict()));
         if (verdict.conflict() != null
             && write.conflict() == null
@@ -216,6 +222,20 @@ final class ResponseHandler {
         step.put(write.in((isMore && write.isIn()) || place == null || seen.covers(place)));
       }
     }
+  }
+
+  /** Returns whether {@link #state} would leave an entity without what a state adds to it. */
+  static boolean blocks(SyncStep step, EntityState state, long finalTo) {
+    EntityName name = new EntityName(state.type(), state.id());
+    TrackedEntity tracked = Objects.requireNonNullElse(step.entities.get(name), TrackedEntity.ABSENT);
+    SessionToken seen = step.tokens.parse(state.seen());
+    if (state.gone() || !(step.isWanted(name) || step.mayMatch(name)) || step.health.isDenied(name) || tracked.seen().covers(seen)) {
+      return false;
+    }
+    return isUnsure(step, name, seen)
+        || state.patch() != null
+        || (step.schedule.isInterim() && Downloads.hasBacklog(step, name))
+        || !(seen.covers(tracked.seen()) || (tracked.time() > 0 && tracked.time() <= finalTo));
   }
 
   /** Excludes an entity from syncing. It keeps its state, unless access is denied. */

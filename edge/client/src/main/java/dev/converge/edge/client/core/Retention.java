@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import java.util.function.Predicate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +16,16 @@ final class Retention {
    * Returns whether the cluster may have forgotten a write's name, so that a retry could be applied
    * twice.
    */
-  static boolean isTooOld(SyncStep step, Session session, Queued write) {
+  private static boolean isTooOld(SyncStep step, Session session, Queued write) {
     return write.tried() > 0
         && write.tried() < session.time(step.now) - session.welcome().remember();
+  }
+
+  /** Returns whether {@link #leaveOld} changes a write. It skips the finished parts of a batch. */
+  static boolean mustLeave(SyncStep step, Session session, Queued write) {
+    return isTooOld(step, session, write)
+        && !write.isDone()
+        && (write.status() != Status.SAFE || session.lacking().contains(write.seq()));
   }
 
   /** Stops resending the writes that are {@linkplain #isTooOld too old}. */
@@ -41,15 +49,20 @@ final class Retention {
   static void forgetOld(SyncStep step) {
     List<Queued> done = step.queue.done();
     Map<EntityName, Boolean> isQuiet = new HashMap<>();
-    for (int i = 0; i < done.size(); i++) {
-      Queued write = done.get(i);
-      boolean isSurplus = i < done.size() - KEPT && write.conflict() == null;
-      if (write.status() == Status.SAFE
-          && (isSurplus || Math.abs(step.now.wall() - write.lastTry()) > step.settings.keepSynced())
+    long firstKept = done.size() > KEPT ? done.get(done.size() - KEPT).seq() : 0;
+    Predicate<Queued> isOld = write -> write.status() == Status.SAFE && ((write.seq() < firstKept && write.conflict() == null) || Math.abs(step.now.wall() - write.lastTry()) > step.settings.keepSynced())
           && !step.hasChanged(write) // the application has not been notified of the change yet
           && isQuiet.computeIfAbsent(
-              write.entity(), name -> step.queue.of(name).stream().allMatch(Queued::isDone))) {
-        step.forget(write);
+              write.entity(), name -> step.queue.of(name).stream().allMatch(Queued::isDone));
+    long last = 0;
+    for (Queued write : done) {
+      if (write.seq() > last) {
+        // If the cluster loses a batch, all its parts have to be sent again.
+        List<Queued> unit = step.queue.unit(write);
+        last = unit.get(unit.size() - 1).seq();
+        if (unit.stream().allMatch(isOld)) {
+          unit.forEach(step::forget);
+        }
       }
     }
   }

@@ -62,7 +62,7 @@ final class SyncRound {
     boolean isUploading = step.schedule.isInterim() && step.failures == 0 && !isFarAhead;
     List<Queued> batch =
         isFetching ? Planner.duringFetch(step, session, isUploading) : Planner.next(step, session);
-    if (batch.stream().anyMatch(write -> Retention.isTooOld(step, session, write))) {
+    if (batch.stream().anyMatch(write -> Retention.mustLeave(step, session, write))) {
       Retention.leaveOld(step, session);
       go(step);
     } else if (isFetching) {
@@ -155,26 +155,35 @@ final class SyncRound {
     step.due = now + step.settings.every();
     Session session = step.session;
     OrderedWrites waiting = new OrderedWrites(step);
-    step.queue.forEachOpen(
-        (seq, write) -> {
-          long notBefore = Math.max(write.notBefore(), step.pacing.notBefore());
-          if (notBefore > now) {
-            step.due = Math.min(step.due, notBefore);
-            waiting.addWaiting(write);
-          } else if (Dependencies.awaited(step, write) != null
-              || (write.place() == null && session != null && !Planner.isRead(write, session))) {
-            waiting.addWaiting(write);
-          } else if (write.place() == null && waiting.includes(write)) {
-            waiting.addWaiting(write);
-          } else if (write.place() == null) {
-            step.due = Math.min(step.due, Math.max(now, dueOf(step, write)));
-          }
-        });
+    step.queue.openUnits().forEach(unit -> plan(step, unit, waiting));
     GatewayReads.resend(step, true);
     if (step.isStale || step.schedule.isRequested() || !step.connection.suspects().isEmpty()) {
-      step.due = now;
-    } else if (session != null) {
-      Downloads.poll(step, session);
+      step.due = now; } else if (step.batches.blocked() > 0) { step.due = Math.min(step.due, Batches.retryAt(step)); } else if (session != null) { Downloads.poll(step, session); } }
+
+  /** Schedules the next sync for a write, or for the parts of a batch. */
+  private static void plan(SyncStep step, List<Queued> unit, OrderedWrites waiting) {
+    Session session = step.session;
+    long notBefore = step.pacing.notBefore();
+    boolean isHeld = false;
+    boolean isUnsent = false;
+    for (Queued write : unit) {
+      notBefore = write.isDone() ? notBefore : Math.max(notBefore, write.notBefore());
+      isUnsent |= write.place() == null && !write.isDone();
+      isHeld |= waiting.includes(write);
+      if (session != null) {
+        isHeld |= !Planner.isRead(write, session) || Batches.isUnsupported(step, session, write);
+        Batches.explain(step, session, write);
+      }
+    }
+    if (notBefore > step.now.steady()) {
+      step.due = Math.min(step.due, notBefore);
+      unit.forEach(waiting::addWaiting);
+    } else if ((isUnsent && isHeld) || unit.stream().anyMatch(write -> Dependencies.awaited(step, write) != null)) {
+      unit.forEach(waiting::addWaiting);
+    } else if (isUnsent) {
+      for (Queued write : unit) {
+        step.due = Math.min(step.due, Math.max(step.now.steady(), dueOf(step, write)));
+      }
     }
   }
 

@@ -57,6 +57,7 @@ final class SyncStep {
   Link connection;
   Schedule schedule;
   Health health;
+  Batches.Progress batches;
 
   /** See {@link Effect.Save#mustScrub}. */
   boolean mustScrub;
@@ -74,6 +75,7 @@ final class SyncStep {
   private final List<Effect> sends = new ArrayList<>();
   private final List<Effect> news = new ArrayList<>();
   private @Nullable Queued made;
+  private final List<Queued> madeParts = new ArrayList<>();
 
   SyncStep(DeviceState before, Moment now) {
     this.before = before;
@@ -105,7 +107,7 @@ final class SyncStep {
     facts = before.facts();
     connection = before.connection();
     schedule = before.schedule();
-    health = before.health();
+    health = before.health(); batches = before.batches();
   }
 
   /** Copies the fields that are not stored from the state before the store was reloaded. */
@@ -143,6 +145,18 @@ final class SyncStep {
     queue = queue.put(write);
     publish(new News.Moved(write));
     publish(new News.Changed(write.entity()));
+  }
+
+  /** Adds the next part of a new batch. */
+  void addPart(Queued write, int count) {
+    queue = queue.put(write).inBatch(write.seq(), new Batches.Position(madeParts.size(), count));
+    madeParts.add(write);
+    publish(new News.Moved(write));
+    publish(new News.Changed(write.entity()));
+  }
+
+  List<Queued> changedWrites() {
+    return new ArrayList<>(changed.values());
   }
 
   /** Records a changed write, which may change the displayed state. */
@@ -303,12 +317,11 @@ final class SyncStep {
     }
   }
 
-  DeviceSync.Next end() {
+  DeviceSync.Next end() { if (queue.hasBatches()) { Batches.failTogether(this); }
     List<Effect> effects = new ArrayList<>();
     boolean isCursorNew = !Objects.equals(checkpoint, before.checkpoint());
     boolean areFactsNew = !facts.equals(before.facts());
-    if (made != null
-        || !changed.isEmpty()
+    if (made != null || !madeParts.isEmpty() || !changed.isEmpty()
         || !forgotten.isEmpty()
         || !states.isEmpty()
         || !behind.isEmpty()
@@ -334,8 +347,7 @@ final class SyncStep {
               matches,
               areFactsNew ? facts : null,
               scrubbed,
-              mustScrub,
-              groups));
+              mustScrub, groups, madeParts));
     }
     effects.addAll(sends);
     effects.addAll(news);
@@ -367,8 +379,7 @@ final class SyncStep {
             rooms,
             facts,
             connection,
-            schedule,
-            health),
+            schedule, health, batches),
         effects);
   }
 

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.edge.client.core.Batches;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
@@ -22,6 +23,7 @@ public final class MemoryStore implements DeviceStore {
   private final String device;
   private final Map<Long, Queued> writes = new TreeMap<>();
   private final Map<Long, JsonNode> commands = new HashMap<>();
+  private final Map<Long, Batches.Position> parts = new HashMap<>();
   private final Map<EntityName, TrackedEntity> entities = new HashMap<>();
   private final Map<EntityName, EntityState> states = new HashMap<>();
   private Map<EntityRange, Boolean> ranges = Map.of();
@@ -38,7 +40,7 @@ public final class MemoryStore implements DeviceStore {
   public MemoryStore copy() {
     MemoryStore copy = new MemoryStore(device);
     copy.writes.putAll(writes);
-    copy.commands.putAll(commands);
+    copy.commands.putAll(commands); copy.parts.putAll(parts);
     copy.entities.putAll(entities);
     copy.states.putAll(states);
     copy.ranges = ranges;
@@ -58,8 +60,7 @@ public final class MemoryStore implements DeviceStore {
         ranges,
         checkpoint,
         finalTo,
-        lastSync,
-        facts);
+        lastSync, facts, new HashMap<>(parts));
   }
 
   @Override
@@ -67,6 +68,12 @@ public final class MemoryStore implements DeviceStore {
     if (what.made() != null && command != null) {
       writes.put(what.made().seq(), what.made());
       commands.put(what.made().seq(), command);
+    }
+    for (int i = 0; command != null && i < what.batch().size(); i++) {
+      Queued part = what.batch().get(i);
+      writes.put(part.seq(), part);
+      commands.put(part.seq(), command.get(i));
+      parts.put(part.seq(), new Batches.Position(i, what.batch().size()));
     }
     what.writes().forEach(write -> writes.put(write.seq(), write));
     what.scrubbed().forEach(seq -> commands.put(seq, Json.object()));
@@ -76,7 +83,7 @@ public final class MemoryStore implements DeviceStore {
     }
     for (Queued write : what.forgotten()) {
       writes.remove(write.seq());
-      commands.remove(write.seq());
+      commands.remove(write.seq()); parts.remove(write.seq());
     }
     for (EntityState state : what.states()) {
       EntityName name = new EntityName(state.type(), state.id());

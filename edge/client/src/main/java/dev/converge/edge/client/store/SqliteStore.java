@@ -1,5 +1,6 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.edge.client.core.Batches;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
@@ -148,7 +149,7 @@ public final class SqliteStore implements DeviceStore {
         meta(CHECKPOINT),
         number(FINAL_TO),
         number(LAST_SYNC),
-        Tables.readFacts(database).withAccess(readers.ofUser()));
+        Tables.readFacts(database).withAccess(readers.ofUser()), Tables.readParts(database));
   }
 
   @Override
@@ -168,11 +169,9 @@ public final class SqliteStore implements DeviceStore {
     needsCheckpoint |= overwrites && what.groups().values().stream().anyMatch(List::isEmpty);
     Queued made = what.made();
     if (made != null && command != null) {
-      List<@Nullable Object> values = new ArrayList<>();
-      Collections.addAll(values, Tables.changing(made, cipher));
-      Collections.addAll(values, Tables.lasting(made));
-      values.add(ContentColumn.COMMAND.encrypt(cipher, StoredJson.text(command), made.seq()));
-      database.execute(Tables.INSERT_PENDING, values.toArray());
+      insert(made, command, null); }
+    for (int i = 0; command != null && i < what.batch().size(); i++) {
+      insert(what.batch().get(i), command.get(i), new Batches.Position(i, what.batch().size()));
     }
     for (Queued write : what.writes()) {
       database.execute(Tables.UPDATE_PENDING, Tables.changing(write, cipher));
@@ -232,6 +231,14 @@ public final class SqliteStore implements DeviceStore {
     if (what.lastSync() != 0) {
       database.execute(Tables.WRITE_META, LAST_SYNC, String.valueOf(what.lastSync()));
     }
+  }
+
+  private void insert(Queued made, JsonNode command, Batches.@Nullable Position position) {
+    List<@Nullable Object> values = new ArrayList<>();
+    Collections.addAll(values, Tables.changing(made, cipher));
+    Collections.addAll(values, Tables.lasting(made, position));
+    values.add(ContentColumn.COMMAND.encrypt(cipher, StoredJson.text(command), made.seq()));
+    database.execute(Tables.INSERT_PENDING, values.toArray());
   }
 
   private void markForScrub() {

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.store;
 
+import dev.converge.edge.client.core.Batches;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.EntityRange;
 import dev.converge.edge.client.core.Handling;
@@ -94,7 +95,21 @@ final class Tables {
   static final String WRITE_COMMAND = "UPDATE pending SET command = ? WHERE seq = ?";
   static final String DELETE_PENDING = "DELETE FROM pending WHERE seq = ?";
 
+  /**
+   * A part of a batch never coalesces, so that column has its position, as a negative number. The
+   * database thus keeps its format, and older clients can open it.
+   */
+  private static final int PART_BASE = 1_000;
+
   private Tables() {}
+
+  static Map<Long, Batches.Position> readParts(SqlDatabase database) {
+    Map<Long, Batches.Position> parts = new HashMap<>();
+    database.query(
+        "SELECT seq, -coalesces FROM pending WHERE coalesces < 0",
+        row -> parts.put(row.number(1), new Batches.Position((int) row.number(2) % PART_BASE, (int) row.number(2) / PART_BASE)));
+    return parts;
+  }
 
   /** Returns whether one of the tables exists that are created only when they are needed. */
   static boolean exists(SqlDatabase database, String table) {
@@ -193,7 +208,7 @@ final class Tables {
         shared.of(
             new Handling(
                 priority == null ? Priority.NORMAL : Priority.valueOf(priority),
-                row.number(21) != 0,
+                row.number(21) > 0,
                 row.number(22))));
   }
 
@@ -220,7 +235,7 @@ final class Tables {
   }
 
   /** Returns the remaining parameters of {@link #INSERT_PENDING}, except the command. */
-  static Object[] lasting(Queued write) {
+  static Object[] lasting(Queued write, Batches.@Nullable Position position) {
     return new Object[] {
       write.entity().type(),
       write.entity().id(),
@@ -228,7 +243,7 @@ final class Tables {
       write.at(),
       write.steady(),
       write.handling().priority().name(),
-      write.handling().coalesces() ? 1 : 0,
+      position != null ? -(position.count() * PART_BASE + position.index()) : write.handling().coalesces() ? 1 : 0,
       write.handling().needs()
     };
   }

@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Moment;
@@ -47,7 +48,9 @@ abstract class DrivenDevice {
     state = next.state();
     for (Effect effect : next.effects()) {
       if (effect instanceof Effect.Save save) {
-        store.save(save, COMMAND);
+        ArrayNode parts = Json.array();
+ save.batch().forEach(part -> parts.add(COMMAND));
+ store.save(save, parts.isEmpty() ? COMMAND : parts);
       } else if (effect instanceof Effect.Send send) {
         sent.add(send.frame());
       } else if (effect instanceof Effect.SendWrites writes) {

@@ -70,7 +70,7 @@ class OptionalTablesTest {
             ClusterFacts.NONE.withAccess(ACCESS),
             List.of(),
             false,
-            Map.of(NOTE, ACCESS.groups())),
+            Map.of(NOTE, ACCESS.groups()), List.of()),
         null);
   }
 

@@ -42,7 +42,7 @@ class RemovedStatesTest {
         ClusterFacts.NONE.withAccess(ACCESS),
         List.of(),
         false,
-        Map.of(NOTE, groups));
+        Map.of(NOTE, groups), List.of());
   }
 
   private boolean hasSecret() throws IOException {

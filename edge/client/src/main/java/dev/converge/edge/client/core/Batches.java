@@ -1,0 +1,82 @@
+package dev.converge.edge.client.core;
+
+import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Frame;
+import java.util.List;
+import java.util.Set;
+import java.util.HashSet;
+/**
+ * Keeps all-or-nothing batches whole: the device's own in its queue, and those of other writers in
+ * its states. Each part of an own batch is a write in the queue, and their numbers are consecutive.
+ */
+public final class Batches {
+  private static final String UNSUPPORTED = "the gateway does not support batches; upgrade the nodes";
+
+  private Batches() {}
+
+  /** The position of a write in its batch. */
+  public record Position(int index, int count) {}
+
+  /**
+   * How far the states are known to contain whole batches.
+   *
+   * @param isWhole whether no list of changes is partly stored; false until this run has finished one
+   * @param firstRequest the first request that was sent after the last page of an unfinished list
+   * @param blocked the number of responses in a row whose batches could not be accepted
+   */
+  record Progress(boolean isWhole, long firstRequest, int blocked) {
+    static final Progress NONE = new Progress(false, 0, 0);
+
+    Progress stored(Frame.Changes changes, long nextRequest) {
+      if (!changes.more()) {
+        return new Progress(changes.ask() >= firstRequest, firstRequest, 0);
+      }
+      return changes.items().isEmpty() ? this : new Progress(false, nextRequest, 0);
+    }
+
+    Progress blockedAgain() {
+      return new Progress(isWhole, firstRequest, blocked + 1);
+    }
+  }
+
+  /** Returns when to ask again for states that were blocked. */
+  static long retryAt(SyncStep step) {
+    int blocked = step.batches.blocked();
+    return step.now.steady() + (blocked == 1 ? 0 : step.settings.backoff(blocked - 1, step.now.chance()));
+  }
+
+  /** Returns whether a write is a part that this session's gateway would not run. */
+  static boolean isUnsupported(SyncStep step, Session session, Queued write) {
+    return step.queue.position(write) != null && !session.can(Capabilities.BATCHES);
+  }
+
+  /** Tells the application why a part waits, if that is because of the gateway. */
+  static void explain(SyncStep step, Session session, Queued write) {
+    if (write.place() == null && !write.isDone() && isUnsupported(step, session, write)) {
+      step.put(write.later(write.notBefore(), write.tries(), UNSUPPORTED));
+    }
+  }
+
+  /** Makes the other parts fail with each that has failed in this step, for whatever reason. */
+  static void failTogether(SyncStep step) {
+    Set<Long> refused = new HashSet<>();
+    for (Queued failed : step.changedWrites()) {
+      for (Queued part : failed.status().isLeft() ? step.queue.unit(failed) : List.<Queued>of()) {
+        if (part.status().isLeft()) {
+          continue;
+        }
+        boolean isRefusal = failed.status() == Status.REFUSED;
+        String why = "the batch's write to " + failed.entity() + " has failed: " + failed.why();
+        step.put(part.left(failed.status(), isRefusal ? BatchPart.RULE : failed.rule(), why));
+        if (isRefusal) {
+          refused.add(part.seq());
+        }
+      }
+    }
+    if (!refused.isEmpty()) {
+      Dependencies.refuseWith(step, refused);
+      failTogether(step);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+INSERT INTO pending VALUES(3,'b4tch',1,'note','a','{"command":"~batch","i":0,"of":2,"c":{"command":"patch","fields":{"count":1}}}','AQA',1,1798161401200,340,'pending',0,NULL,0,0,0,NULL,NULL,NULL,'NORMAL',-2000,0);
+INSERT INTO pending VALUES(4,'b4tch',2,'note','b','{"command":"~batch","i":1,"of":2,"c":{"command":"patch","fields":{"count":-1}}}','AQA',1,1798161401200,340,'pending',0,NULL,0,0,0,NULL,NULL,NULL,'NORMAL',-2001,0);
