@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.edge.client.core.Priority;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import dev.converge.edge.client.EdgeClient;
@@ -17,18 +18,18 @@ import java.util.stream.IntStream;
 import java.time.Duration;
 /** Transfers among 100 accounts on two devices at once, while a third adds them up. */
 final class DeviceTransfers {
-  private static final Duration LIMIT = Duration.ofSeconds(120);
-  private static final int ACCOUNTS = 100;
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String TYPE = "account";
+ private static final int ACCOUNTS = 100;
   private static final int EACH = Integer.getInteger("converge.transfers", Boolean.getBoolean("tests.full") ? 2_000 : 60);
 
-  private final String type;
+  
   private final String prefix;
   private final int[] expected = new int[ACCOUNTS];
   private final List<String> wrongSums = new CopyOnWriteArrayList<>();
   private final AtomicInteger views = new AtomicInteger();
 
-  DeviceTransfers(String type, String prefix) {
-    this.type = type;
+  DeviceTransfers(String prefix) {
     this.prefix = prefix;
   }
 
@@ -36,7 +37,7 @@ final class DeviceTransfers {
   void run(EdgeConfig first, EdgeConfig second, EdgeConfig reader) {
     try (EdgeClient one = watched(first); EdgeClient two = watched(second); EdgeClient three = watched(reader)) {
       List<EdgeClient> all = List.of(one, two, three);
-      one.batch(b -> IntStream.range(0, ACCOUNTS).forEach(i -> b.document(type, prefix + i).patch(Map.of("team", "bank", "balance", 0))));
+      one.batch(b -> IntStream.range(0, ACCOUNTS).forEach(i -> b.document(TYPE, prefix + i).patch(Map.of( "balance", 0))));
       all.forEach(device -> await().atMost(LIMIT).until(() -> device.isLoaded() && rows(device).size() == ACCOUNTS));
       Random random = new Random(1);
       two.pause();
@@ -67,16 +68,16 @@ final class DeviceTransfers {
     expected[to] += amount;
     return device.batch(
         b -> {
-          b.document(type, prefix + from).increment("balance", -amount);
-          b.document(type, prefix + to).increment("balance", amount);
+          b.document(TYPE, prefix + from).priority(Priority.CRITICAL).increment("balance", -amount);
+          b.document(TYPE, prefix + to).increment("balance", amount);
         });
   }
 
   private EdgeClient watched(EdgeConfig config) {
-    EdgeClient device = EdgeClient.open(config);
-    device.want(type, prefix);
+    EdgeClient device = EdgeClient.open(config.documents(TYPE));
+    device.want(TYPE, prefix);
     device.watchQuery(
-        Query.of(type).prefix(prefix),
+        Query.of(TYPE).prefix(prefix),
         rows -> {
           // These lists fit one response, so no view may differ, even while the device loads.
           int sum = rows.stream().mapToInt(DeviceTransfers::balance).sum();
@@ -89,7 +90,7 @@ final class DeviceTransfers {
   }
 
   private List<Query.Row> rows(EdgeClient device) {
-    return device.query(Query.of(type).prefix(prefix));
+    return device.query(Query.of(TYPE).prefix(prefix));
   }
 
   private List<Integer> balances(EdgeClient device) {

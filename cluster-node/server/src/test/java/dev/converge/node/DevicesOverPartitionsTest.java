@@ -1,5 +1,9 @@
 package dev.converge.node;
 
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.edge.client.Written;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,13 +75,13 @@ class DevicesOverPartitionsTest {
         ConvergeNode.start(
             NodeConfig.builder("node-1")
                 .dataDir(folder.resolve("node"))
-                .http(http)
+                .http(http).documents(Map.of("account", new DocumentTypeConfig(Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.FIRST_WINS)))
                 .remote(new Endpoint("127.0.0.1", port + 1))
                 .edge(
                     dev.converge.node.config.EdgeConfig.DEFAULT.withTelemetry(
                         new TelemetryConfig(Duration.ZERO, Optional.empty(), Duration.ZERO)))
                 .build(),
-            ConfigFactory.parseString("converge.partitions { count = 4, key-segments = 1 }, converge.documents.account {}"));
+            ConfigFactory.parseString("converge.partitions { count = 4, key-segments = 1 }"));
   }
 
   @AfterAll
@@ -166,7 +170,7 @@ class DevicesOverPartitionsTest {
 
   @Test
   void devicesShowTransfersWhole() {
-    new DeviceTransfers("account", "bank/").run(device("teller-1").documents("account"), device("teller-2").documents("account"), device("auditor").documents("account"));
+    new DeviceTransfers("bank/").run(device("teller-1"), device("teller-2"), device("auditor"));
   }
 
   @Test

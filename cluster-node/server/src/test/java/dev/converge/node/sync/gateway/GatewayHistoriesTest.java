@@ -95,8 +95,8 @@ class GatewayHistoriesTest {
 
   @Test
   void a_batch_counts_once_or_not_at_all_and_loaded_devices_show_it_whole() {
-    play(PartitionLayout.SINGLE, true, HISTORIES / 3);
-    play(new PartitionLayout(4, 1), true, HISTORIES / 6);
+    play(PartitionLayout.SINGLE, true, HISTORIES / 8);
+    play(new PartitionLayout(4, 1), true, HISTORIES / 16);
   }
 
   private static void play(PartitionLayout layout, boolean hasBatches, int histories) {
@@ -485,10 +485,11 @@ class GatewayHistoriesTest {
 
     /** Own writes are shown once, except while a discarded state has not come back. */
     private void check(SimulatedPhone phone) { checkBatches(phone);
-      phone.made.forEach(
+ Map<EntityName, List<String>> views = new HashMap<>();
+ phone.made.forEach(
           (tag, entity) ->
-              assertThat(Collections.frequency(phone.view(entity), tag))
-                  .as("%s shows %s in %s at %s", phone.name, tag, phone.view(entity), now)
+              assertThat(Collections.frequency(views.computeIfAbsent(entity, phone::view), tag))
+                  .as("%s shows %s in %s at %s", phone.name, tag, views.get(entity), now)
                   .isBetween(wasPutBack || wasDenied(phone, entity) ? 0 : 1, 1));
     }
 

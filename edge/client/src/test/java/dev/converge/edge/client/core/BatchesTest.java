@@ -70,10 +70,9 @@ class BatchesTest extends DrivenDevice {
     connectWithBatches();
     hear(new Frame.Slow(1, 2));
     answer(name -> name.number() == 2 ? Verdict.none(name) : Verdict.applied(name, PLACE));
-    take(new Input.Lost(state.link(), "cut", 0));
+    take(new Input.Lost(state.link(), "cut", 0)); time += 10;
 
-    connectWithBatches();
-    wakeWhenDue();
+ connectWithBatches();
 
     assertThat(sent).filteredOn(Frame.Write.class::isInstance).hasSize(2);
     assertThat(batch()).containsExactly(1L, 2L, 3L);
@@ -113,7 +112,8 @@ class BatchesTest extends DrivenDevice {
     queueBatch("a", "b", "c");
     for (int i = 0; i < Settings.DEFAULT.maxTries(); i++) {
       time += 600_000;
-      connectWithBatches();
+      connectWithBatches(); if (sent.get(sent.size() - 1) instanceof Frame.Got) { states(); // it fetches first after several failed uploads
+}
       assertThat(batch()).containsExactly(1L, 2L, 3L);
       hear(Frame.Problem.of(Frame.Problem.TOO_LARGE, "too many writes"));
     }
