@@ -1,5 +1,6 @@
 package dev.converge.edge.client;
 
+import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -47,7 +48,15 @@ final class Queries {
 
   List<Query.Row> query(Query query) {
     types.get(query.range().type());
-    return select(query, query.maxRows()).first(query.maxRows());
+    return withWholeBatches(() -> select(query, query.maxRows()).first(query.maxRows())); }
+
+  /** A scan lets writes and states pass, so it is repeated under the lock if a batch has passed. */
+  private <T> T withWholeBatches(Supplier<T> scan) {
+    long before = loop.state().batchesShown();
+    T result = scan.get();
+    synchronized (loop) {
+      return loop.state().batchesShown() == before ? result : scan.get();
+    }
   }
 
   private Selection select(Query query, long wanted) {
@@ -96,6 +105,10 @@ final class Queries {
         }
       }
     }
+    return withWholeBatches(() -> countByScan(query));
+  }
+
+  private int countByScan(Query query) {
     int count = 0;
     for (String id : rows.ids(query.range().type(), query.range().prefix())) {
       count += rows.matching(query, id) == null ? 0 : 1;
@@ -169,12 +182,12 @@ final class Queries {
   Runnable watchQuery(Query query, Consumer<List<Query.Row>> watcher) {
     types.get(query.range().type());
     loop.requireOpen();
-    QueryWatch watch = new QueryWatch(query, rows, wanted -> select(query, wanted), watcher);
+    QueryWatch watch = new QueryWatch(query, rows, wanted -> select(query, wanted));
     watches.add(watch);
     Runnable stop =
         listeners.watch(
             news -> news instanceof News.Changed changed && query.range().has(changed.entity()),
-            () -> watch.refresh(takeChanged(watch)));
+            () -> watcher.accept(withWholeBatches(() -> watch.refresh(takeChanged(watch)))));
     return () -> {
       stop.run();
       watches.remove(watch);

@@ -16,7 +16,7 @@ final class QueryWatch {
   private final Query query;
   private final Rows rows;
   private final LongFunction<Selection> select;
-  private final Consumer<List<Query.Row>> watcher;
+  
 
   /** Guarded by this object; the other mutable fields belong to the callback thread. */
   private final Set<String> changed = new HashSet<>();
@@ -25,11 +25,11 @@ final class QueryWatch {
 
   /** Creates a watch; {@code select} runs the whole query for a number of rows. */
   QueryWatch(
-      Query query, Rows rows, LongFunction<Selection> select, Consumer<List<Query.Row>> watcher) {
+      Query query, Rows rows, LongFunction<Selection> select) {
     this.query = query;
     this.rows = rows;
     this.select = select;
-    this.watcher = watcher;
+    
   }
 
   Query query() {
@@ -47,8 +47,8 @@ final class QueryWatch {
     return ids;
   }
 
-  /** Applies changes, and calls the watcher. */
-  void refresh(List<String> ids) {
+  /** Applies changes, and returns the result. */
+ List<Query.Row> refresh(List<String> ids) {
     Selection next = selection;
     selection = null; // so that a failure below makes the next refresh run the whole query
     if (next != null) {
@@ -58,7 +58,7 @@ final class QueryWatch {
       next = select.apply((long) query.maxRows() + SPARE);
     }
     selection = next;
-    watcher.accept(next.first(query.maxRows()));
+    return next.first(query.maxRows());
   }
 
   /** Makes the next refresh run the whole query. */

@@ -24,19 +24,23 @@ public final class Batches {
    * @param isWhole whether no list of changes is partly stored; false until this run has finished one
    * @param firstRequest the first request that was sent after the last page of an unfinished list
    * @param blocked the number of responses in a row whose batches could not be accepted
+   * @param shown see {@link DeviceState#batchesShown}
    */
-  record Progress(boolean isWhole, long firstRequest, int blocked) {
-    static final Progress NONE = new Progress(false, 0, 0);
+  record Progress(boolean isWhole, long firstRequest, int blocked, long shown) {
+    static final Progress NONE = new Progress(false, 0, 0, 0);
 
     Progress stored(Frame.Changes changes, long nextRequest) {
       if (!changes.more()) {
-        return new Progress(changes.ask() >= firstRequest, firstRequest, 0);
+        return new Progress(changes.ask() >= firstRequest, firstRequest, 0, shown);
       }
-      return changes.items().isEmpty() ? this : new Progress(false, nextRequest, 0);
+      return changes.items().isEmpty() ? this : new Progress(false, nextRequest, 0, shown);
     }
 
     Progress blockedAgain() {
-      return new Progress(isWhole, firstRequest, blocked + 1);
+      return new Progress(isWhole, firstRequest, blocked + 1, shown); }
+
+    Progress showing() {
+      return new Progress(isWhole, firstRequest, blocked, shown + 1);
     }
   }
 

@@ -168,6 +168,11 @@ public record DeviceState(
         && entities.findKey((name, tracked) -> tracked.isBehind() && !health.isDenied(name)) == null;
   }
 
+  /** Returns a number that changes whenever a batch enters or leaves the views. */
+  public long batchesShown() {
+    return batches.shown();
+  }
+
   /** Returns the last failure; null once a sync has succeeded. */
   public @Nullable SyncError error() {
     return health.error();

@@ -139,7 +139,7 @@ final class Downloads {
     for (EntityState state : changes.items()) {
       if (isBlocked && state.together()) {
         continue;
-      }
+      } step.batches = state.together() ? step.batches.showing() : step.batches;
       ResponseHandler.state(step, state, changes.finalTo());
       lacksBase |=
           state.patch() != null && isBehind(step, new EntityName(state.type(), state.id()));

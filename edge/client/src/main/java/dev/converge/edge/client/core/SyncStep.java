@@ -125,7 +125,7 @@ final class SyncStep {
     round = earlier.round();
     asks = earlier.asks();
     schedule = earlier.schedule();
-    health = earlier.health();
+    health = earlier.health(); batches = earlier.batches().showing(); // the failed step may have been committed
   }
 
   void go(Phase next) {
@@ -150,7 +150,7 @@ final class SyncStep {
   /** Adds the next part of a new batch. */
   void addPart(Queued write, int count) {
     queue = queue.put(write).inBatch(write.seq(), new Batches.Position(madeParts.size(), count));
-    madeParts.add(write);
+    madeParts.add(write); batches = batches.showing();
     publish(new News.Moved(write));
     publish(new News.Changed(write.entity()));
   }
@@ -170,7 +170,7 @@ final class SyncStep {
     if (old == null || old.status() != write.status()) {
       publish(new News.Moved(write));
     }
-    if (old != null && old.isOnTop() != write.isOnTop()) {
+    if (old != null && old.isOnTop() != write.isOnTop()) { batches = queue.position(write) == null ? batches : batches.showing();
       publish(new News.Changed(write.entity()));
     }
   }
