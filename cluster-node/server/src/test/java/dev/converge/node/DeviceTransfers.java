@@ -49,7 +49,9 @@ final class DeviceTransfers {
         // Steady, and so in flight when the other's batches arrive.
         assertThat(transfer(one, random).verdict().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join().rule()).isNull();
       }
-      assertThat(balances(three)).as("the reader is not held back").anyMatch(balance -> balance != 0);
+      
+      List<Integer> before = balances(three);
+      await("the reader follows steady batches").atMost(LIMIT).pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> transfer(one, random) != null && !balances(three).equals(before));
       for (EdgeClient device : all) {
         await().atMost(LIMIT).untilAsserted(() -> assertThat(balances(device)).containsExactlyElementsOf(IntStream.of(expected).boxed().toList()));
         assertThat(device.queue().refused()).isEmpty();

@@ -500,8 +500,8 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     EntityMemory<S, E> memory = present.memory();
     try {
-      memory.trim(refolder.tailBytes());
-      snapshots.trimmed(memory);
+      if (!refolder.keepsEventsForBatch()) { memory.trim(refolder.tailBytes());
+      snapshots.trimmed(memory); }
     } catch (FoldException e) {
       alarms.folded(e);
     }
@@ -580,10 +580,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
    * @param frontier read before those rows were taken
    */
   private void settle(LiveEntity<C, E, S> present, Frontier frontier) {
-    state.hasChanged = false;
-    if (!stopping) {
-      try {
-        present.memory().evictLate();
+    boolean isPostponed = refolder.keepsEventsForBatch();
+    state.hasChanged = isPostponed;
+    if (!stopping && !isPostponed) { try { present.memory().evictLate();
         Unsettled waitsFor = present.unsettled();
         if (waitsFor != null && waitsFor.isMovedBy(frontier)) {
           present.advance(frontier, host.holdBehind(kind.type()));

@@ -87,6 +87,14 @@ final class Refolder<S, E> {
     return phase == Phase.BLOCKING;
   }
 
+  /**
+   * Returns whether the memory must keep its events for a batch. Unlike a single command, a batch
+   * is not the first work after the fold that it asked for, and would ask again indefinitely.
+   */
+  boolean keepsEventsForBatch() {
+    return command instanceof EntityMsg.Hold && isIdle() && !command.response().isDone();
+  }
+
   /** Records what a command needs of the next folds, until it is answered. */
   void wantedBy(EntityMsg.Work work, RefoldNeed wanted) {
     if (work != command) {
