@@ -1,29 +1,31 @@
 package dev.converge.node;
 
-import dev.converge.edge.client.core.Priority;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.Query;
 import dev.converge.edge.client.Written;
+import dev.converge.edge.client.core.Priority;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Comparator;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.time.Duration;
+
 /** Transfers among 100 accounts on two devices at once, while a third adds them up. */
 final class DeviceTransfers {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String TYPE = "account";
- private static final int ACCOUNTS = 100;
-  private static final int EACH = Integer.getInteger("converge.transfers", Boolean.getBoolean("tests.full") ? 2_000 : 60);
+  private static final int ACCOUNTS = 100;
+  private static final int EACH =
+      Integer.getInteger("converge.transfers", Boolean.getBoolean("tests.full") ? 2_000 : 60);
 
-  
   private final String prefix;
   private final int[] expected = new int[ACCOUNTS];
   private final List<String> wrongSums = new CopyOnWriteArrayList<>();
@@ -35,10 +37,19 @@ final class DeviceTransfers {
 
   /** Checks every view of each device while it is loaded, and the balances at the end. */
   void run(EdgeConfig first, EdgeConfig second, EdgeConfig reader) {
-    try (EdgeClient one = watched(first); EdgeClient two = watched(second); EdgeClient three = watched(reader)) {
+    try (EdgeClient one = watched(first);
+        EdgeClient two = watched(second);
+        EdgeClient three = watched(reader)) {
       List<EdgeClient> all = List.of(one, two, three);
-      one.batch(b -> IntStream.range(0, ACCOUNTS).forEach(i -> b.document(TYPE, prefix + i).patch(Map.of( "balance", 0))));
-      all.forEach(device -> await().atMost(LIMIT).until(() -> device.isLoaded() && rows(device).size() == ACCOUNTS));
+      one.batch(
+          b ->
+              IntStream.range(0, ACCOUNTS)
+                  .forEach(i -> b.document(TYPE, prefix + i).patch(Map.of("balance", 0))));
+      all.forEach(
+          device ->
+              await()
+                  .atMost(LIMIT)
+                  .until(() -> device.isLoaded() && rows(device).size() == ACCOUNTS));
       Random random = new Random(1);
       two.pause();
       for (int i = 0; i < EACH; i++) {
@@ -47,13 +58,28 @@ final class DeviceTransfers {
         }
         transfer(two, random);
         // Steady, and so in flight when the other's batches arrive.
-        assertThat(transfer(one, random).verdict().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join().rule()).isNull();
+        assertThat(
+                transfer(one, random)
+                    .verdict()
+                    .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                    .join()
+                    .rule())
+            .isNull();
       }
-      
+
       List<Integer> before = balances(three);
-      await("the reader follows steady batches").atMost(LIMIT).pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> transfer(one, random) != null && !balances(three).equals(before));
+      await("the reader follows steady batches")
+          .atMost(LIMIT)
+          .pollInSameThread()
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> transfer(one, random) != null && !balances(three).equals(before));
       for (EdgeClient device : all) {
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(balances(device)).containsExactlyElementsOf(IntStream.of(expected).boxed().toList()));
+        await()
+            .atMost(LIMIT)
+            .untilAsserted(
+                () ->
+                    assertThat(balances(device))
+                        .containsExactlyElementsOf(IntStream.of(expected).boxed().toList()));
         assertThat(device.queue().refused()).isEmpty();
       }
     }

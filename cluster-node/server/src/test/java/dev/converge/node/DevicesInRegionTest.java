@@ -48,7 +48,11 @@ class DevicesInRegionTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws Exception {
     region = new RuledRegion(folder, "eu");
-    region.workers.settings(SharingTest.settings()).settings("converge.documents.account.resolver = field-merge").start(1, 2);
+    region
+        .workers
+        .settings(SharingTest.settings())
+        .settings("converge.documents.account.resolver = field-merge")
+        .start(1, 2);
   }
 
   @AfterAll
@@ -162,7 +166,11 @@ class DevicesInRegionTest {
     region.invite("tia", "tia", region.partitionAt(1));
     region.invite("tom", "tia", region.partitionAt(1));
     PagedTransfer.run(deviceOf("tia", 1), deviceOf("tom", 1), prefix + "paged-", "tia");
-    new DeviceTransfers(prefix).run(region.client("teller-1", region.workers.http(1).toString()), region.client("teller-2", region.workers.http(2).toString()), region.client("auditor", region.workers.http(1).toString()));
+    new DeviceTransfers(prefix)
+        .run(
+            region.client("teller-1", region.workers.http(1).toString()),
+            region.client("teller-2", region.workers.http(2).toString()),
+            region.client("auditor", region.workers.http(1).toString()));
   }
 
   @Test

@@ -1,10 +1,5 @@
 package dev.converge.node;
 
-import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
-import dev.converge.node.config.NodeConfig.OnCreateCreate;
-import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
-import dev.converge.node.config.NodeConfig.Resolver;
-import dev.converge.edge.client.Written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,6 +8,7 @@ import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.edge.client.EdgeClient;
 import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.QueueStatistics;
+import dev.converge.edge.client.Written;
 import dev.converge.edge.client.telemetry.EdgeTelemetry;
 import dev.converge.edge.client.telemetry.TelemetryOptions;
 import dev.converge.edge.protocol.EntityState;
@@ -22,7 +18,11 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.cli.local.FreePorts;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Endpoint;
+import dev.converge.node.config.NodeConfig.OnCreateCreate;
+import dev.converge.node.config.NodeConfig.OnDeleteUpdate;
+import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.TelemetryConfig;
 import dev.converge.node.entity.CartType;
 import dev.converge.node.json.Json;
@@ -75,7 +75,14 @@ class DevicesOverPartitionsTest {
         ConvergeNode.start(
             NodeConfig.builder("node-1")
                 .dataDir(folder.resolve("node"))
-                .http(http).documents(Map.of("account", new DocumentTypeConfig(Resolver.FIELD_MERGE, OnDeleteUpdate.DELETE_WINS, OnCreateCreate.FIRST_WINS)))
+                .http(http)
+                .documents(
+                    Map.of(
+                        "account",
+                        new DocumentTypeConfig(
+                            Resolver.FIELD_MERGE,
+                            OnDeleteUpdate.DELETE_WINS,
+                            OnCreateCreate.FIRST_WINS)))
                 .remote(new Endpoint("127.0.0.1", port + 1))
                 .edge(
                     dev.converge.node.config.EdgeConfig.DEFAULT.withTelemetry(
@@ -176,12 +183,15 @@ class DevicesOverPartitionsTest {
   @Test
   void aBatchAcrossPartitionKeysIsRefusedWithTheRemedy() throws Exception {
     try (EdgeClient till = EdgeClient.open(device("spanning"))) {
-      Written batch = till.batch(b -> {
-        b.entity("cart", "east/span").write(add("tea"));
-        b.entity("cart", "north/span").write(add("tea"));
-      });
+      Written batch =
+          till.batch(
+              b -> {
+                b.entity("cart", "east/span").write(add("tea"));
+                b.entity("cart", "north/span").write(add("tea"));
+              });
 
-      assertThat(batch.verdict().get(LIMIT.toSeconds(), TimeUnit.SECONDS).why()).contains("partition keys", "common prefix");
+      assertThat(batch.verdict().get(LIMIT.toSeconds(), TimeUnit.SECONDS).why())
+          .contains("partition keys", "common prefix");
       assertThat(till.queue().refused()).hasSize(2);
     }
   }

@@ -1,14 +1,16 @@
 package dev.converge.node;
 
+import static dev.converge.node.RuledDevice.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static dev.converge.node.RuledDevice.batch;
-import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.Frame;
+
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.time.Duration;
+
 /** A transfer between two jobs that arrives between the pages of a device's first list. */
 final class PagedTransfer {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -20,17 +22,28 @@ final class PagedTransfer {
    *
    * @param prefix of jobs that are the only ones of {@code team}, to which both users belong
    */
-  static void run(RuledDevice writer, RuledDevice reader, String prefix, String team) throws Exception {
+  static void run(RuledDevice writer, RuledDevice reader, String prefix, String team)
+      throws Exception {
     String opening = "'team':'%s','balance':0".formatted(team);
-    assertThat(writer.write(batch(writer.patch("job", prefix + "a", opening), writer.patch("job", prefix + "b", opening))))
+    assertThat(
+            writer.write(
+                batch(
+                    writer.patch("job", prefix + "a", opening),
+                    writer.patch("job", prefix + "b", opening))))
         .extracting(Verdict::is)
         .containsExactly(Verdict.Is.APPLIED, Verdict.Is.APPLIED);
     writer.awaitKeys("job|" + prefix + "a", "job|" + prefix + "b");
     reader.withBatches().room = 1;
-    await().atMost(LIMIT).pollInSameThread().until(() -> reader.poll(0) instanceof Frame.Changes && !reader.held.isEmpty());
+    await()
+        .atMost(LIMIT)
+        .pollInSameThread()
+        .until(() -> reader.poll(0) instanceof Frame.Changes && !reader.held.isEmpty());
     assertThat(reader.held).hasSize(1);
 
-    writer.write(batch(writer.patch("job", prefix + "a", "'balance':-7"), writer.patch("job", prefix + "b", "'balance':7")));
+    writer.write(
+        batch(
+            writer.patch("job", prefix + "a", "'balance':-7"),
+            writer.patch("job", prefix + "b", "'balance':7")));
 
     assertThat(((Frame.Changes) reader.poll(0)).more()).isFalse();
     assertThat(balances(reader)).containsExactly(0, 0);
@@ -41,6 +54,8 @@ final class PagedTransfer {
   }
 
   private static List<Integer> balances(RuledDevice device) {
-    return device.held.values().stream().map(it -> Objects.requireNonNull(it.state()).at("/fields/balance").asInt()).toList();
+    return device.held.values().stream()
+        .map(it -> Objects.requireNonNull(it.state()).at("/fields/balance").asInt())
+        .toList();
   }
 }

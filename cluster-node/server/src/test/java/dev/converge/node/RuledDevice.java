@@ -1,12 +1,11 @@
 package dev.converge.node;
 
-import dev.converge.edge.protocol.BatchPart;
-import java.util.stream.IntStream;
 import static dev.converge.node.SecuredCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A user's device that follows the protocol for groups over HTTP, one request at a time. */
@@ -187,7 +187,8 @@ final class RuledDevice {
   /** Returns writes as the parts of one batch. */
   static WriteItem[] batch(WriteItem... items) {
     return IntStream.range(0, items.length)
-        .mapToObj(i -> items[i].withCommand(new BatchPart(i, items.length, items[i].command()).wrapper()))
+        .mapToObj(
+            i -> items[i].withCommand(new BatchPart(i, items.length, items[i].command()).wrapper()))
         .toArray(WriteItem[]::new);
   }
 

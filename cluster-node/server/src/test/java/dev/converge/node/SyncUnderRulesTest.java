@@ -175,14 +175,23 @@ class SyncUnderRulesTest {
     assign(0, "una%2Fa", "una");
     assign(0, "una%2Fb", "una");
     put(0, "job/una%2Fc", "'team':'others','title':'secret'");
-    RuledDevice operator = new RuledDevice("ops-desk", (body, headers) -> cluster.ask(0, OPERATOR, "/v1/sync", body, headers), "job").withBatches();
+    RuledDevice operator =
+        new RuledDevice(
+                "ops-desk",
+                (body, headers) -> cluster.ask(0, OPERATOR, "/v1/sync", body, headers),
+                "job")
+            .withBatches();
     operator.write(RuledDevice.batch(operator.patch("job", "una/a", "'count':1")));
     RuledDevice una = device("una").withBatches();
     una.room = 1;
-    await().atMost(LIMIT).pollInSameThread().until(() -> una.poll(0) != null && !una.held.isEmpty());
+    await()
+        .atMost(LIMIT)
+        .pollInSameThread()
+        .until(() -> una.poll(0) != null && !una.held.isEmpty());
 
     operator.sync();
-    operator.write(RuledDevice.batch(operator.patch("job", "una/c", "'team':'una','title':'open'")));
+    operator.write(
+        RuledDevice.batch(operator.patch("job", "una/c", "'team':'una','title':'open'")));
 
     una.awaitKeys("job|una/a", "job|una/b", "job|una/c");
     assertThat(una.heard.toString()).contains("open").doesNotContain("secret");
@@ -194,11 +203,17 @@ class SyncUnderRulesTest {
     awaitAt(1, "member/vic-vic", "team");
     RuledDevice vic = device("vic");
     String count = "{'command':'edit','edits':[{'op':'increment','path':['count'],'value':1}]}";
-    List<Verdict> refused = vic.write(RuledDevice.batch(vic.patch("job", "vic/a", "'team':'vic'"), vic.patch("job", "vic/b", "'team':'vic','title':7")));
+    List<Verdict> refused =
+        vic.write(
+            RuledDevice.batch(
+                vic.patch("job", "vic/a", "'team':'vic'"),
+                vic.patch("job", "vic/b", "'team':'vic','title':7")));
     assertThat(refused).extracting(Verdict::rule).containsExactly("batch", "invalid");
     assertThat(refused.get(0).why()).contains("part 1", "job/vic/b");
     assertThat(refused.get(1).errors()).isNotEmpty();
-    WriteItem[] created = RuledDevice.batch(vic.patch("job", "vic/a", "'team':'vic'"), vic.patch("job", "vic/b", "'team':'vic'"));
+    WriteItem[] created =
+        RuledDevice.batch(
+            vic.patch("job", "vic/a", "'team':'vic'"), vic.patch("job", "vic/b", "'team':'vic'"));
     assertThat(vic.write(created[0])).extracting(Verdict::rule).containsExactly("bad-frame");
     assertThat(vic.sync()).isEmpty();
     vic.write(created);
@@ -206,7 +221,8 @@ class SyncUnderRulesTest {
     awaitAt(1, "job/vic%2Fb", "team");
 
     cut();
-    WriteItem[] both = RuledDevice.batch(vic.item("job", "vic/a", count), vic.item("job", "vic/b", count));
+    WriteItem[] both =
+        RuledDevice.batch(vic.item("job", "vic/a", count), vic.item("job", "vic/b", count));
     assertThat(vic.write(both)).extracting(Verdict::is).containsOnly(Verdict.Is.APPLIED);
     vic.moveTo(at(1, "vic"));
     // The first gateway may have taken it, so this one must not refuse even an incomplete batch.
@@ -218,7 +234,9 @@ class SyncUnderRulesTest {
 
     vic.awaitKeys("job|vic/a", "job|vic/b", "job|vic/healed");
     assertThat(vic.write(lone)).extracting(Verdict::is).containsExactly(Verdict.Is.APPLIED);
-    assertThat(vic.held.values()).extracting(it -> Objects.requireNonNull(it.state()).at("/fields/count").asInt()).containsExactly(1, 1, 0);
+    assertThat(vic.held.values())
+        .extracting(it -> Objects.requireNonNull(it.state()).at("/fields/count").asInt())
+        .containsExactly(1, 1, 0);
   }
 
   @Test

@@ -1,11 +1,10 @@
 package dev.converge.node.changes;
 
-import dev.converge.pekko.wire.BatchMark;
-import java.util.stream.Collectors;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.journal.RowListener;
 import dev.converge.pekko.sql.IdOrder;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,10 @@ public final class RecentChanges implements RowListener {
    * @param batched those of the entities that a batch may have changed; null if the partition has
    *     never had a batch
    */
-  public record Delta(VersionVector upTo, @Nullable Map<String, VersionVector> newest, @Nullable Set<String> batched) {}
+  public record Delta(
+      VersionVector upTo,
+      @Nullable Map<String, VersionVector> newest,
+      @Nullable Set<String> batched) {}
 
   private final int capacity;
   private final Executor executor;
@@ -159,18 +162,30 @@ public final class RecentChanges implements RowListener {
    * Returns the changes after {@code position}, unless they are too old or more than {@code most}.
    */
   public synchronized Delta after(VersionVector position, int most) {
-    if (!position.covers(since)) { return new Delta(upTo, null, null); }
+    if (!position.covers(since)) {
+      return new Delta(upTo, null, null);
+    }
     Map<String, VersionVector> changed = new LinkedHashMap<>();
     for (Map.Entry<ReplicaId, NavigableMap<Long, String>> log : byPosition.entrySet()) {
       for (String key : log.getValue().tailMap(position.get(log.getKey()), false).values()) {
         changed.put(key, Objects.requireNonNull(newest.get(key)));
         if (changed.size() > most) {
-          return new Delta(upTo, null, null); } } } return delta(position, upTo, changed); }
+          return new Delta(upTo, null, null);
+        }
+      }
+    }
+    return delta(position, upTo, changed);
+  }
 
   /** Returns the delta with these changes between two positions. */
   public Delta delta(VersionVector from, VersionVector to, Map<String, VersionVector> changed) {
-    return new Delta(to, changed, hasBatches
-            ? changed.keySet().stream().filter(key -> mayHaveBatch(key, from)).collect(Collectors.toSet())
+    return new Delta(
+        to,
+        changed,
+        hasBatches
+            ? changed.keySet().stream()
+                .filter(key -> mayHaveBatch(key, from))
+                .collect(Collectors.toSet())
             : null);
   }
 
@@ -185,7 +200,9 @@ public final class RecentChanges implements RowListener {
     synchronized (this) {
       Set<String> byBatches = Objects.requireNonNullElse(delta.batched(), Set.of());
       hasBatches |= delta.batched() != null;
-      changed.forEach((key, rows) -> rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key), woken)));
+      changed.forEach(
+          (key, rows) ->
+              rows.forEach((log, lsn) -> note(key, log, lsn, byBatches.contains(key), woken)));
       upTo = upTo.merge(delta.upTo());
     }
     wake(woken);
@@ -212,7 +229,12 @@ public final class RecentChanges implements RowListener {
     }
   }
 
-  private void note(String key, ReplicaId origin, long lsn, boolean isInBatch, List<CompletableFuture<Void>> woken) {
+  private void note(
+      String key,
+      ReplicaId origin,
+      long lsn,
+      boolean isInBatch,
+      List<CompletableFuture<Void>> woken) {
     if (isInBatch) {
       hasBatches = true;
       batched.merge(key, VersionVector.empty().with(origin, lsn), VersionVector::merge);
@@ -240,7 +262,8 @@ public final class RecentChanges implements RowListener {
     Map.Entry<String, VersionVector> eldest = newest.entrySet().iterator().next();
     since = since.merge(eldest.getValue());
     eldest.getValue().entries().forEach((origin, lsn) -> positions(origin).remove(lsn));
-    keys.remove(eldest.getKey()); batched.remove(eldest.getKey());
+    keys.remove(eldest.getKey());
+    batched.remove(eldest.getKey());
     newest.remove(eldest.getKey());
   }
 

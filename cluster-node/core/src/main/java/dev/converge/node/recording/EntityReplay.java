@@ -1,12 +1,12 @@
 package dev.converge.node.recording;
 
-import dev.converge.edge.protocol.BatchPart;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.CanonicalJson;
 import dev.converge.edge.protocol.Checksum;
 import dev.converge.edge.protocol.Decision;

@@ -1,11 +1,10 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.protocol.BatchPart;
-import dev.converge.edge.protocol.Decision;
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Checksum;
+import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
 import dev.converge.node.json.BadInputException;
@@ -13,6 +12,7 @@ import dev.converge.node.json.Json;
 import dev.converge.node.json.Numbers;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,12 +90,16 @@ final class Commands {
    */
   static void checkPart(EntityName name, JsonNode command, Set<EntityName> others, int size) {
     if (others.contains(name)) {
-      throw new RefusedException(RefusedException.COMMAND, "the batch has two commands for " + name + "; combine them into one");
+      throw new RefusedException(
+          RefusedException.COMMAND,
+          "the batch has two commands for " + name + "; combine them into one");
     }
     if (Decision.is(command)) {
-      throw new RefusedException(RefusedException.COMMAND, "the decision of a conflict cannot be part of a batch");
+      throw new RefusedException(
+          RefusedException.COMMAND, "the decision of a conflict cannot be part of a batch");
     }
-    if (others.size() == BatchPart.MAX_COUNT || size + command.toString().length() > BatchPart.MAX_SIZE) {
+    if (others.size() == BatchPart.MAX_COUNT
+        || size + command.toString().length() > BatchPart.MAX_SIZE) {
       throw new RefusedException(
           RefusedException.TOO_LARGE,
           ("a batch must have at most " + BatchPart.MAX_COUNT + " writes and " + BatchPart.MAX_SIZE)

@@ -108,7 +108,9 @@ public final class EdgeClient implements AutoCloseable {
                 config.client(),
                 schemas,
                 new TreeSet<>(schemas.keySet()),
-                Set.of(Capabilities.BATCHES, Capabilities.GROUPS,
+                Set.of(
+                    Capabilities.BATCHES,
+                    Capabilities.GROUPS,
                     Capabilities.GZIP,
                     Capabilities.HISTORY,
                     Capabilities.PATCH,
@@ -408,7 +410,9 @@ public final class EdgeClient implements AutoCloseable {
   }
 
   private Written withFiles(EntityName name, JsonNode command, Supplier<Written> write) {
-    return attachments == null || writes.isInBatch() ? write.get() : attachments.withCopies(name, command, write);
+    return attachments == null || writes.isInBatch()
+        ? write.get()
+        : attachments.withCopies(name, command, write);
   }
 
   /**
@@ -438,7 +442,8 @@ public final class EdgeClient implements AutoCloseable {
 
   /**
    * Returns whether the device has all that it has subscribed to, as of one sync since it was
-   * opened. It then shows every {@linkplain #batch batch} completely or not at all. That holds within the result of a query; a batch may arrive between two calls.
+   * opened. It then shows every {@linkplain #batch batch} completely or not at all. That holds
+   * within the result of a query; a batch may arrive between two calls.
    */
   public boolean isLoaded() {
     return loop.state().isLoaded();

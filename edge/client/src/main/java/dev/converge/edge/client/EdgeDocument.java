@@ -193,7 +193,7 @@ public final class EdgeDocument extends EdgeEntity {
    */
   public JsonNode attach(String field, byte[] content, String mediaType) {
     client.writes.requireNoBatch("attaching a file");
- return client.attachments().attach(this, field, content, mediaType);
+    return client.attachments().attach(this, field, content, mediaType);
   }
 
   /** Removes a reference that was {@linkplain #attach attached} to a field. */

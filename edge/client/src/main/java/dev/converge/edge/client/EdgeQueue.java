@@ -71,8 +71,10 @@ public final class EdgeQueue {
     return select(write -> write.conflict() != null);
   }
 
-  /** Removes a {@linkplain #refused failed} write from the queue, with the other parts of its batch. */
- public void drop(long number) {
+  /**
+   * Removes a {@linkplain #refused failed} write from the queue, with the other parts of its batch.
+   */
+  public void drop(long number) {
     left(number);
     loop.request(new Input.Drop(number), null);
   }
@@ -81,7 +83,8 @@ public final class EdgeQueue {
    * Retries a {@linkplain #refused failed} write. A write that was refused with the rule {@code
    * stale-context} or {@code not-loaded} is resent as if it were based on the device's current
    * state. One that was refused with its document's creation ({@code needs}) stays refused until
-   * that is retried, edited or dropped; behind an edited creation, it gets a new number. A part of a batch is retried with all others.
+   * that is retried, edited or dropped; behind an edited creation, it gets a new number. A part of
+   * a batch is retried with all others.
    */
   public void again(long number) {
     Queued write = left(number);
@@ -91,11 +94,17 @@ public final class EdgeQueue {
     }
   }
 
-  /** Replaces a {@linkplain #refused failed} write with a new command. It must not be part of a batch. */
+  /**
+   * Replaces a {@linkplain #refused failed} write with a new command. It must not be part of a
+   * batch.
+   */
   public Written edit(long number, JsonNode command) {
     Queued write = left(number);
     if (loop.state().queue().position(write) != null) {
-      throw new IllegalArgumentException("write " + number + " is part of a batch and cannot be edited; drop it, and make a new batch");
+      throw new IllegalArgumentException(
+          "write "
+              + number
+              + " is part of a batch and cannot be edited; drop it, and make a new batch");
     }
     Written written = client.entity(write.entity().type(), write.entity().id()).write(command);
     loop.take(new Input.Drop(number));
@@ -123,7 +132,8 @@ public final class EdgeQueue {
     return written;
   }
 
-  private Queued left(long number) { client.writes.requireNoBatch("changing the queue");
+  private Queued left(long number) {
+    client.writes.requireNoBatch("changing the queue");
     Queued write = loop.state().queue().get(number);
     if (write == null || !write.status().isLeft()) {
       throw new IllegalArgumentException(
@@ -143,7 +153,8 @@ public final class EdgeQueue {
    * delivered by other means. The parts of a batch have the name of the first as {@code batch}.
    */
   public ArrayNode export() {
-    ArrayNode all = JsonNodeFactory.instance.arrayNode(); DeviceState state = loop.state();
+    ArrayNode all = JsonNodeFactory.instance.arrayNode();
+    DeviceState state = loop.state();
     for (QueuedWrite write : unsent()) {
       ObjectNode one = all.addObject();
       one.put("name", write.name()).put("type", write.type()).put("id", write.id());

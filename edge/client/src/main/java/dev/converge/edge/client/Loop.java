@@ -1,6 +1,5 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.protocol.BatchPart;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.DeviceState;
@@ -24,6 +23,7 @@ import dev.converge.edge.client.store.MemoryStore;
 import dev.converge.edge.client.store.StorageFullException;
 import dev.converge.edge.client.store.StoreException;
 import dev.converge.edge.client.threads.Threads;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
 import java.util.ArrayDeque;
@@ -126,7 +126,8 @@ final class Loop implements Transport.Listener {
     return store.state(name);
   }
 
-  synchronized JsonNode command(long seq) { return BatchPart.unwrapped(store.command(seq));
+  synchronized JsonNode command(long seq) {
+    return BatchPart.unwrapped(store.command(seq));
   }
 
   /** See {@link DeviceStore#keys}. The result is to be used under this object's lock. */

@@ -1,6 +1,5 @@
 package dev.converge.edge.client;
 
-import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +48,8 @@ final class Queries {
 
   List<Query.Row> query(Query query) {
     types.get(query.range().type());
-    return withWholeBatches(() -> select(query, query.maxRows()).first(query.maxRows())); }
+    return withWholeBatches(() -> select(query, query.maxRows()).first(query.maxRows()));
+  }
 
   /** A scan lets writes and states pass, so it is repeated under the lock if a batch has passed. */
   private <T> T withWholeBatches(Supplier<T> scan) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,6 @@ final class QueryWatch {
   private final Query query;
   private final Rows rows;
   private final LongFunction<Selection> select;
-  
 
   /** Guarded by this object; the other mutable fields belong to the callback thread. */
   private final Set<String> changed = new HashSet<>();
@@ -24,12 +22,10 @@ final class QueryWatch {
   private @Nullable Selection selection;
 
   /** Creates a watch; {@code select} runs the whole query for a number of rows. */
-  QueryWatch(
-      Query query, Rows rows, LongFunction<Selection> select) {
+  QueryWatch(Query query, Rows rows, LongFunction<Selection> select) {
     this.query = query;
     this.rows = rows;
     this.select = select;
-    
   }
 
   Query query() {
@@ -48,7 +44,7 @@ final class QueryWatch {
   }
 
   /** Applies changes, and returns the result. */
- List<Query.Row> refresh(List<String> ids) {
+  List<Query.Row> refresh(List<String> ids) {
     Selection next = selection;
     selection = null; // so that a failure below makes the next refresh run the whole query
     if (next != null) {

@@ -1,14 +1,14 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.protocol.BatchPart;
-import dev.converge.edge.protocol.Verdict;
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Queued;
 import dev.converge.edge.client.core.Status;
+import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.json.Json;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +59,10 @@ public record QueuedWrite(
   /** Returns the part that explains a batch's outcome: the one at fault, or one that has lost. */
   static QueuedWrite ofBatch(List<QueuedWrite> parts) {
     for (QueuedWrite part : parts) {
-      boolean hasOwnRule = part.rule != null && !part.rule.equals(BatchPart.RULE) && !part.rule.equals(Verdict.NO_EFFECT);
+      boolean hasOwnRule =
+          part.rule != null
+              && !part.rule.equals(BatchPart.RULE)
+              && !part.rule.equals(Verdict.NO_EFFECT);
       if (hasOwnRule || part.conflict != null) {
         return part;
       }

@@ -1,6 +1,5 @@
 package dev.converge.edge.client;
 
-import java.util.HashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
@@ -12,6 +11,7 @@ import dev.converge.edge.protocol.EntityState;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.WireException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,7 @@
 package dev.converge.edge.client;
 
-import dev.converge.edge.protocol.BatchPart;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
@@ -18,13 +13,18 @@ import dev.converge.edge.client.crypto.SealedDocument;
 import dev.converge.edge.client.threads.Callbacks;
 import dev.converge.edge.client.view.EngineView;
 import dev.converge.edge.client.view.Splice;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.CommandRefusedException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the application's writes, from the command to the verdict or the resolved conflict.
@@ -97,7 +97,10 @@ final class Writes {
       requireNotErased(name);
       JsonNode command = encrypted(name, given);
       int limit = loop.state().facts().commandLimit();
-      JsonNode sent = batch == null ? command : new BatchPart(BatchPart.MAX_COUNT, BatchPart.MAX_COUNT, command).wrapper();
+      JsonNode sent =
+          batch == null
+              ? command
+              : new BatchPart(BatchPart.MAX_COUNT, BatchPart.MAX_COUNT, command).wrapper();
       if (!Commands.fits(name, sent, limit)) {
         throw new RefusedException(
             RefusedException.TOO_LARGE,
@@ -123,7 +126,8 @@ final class Writes {
 
   void requireNoBatch(String what) {
     if (isInBatch()) {
-      throw new IllegalStateException(what + " is not possible within a batch; call it before or after");
+      throw new IllegalStateException(
+          what + " is not possible within a batch; call it before or after");
     }
   }
 
@@ -144,7 +148,8 @@ final class Writes {
         }
         return store.get();
       } catch (RuntimeException e) {
-        open.verdicts.forEach(verdict -> callbacks.complete(() -> verdict.completeExceptionally(e)));
+        open.verdicts.forEach(
+            verdict -> callbacks.complete(() -> verdict.completeExceptionally(e)));
         throw e;
       } finally {
         batch = null;
@@ -161,7 +166,8 @@ final class Writes {
     }
     long first = loop.state().nextSeq();
     // The parts depend on each other anyway, and none could wait for another's verdict.
-    Handling handling = new Handling(given.priority(), false, given.needs() < first ? given.needs() : 0);
+    Handling handling =
+        new Handling(given.priority(), false, given.needs() < first ? given.needs() : 0);
     CompletableFuture<QueuedWrite> verdict = new CompletableFuture<>();
     open.handlings.add(onCreation(handling, view.creationUnder(command)));
     open.verdicts.add(verdict);
@@ -182,7 +188,12 @@ final class Writes {
         (name, command) -> {
           JsonNode wrapper = new BatchPart(parts.size(), open.commands.size(), command).wrapper();
           wrappers.add(wrapper);
-          parts.add(new Input.Command(name, types.get(name.type()).schema(), wrapper.toString().length(), open.handlings.get(parts.size())));
+          parts.add(
+              new Input.Command(
+                  name,
+                  types.get(name.type()).schema(),
+                  wrapper.toString().length(),
+                  open.handlings.get(parts.size())));
         });
     views.addAll(open.commands, () -> loop.request(new Input.Batch(parts), wrappers));
     for (int i = 0; i < parts.size(); i++) {
@@ -192,7 +203,10 @@ final class Writes {
         first,
         reads.view(parts.get(0).entity()),
         CompletableFuture.allOf(open.verdicts.toArray(CompletableFuture[]::new))
-            .thenApply(all -> QueuedWrite.ofBatch(open.verdicts.stream().map(CompletableFuture::join).toList())));
+            .thenApply(
+                all ->
+                    QueuedWrite.ofBatch(
+                        open.verdicts.stream().map(CompletableFuture::join).toList())));
   }
 
   private long add(EntityName name, EngineView<?, ?, ?> type, Handling handling, JsonNode command) {
@@ -222,7 +236,8 @@ final class Writes {
       EntityName name = held.entity();
       EngineView<?, ?, ?> type = types.get(name.type());
       JsonNode command = loop.command(held.seq());
-      if (!RefusedException.NEEDS.equals(held.rule()) || loop.state().queue().position(held) != null
+      if (!RefusedException.NEEDS.equals(held.rule())
+          || loop.state().queue().position(held) != null
           || views.of(name, type).creationUnder(command) < held.seq()) {
         return false;
       }
@@ -284,7 +299,8 @@ final class Writes {
       } catch (CommandRefusedException e) {
         throw new RefusedException(RefusedException.COMMAND, String.valueOf(e.getMessage()));
       }
-      List<Splice> halves = batch != null || Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
+      List<Splice> halves =
+          batch != null || Commands.fits(name, merge, splitLimit()) ? List.of() : splice.halves();
       if (halves.isEmpty()) {
         // A string needs no check beyond that of its conversion, and keystrokes should be cheap.
         return writeChecked(

@@ -2,34 +2,37 @@ package dev.converge.edge.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.sql.DriverManager;
-import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
-import dev.converge.edge.protocol.BatchPart;
-import dev.converge.edge.protocol.Capabilities;
+
 import dev.converge.edge.client.core.News;
 import dev.converge.edge.client.core.Priority;
 import dev.converge.edge.client.core.Status;
-import dev.converge.node.json.Json;
-import dev.converge.edge.client.crypto.Keyring;
 import dev.converge.edge.client.crypto.AesGcm;
-import java.util.List;
+import dev.converge.edge.client.crypto.Keyring;
+import dev.converge.edge.protocol.BatchPart;
+import dev.converge.edge.protocol.Capabilities;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
+import dev.converge.node.json.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class EdgeBatchTest {
   @TempDir Path folder;
 
-  private volatile Function<WriteItem, Verdict> verdicts = item -> Verdict.applied(item.name(), NodeStates.token(1));
+  private volatile Function<WriteItem, Verdict> verdicts =
+      item -> Verdict.applied(item.name(), NodeStates.token(1));
   private ScriptedGateway gateway = ScriptedGateway.unreachable();
 
   private EdgeClient open(EdgeConfig config) {
@@ -106,7 +109,8 @@ class EdgeBatchTest {
     }
     try (EdgeClient phone = open()) {
       assertThat(count(phone, "b")).isEqualTo(-1);
-      assertThat(phone.queue().export().findValuesAsText("batch")).containsExactly("b4tch.1", "b4tch.1");
+      assertThat(phone.queue().export().findValuesAsText("batch"))
+          .containsExactly("b4tch.1", "b4tch.1");
       sync(phone);
       assertThat(sent()).containsSequence("a:0/2", "b:1/2");
     }
@@ -120,17 +124,28 @@ class EdgeBatchTest {
           Map.of(
               "two commands for", b -> b.document("note", "a").delete(),
               "invalid", b -> b.document("note", "b").patch(Map.of("bad", 1)),
-              "262144 characters", b -> b.document("note", "b").patch(Map.of("text", "x".repeat(BatchPart.MAX_SIZE - 60))),
-              "at most 100 writes", b -> IntStream.range(0, 100).forEach(i -> b.document("note", "n" + i).patch(Map.of("x", 1))),
+              "262144 characters",
+                  b ->
+                      b.document("note", "b")
+                          .patch(Map.of("text", "x".repeat(BatchPart.MAX_SIZE - 60))),
+              "at most 100 writes",
+                  b ->
+                      IntStream.range(0, 100)
+                          .forEach(i -> b.document("note", "n" + i).patch(Map.of("x", 1))),
               "another batch", EdgeBatchTest::transfer,
               "attaching a file", b -> b.document("note", "b").attach("files", new byte[1], "a/b"),
               "changing the queue", b -> b.queue().drop(1));
       rests.forEach(
           (message, rest) -> {
             List<Written> parts = new ArrayList<>();
-            Consumer<EdgeClient> first = b -> parts.add(b.document("note", "a").increment("count", 1));
-            assertThatThrownBy(() -> phone.batch(first.andThen(rest))).hasMessageContaining(message);
-            assertThat(parts.get(0).verdict()).failsWithin(Duration.ofSeconds(30)).withThrowableThat().withMessageContaining(message);
+            Consumer<EdgeClient> first =
+                b -> parts.add(b.document("note", "a").increment("count", 1));
+            assertThatThrownBy(() -> phone.batch(first.andThen(rest)))
+                .hasMessageContaining(message);
+            assertThat(parts.get(0).verdict())
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableThat()
+                .withMessageContaining(message);
           });
       assertThatThrownBy(() -> phone.batch(b -> {})).hasMessageContaining("at least one write");
       assertThat(phone.queue().all()).isEmpty();
@@ -140,7 +155,10 @@ class EdgeBatchTest {
 
   @Test
   void a_refused_batch_names_its_part_and_is_retried_and_dropped_whole() throws Exception {
-    verdicts = item -> Verdict.refused(item.name(), item.id().equals("b") ? "not-allowed" : BatchPart.RULE, "no");
+    verdicts =
+        item ->
+            Verdict.refused(
+                item.name(), item.id().equals("b") ? "not-allowed" : BatchPart.RULE, "no");
     try (EdgeClient phone = open()) {
       Written batch = transfer(phone);
       Written later = phone.document("note", "c").after(batch).increment("count", 1);
@@ -149,7 +167,8 @@ class EdgeBatchTest {
       assertThat(List.of(verdict.id(), verdict.rule())).containsExactly("b", "not-allowed");
       assertThat(later.verdict().get(30, TimeUnit.SECONDS).rule()).isEqualTo("needs");
       assertThat(count(phone, "a")).isZero();
-      assertThatThrownBy(() -> phone.queue().edit(batch.number(), Json.object())).hasMessageContaining("part of a batch");
+      assertThatThrownBy(() -> phone.queue().edit(batch.number(), Json.object()))
+          .hasMessageContaining("part of a batch");
 
       phone.pause();
       phone.queue().again(verdict.number());
@@ -183,11 +202,17 @@ class EdgeBatchTest {
 
   @Test
   void sealed_fields_of_a_batch_are_encrypted() throws Exception {
-    try (EdgeClient phone = open(EdgeConfig.in(folder.toFile()).documents("note").sealed("note", Keyring.of("k", AesGcm.newKey()), "pin"))) {
+    try (EdgeClient phone =
+        open(
+            EdgeConfig.in(folder.toFile())
+                .documents("note")
+                .sealed("note", Keyring.of("k", AesGcm.newKey()), "pin"))) {
       phone.batch(b -> b.document("note", "a").patch(Map.of("pin", "geheim")));
       sync(phone);
       assertThat(phone.document("note", "a").view().value().toString()).contains("geheim");
-      assertThat(gateway.taken.get(0).command().toString()).contains("pin").doesNotContain("geheim");
+      assertThat(gateway.taken.get(0).command().toString())
+          .contains("pin")
+          .doesNotContain("geheim");
     }
   }
 }

@@ -348,7 +348,10 @@ class SafeApiTest {
             Map.of(),
             null,
             List.of(),
-            false, Map.of(), List.of()), null);
+            false,
+            Map.of(),
+            List.of()),
+        null);
     try (EdgeClient phone = new EdgeClient(config(), store, gateway, null)) {
       phone.want("note", "7/");
       assertThatThrownBy(() -> phone.want("note", "more/")).hasMessageContaining("at most 1900");

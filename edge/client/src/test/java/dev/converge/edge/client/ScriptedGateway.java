@@ -1,6 +1,5 @@
 package dev.converge.edge.client;
 
-import java.util.Set;
 import dev.converge.edge.client.shell.Transport;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -11,6 +10,7 @@ import dev.converge.edge.protocol.WriteName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +28,7 @@ final class ScriptedGateway implements Transport {
   volatile List<EntityState> states = List.of();
   volatile Map<String, Frame.Versions> types = Map.of();
   volatile Set<String> can = Set.of();
- volatile Limits limits = Limits.DEFAULT;
+  volatile Limits limits = Limits.DEFAULT;
   volatile @Nullable String refusal;
   final AtomicInteger connections = new AtomicInteger();
   private volatile @Nullable Listener listener;
@@ -76,7 +76,8 @@ final class ScriptedGateway implements Transport {
   private void answer(Frame frame, List<Frame> answers) {
     if (frame instanceof Frame.Hello hello) {
       answers.add(
-          new Frame.Welcome(1, "node-1", "s", 1_000_000, types, hello.want(), limits, 1L << 40, can));
+          new Frame.Welcome(
+              1, "node-1", "s", 1_000_000, types, hello.want(), limits, 1L << 40, can));
     } else if (frame instanceof Frame.Write write) {
       taken.addAll(write.items());
       List<Verdict> items = write.items().stream().map(verdicts).toList();

@@ -1,8 +1,9 @@
 package dev.converge.edge.protocol;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The wrapper that makes a write's command a part of an all-or-nothing batch. A gateway that does
  * not know it refuses it as a command, and so cannot apply half a batch.

@@ -37,9 +37,12 @@ public record EntityState(
     @Nullable StatePatch patch,
     boolean gone,
     Frame.@Nullable Problem problem,
-    List<String> groups, boolean together) {
+    List<String> groups,
+    boolean together) {
   /** Copies the groups. */
-  public EntityState { groups = List.copyOf(groups); }
+  public EntityState {
+    groups = List.copyOf(groups);
+  }
 
   /** Creates an item without groups. */
   public EntityState(
@@ -54,7 +57,8 @@ public record EntityState(
       @Nullable StatePatch patch,
       boolean gone,
       Frame.@Nullable Problem problem) {
-    this(type, id, seen, time, state, form, version, erased, patch, gone, problem, List.of(), false);
+    this(
+        type, id, seen, time, state, form, version, erased, patch, gone, problem, List.of(), false);
   }
 
   /** Creates an item without a problem. */
@@ -131,11 +135,13 @@ public record EntityState(
   /** Returns a copy with other groups. */
   public EntityState withGroups(List<String> other) {
     return new EntityState(
-        type, id, seen, time, state, form, version, erased, patch, gone, problem, other, together); }
+        type, id, seen, time, state, form, version, erased, patch, gone, problem, other, together);
+  }
 
   /** Returns a copy that has {@link #together}. */
   public EntityState asTogether() {
-    return new EntityState(type, id, seen, time, state, form, version, erased, patch, gone, problem, groups, true);
+    return new EntityState(
+        type, id, seen, time, state, form, version, erased, patch, gone, problem, groups, true);
   }
 
   /** Returns a state in the JSON form of the HTTP API. */

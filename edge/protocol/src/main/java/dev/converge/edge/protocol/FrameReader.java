@@ -288,7 +288,9 @@ final class FrameReader {
             part.has("patch") ? new StatePatch(part.text("base"), part.any("patch")) : null,
             part.flag("gone"),
             part.has("problem") ? problem(part.part("problem")) : null,
-            part.texts("groups"), part.flag("together")); if (state.state() == null
+            part.texts("groups"),
+            part.flag("together"));
+    if (state.state() == null
         && state.erased() == null
         && state.patch() == null
         && state.problem() == null

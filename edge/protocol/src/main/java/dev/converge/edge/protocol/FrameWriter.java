@@ -220,7 +220,10 @@ final class FrameWriter {
     }
     if (item.gone()) {
       node.put("gone", true);
-    } if (item.together()) { node.put("together", true); }
+    }
+    if (item.together()) {
+      node.put("together", true);
+    }
     number(node, "form", item.form());
     text(node, "version", item.version());
     text(node, "erased", item.erased());

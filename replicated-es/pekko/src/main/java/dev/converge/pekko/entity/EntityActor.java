@@ -500,8 +500,10 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
     }
     EntityMemory<S, E> memory = present.memory();
     try {
-      if (!refolder.keepsEventsForBatch()) { memory.trim(refolder.tailBytes());
-      snapshots.trimmed(memory); }
+      if (!refolder.keepsEventsForBatch()) {
+        memory.trim(refolder.tailBytes());
+        snapshots.trimmed(memory);
+      }
     } catch (FoldException e) {
       alarms.folded(e);
     }
@@ -582,7 +584,9 @@ final class EntityActor<C, E, S> implements Mailbox.Actor {
   private void settle(LiveEntity<C, E, S> present, Frontier frontier) {
     boolean isPostponed = refolder.keepsEventsForBatch();
     state.hasChanged = isPostponed;
-    if (!stopping && !isPostponed) { try { present.memory().evictLate();
+    if (!stopping && !isPostponed) {
+      try {
+        present.memory().evictLate();
         Unsettled waitsFor = present.unsettled();
         if (waitsFor != null && waitsFor.isMovedBy(frontier)) {
           present.advance(frontier, host.holdBehind(kind.type()));

@@ -1,16 +1,14 @@
 package dev.converge.pekko.entity;
 
-import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.SessionToken;
-import java.util.Optional;
-import java.util.function.Predicate;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.FoldException;
 import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.entity.memory.EntityMemory;
 import dev.converge.pekko.entity.memory.UnreadableException;
 import dev.converge.pekko.entity.storage.EntityErrors;
@@ -27,11 +25,14 @@ import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LoggedEvent;
 import dev.converge.pekko.wire.WireException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds the state that an entity had at a final time, or at a position. It reads the journal directly, so a pass over
- * all entities evicts none from memory. Thread-safe; blocks on the database.
+ * Folds the state that an entity had at a final time, or at a position. It reads the journal
+ * directly, so a pass over all entities evicts none from memory. Thread-safe; blocks on the
+ * database.
  */
 public final class FinalStates {
   private final EntityRuntime runtime;
@@ -122,9 +123,17 @@ public final class FinalStates {
     }
     VersionVector version = memory.replica().vector();
     return Optional.of(
-        new EntityAnswer<>(id, memory.replica().state(), version, false,
-            SessionToken.of(memory.positions().lsnsOf(version)), List.of(), 0, SessionToken.EMPTY,
-            memory.replica().latestTime(), null));
+        new EntityAnswer<>(
+            id,
+            memory.replica().state(),
+            version,
+            false,
+            SessionToken.of(memory.positions().lsnsOf(version)),
+            List.of(),
+            0,
+            SessionToken.EMPTY,
+            memory.replica().latestTime(),
+            null));
   }
 
   private Result read(@Nullable EntityType<?, ?, ?> type, String key, HybridTimestamp time) {
@@ -166,8 +175,7 @@ public final class FinalStates {
   private static @Nullable StoredSnapshot newestUpTo(
       List<StoredSnapshot> newestFirst, Bound bound) {
     for (StoredSnapshot snapshot : newestFirst) {
-      if (FoldStart.dotsOf(snapshot) != null
-          && bound.hasSnapshot().test(snapshot.bytes())) {
+      if (FoldStart.dotsOf(snapshot) != null && bound.hasSnapshot().test(snapshot.bytes())) {
         return snapshot;
       }
     }
@@ -179,7 +187,8 @@ public final class FinalStates {
         start == null ? VersionVector.empty() : SnapshotHeader.dotsOf(start.bytes());
     long position = start == null ? 0 : SnapshotHeader.read(start.bytes()).position();
     for (LoggedEvent row : EntityStorage.rows(runtime.log(), key, position)) {
-      Dot dot = decoded(row).dot(); if (bound.hasRow().test(row) && !dots.contains(dot)) {
+      Dot dot = decoded(row).dot();
+      if (bound.hasRow().test(row) && !dots.contains(dot)) {
         dots = dots.with(dot.replica(), dot.sequence());
       }
     }
@@ -197,7 +206,11 @@ public final class FinalStates {
   private <S> Result fold(EntityType<?, ?, S> type, String key, Prefix prefix) {
     EntityMemory<S, ?> memory = load(type, key, prefix);
     return memory.parked().isEmpty()
-        ? new Present(memory.replica().state(), memory.replica().vector(), memory.replica().latestTime(), memory.bytes())
+        ? new Present(
+            memory.replica().state(),
+            memory.replica().vector(),
+            memory.replica().latestTime(),
+            memory.bytes())
         : new NeedsUpgrade();
   }
 
@@ -216,7 +229,9 @@ public final class FinalStates {
     } catch (Throwable e) {
       throw UserCode.failure("the entity's factory, emptyState, a codec or an upcaster", e);
     }
-    if (!memory.parked().isEmpty()) { return memory; }
+    if (!memory.parked().isEmpty()) {
+      return memory;
+    }
     VersionVector version = memory.replica().vector();
     if (!prefix.dots().covers(version)) {
       throw compacted(key);

@@ -387,7 +387,8 @@ public final class LocalRef<C, E, S> implements Guardable<C, E, S> {
 
   /** Works like {@link FinalStates#at(EntityType, String, VersionVector)}, without blocking. */
   public CompletionStage<Optional<EntityAnswer<S>>> getAt(VersionVector rows) {
-    return CompletableFuture.supplyAsync(() -> new FinalStates(runtime).at(type, id, rows), runtime.blocking());
+    return CompletableFuture.supplyAsync(
+        () -> new FinalStates(runtime).at(type, id, rows), runtime.blocking());
   }
 
   @Override

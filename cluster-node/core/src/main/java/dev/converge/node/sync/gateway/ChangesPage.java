@@ -70,6 +70,7 @@ final class ChangesPage {
   private final int room;
   private final List<String> keys;
   private final List<EntityState> items = new ArrayList<>();
+
   /** The positions of the items that a batch may have changed. */
   private final List<Integer> together = new ArrayList<>();
 
@@ -82,7 +83,9 @@ final class ChangesPage {
   ChangesPage(
       EncodedStates states,
       Function<String, CompletableFuture<Encoded>> reader,
-      @Nullable UserPage user, @Nullable ConsistentPage consistent, OpenSession open,
+      @Nullable UserPage user,
+      @Nullable ConsistentPage consistent,
+      OpenSession open,
       SyncCursor from,
       KeySelection behind,
       KeyPage listing,
@@ -93,7 +96,8 @@ final class ChangesPage {
     this.isBusy = isBusy;
     this.states = states;
     this.reader = reader;
-    this.user = user; this.consistent = consistent;
+    this.user = user;
+    this.consistent = consistent;
     this.open = open;
     this.from = from;
     this.behind = behind;
@@ -245,7 +249,8 @@ final class ChangesPage {
       return;
     }
     // Erasures and the loss of access must never wait.
-    boolean isTogether = hasChanged && state.state() != null && consistent != null && consistent.isTogether(key);
+    boolean isTogether =
+        hasChanged && state.state() != null && consistent != null && consistent.isTogether(key);
     int position = items.size();
     if (isWanted) {
       boolean isWhole = behind.has(key) || (isTogether && open.lists().isRepeated(from.token()));

@@ -1,6 +1,7 @@
 package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.node.changes.KeyPage;
 import dev.converge.node.changes.RecentChanges;
@@ -12,6 +13,7 @@ import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.Keys;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Makes a list of changes contain every batch completely or not at all. An entity that a batch may
  * have changed since the list began is read as it was then. Waiting for the other parts instead
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsistentPage {
   /** Stands for an entity that a user could not read yet when the list began. */
-  static final Encoded LATER = new Encoded(EntityState.gone("", "", ""), SessionToken.EMPTY, null, 0, false);
+  static final Encoded LATER =
+      new Encoded(EntityState.gone("", "", ""), SessionToken.EMPTY, null, 0, false);
 
   /** A factor, so that a device on a slow link can still make the response small enough. */
   private static final int STRETCH = 8;
@@ -41,7 +44,13 @@ final class ConsistentPage {
    *
    * @param mayRewind false if the list began in another session, so that it cannot be consistent
    */
-  ConsistentPage(GatewayNode node, EncodedStates states, OpenSession open, SyncCursor from, SessionToken upTo, boolean mayRewind) {
+  ConsistentPage(
+      GatewayNode node,
+      EncodedStates states,
+      OpenSession open,
+      SyncCursor from,
+      SessionToken upTo,
+      boolean mayRewind) {
     this.node = node;
     this.states = states;
     this.open = open;

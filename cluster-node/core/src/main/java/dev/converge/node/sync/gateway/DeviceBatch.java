@@ -1,6 +1,7 @@
 package dev.converge.node.sync.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
@@ -13,13 +14,14 @@ import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.wire.Keys;
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Optional;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Gives the parts of a device's all-or-nothing batch one outcome. Like a single write, a batch is
  * refused only if no node can have stored it.
@@ -33,7 +35,13 @@ final class DeviceBatch {
    * @param own see {@link WriteChain#addPart}
    * @param mayRead see {@link Commands.Refusal#mayRead}
    */
-  record Part(WriteItem item, @Nullable HostedType<?, ?, ?> type, RunOptions options, WriteCheck check, Optional<List<OriginId>> own, boolean mayRead) {}
+  record Part(
+      WriteItem item,
+      @Nullable HostedType<?, ?, ?> type,
+      RunOptions options,
+      WriteCheck check,
+      Optional<List<OriginId>> own,
+      boolean mayRead) {}
 
   private final List<Part> parts;
   private final Commands commands;
@@ -47,7 +55,10 @@ final class DeviceBatch {
   static boolean continues(WriteItem before, WriteItem item) {
     BatchPart last = BatchPart.of(before.command());
     BatchPart part = BatchPart.of(item.command());
-    return last != null && part != null && part.count() == last.count() && part.index() == last.index() + 1;
+    return last != null
+        && part != null
+        && part.count() == last.count()
+        && part.index() == last.index() + 1;
   }
 
   static boolean isPart(WriteItem item) {
@@ -60,7 +71,8 @@ final class DeviceBatch {
     int start = 0;
     for (int i = 1; i <= items.size(); i++) {
       WriteItem last = items.get(i - 1);
-      if (i == items.size() || (isPart(last) ? !continues(last, items.get(i)) : isPart(items.get(i)))) {
+      if (i == items.size()
+          || (isPart(last) ? !continues(last, items.get(i)) : isPart(items.get(i)))) {
         groups.add(items.subList(start, i));
         start = i;
       }
@@ -75,11 +87,14 @@ final class DeviceBatch {
    */
   CompletionStage<List<Verdict>> run(BatchPart first, PartitionLayout layout, @Nullable User user) {
     if (first.index() != 0 || first.count() != parts.size()) {
-      return refuse(0, Frame.Problem.BAD_FRAME,
+      return refuse(
+          0,
+          Frame.Problem.BAD_FRAME,
           "the batch is incomplete; send all its parts in one frame, adjacent and in order");
     }
     try {
-      LocalBatch.check(parts.stream().map(it -> Keys.key(it.item().type(), it.item().id())).toList(), layout);
+      LocalBatch.check(
+          parts.stream().map(it -> Keys.key(it.item().type(), it.item().id())).toList(), layout);
     } catch (IllegalArgumentException e) {
       return refuse(0, "command", String.valueOf(e.getMessage()));
     }
@@ -97,7 +112,8 @@ final class DeviceBatch {
         return refuse(i, Frame.Problem.TOO_LARGE, WriteChain.TOO_MANY_RUNS);
       }
       WriteCheck.Passed it = (WriteCheck.Passed) part.check();
-      passed.add(new Commands.Part(it.type(), part.item(), part.options().withSeen(it.seen(), own)));
+      passed.add(
+          new Commands.Part(it.type(), part.item(), part.options().withSeen(it.seen(), own)));
     }
     return commands.runTogether(passed, user).thenCompose(this::outcome);
   }
@@ -114,11 +130,14 @@ final class DeviceBatch {
         stored.add(verdict);
       }
     }
-    return completedFuture(stored.isEmpty() ? forAll(WriteChain.lacksEarlier(parts.get(0).item().name())) : stored);
+    return completedFuture(
+        stored.isEmpty() ? forAll(WriteChain.lacksEarlier(parts.get(0).item().name())) : stored);
   }
 
   private static boolean isSettled(Verdict verdict) {
-    return verdict.place() != null || verdict.is() == Verdict.Is.NONE || verdict.is() == Verdict.Is.REFUSED;
+    return verdict.place() != null
+        || verdict.is() == Verdict.Is.NONE
+        || verdict.is() == Verdict.Is.REFUSED;
   }
 
   private CompletionStage<List<Verdict>> refuse(int part, String rule, String why) {
@@ -131,7 +150,8 @@ final class DeviceBatch {
    */
   private CompletionStage<List<Verdict>> refuse(int culprit, Verdict refusal) {
     WriteItem item = parts.get(culprit).item();
-    String why = "part %d of the batch (%s) failed, so nothing was written: %s"
+    String why =
+        "part %d of the batch (%s) failed, so nothing was written: %s"
             .formatted(culprit, Keys.shown(Keys.key(item.type(), item.id())), refusal.why());
     List<CompletableFuture<Optional<Verdict>>> lookups =
         commands.inOrder(() -> parts.stream().map(part -> lookUp(part, why)).toList());
@@ -142,13 +162,19 @@ final class DeviceBatch {
 
   /** Compares no hash, because a device empties the command of an erased part. */
   private CompletableFuture<Optional<Verdict>> lookUp(Part part, String why) {
-    RunOptions byName = part.options().withRequest(Objects.requireNonNull(part.options().request()));
+    RunOptions byName =
+        part.options().withRequest(Objects.requireNonNull(part.options().request()));
     return commands
-        .refuse(part.type(), part.item(), byName, new Commands.Refusal(part.mayRead(), BatchPart.RULE, why))
+        .refuse(
+            part.type(),
+            part.item(),
+            byName,
+            new Commands.Refusal(part.mayRead(), BatchPart.RULE, why))
         .toCompletableFuture();
   }
 
-  private List<Verdict> afterLookups(List<Verdict> found, int culprit, Verdict refusal, String why) {
+  private List<Verdict> afterLookups(
+      List<Verdict> found, int culprit, Verdict refusal, String why) {
     Optional<Verdict> open = found.stream().filter(it -> !isSettled(it)).findFirst();
     if (open.isPresent()) {
       return forAll(open.get());
@@ -156,12 +182,21 @@ final class DeviceBatch {
     if (found.stream().anyMatch(it -> it.place() != null)) {
       return found.stream().map(it -> it.place() != null ? it : Verdict.none(it.name())).toList();
     }
-    List<Verdict> verdicts = new ArrayList<>(forAll(Verdict.refused(refusal.name(), BatchPart.RULE, why)));
-    verdicts.set(culprit, new Verdict(refusal.name(), refusal.is(), null, refusal.rule(), why, null, 0, refusal.errors()));
+    List<Verdict> verdicts =
+        new ArrayList<>(forAll(Verdict.refused(refusal.name(), BatchPart.RULE, why)));
+    verdicts.set(
+        culprit,
+        new Verdict(
+            refusal.name(), refusal.is(), null, refusal.rule(), why, null, 0, refusal.errors()));
     return verdicts;
   }
 
   private List<Verdict> forAll(Verdict it) {
-    return parts.stream().map(part -> new Verdict(part.item().name(), it.is(), null, it.rule(), it.why(), null, it.after())).toList();
+    return parts.stream()
+        .map(
+            part ->
+                new Verdict(
+                    part.item().name(), it.is(), null, it.rule(), it.why(), null, it.after()))
+        .toList();
   }
 }

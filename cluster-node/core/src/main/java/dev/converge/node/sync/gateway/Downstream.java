@@ -1,11 +1,9 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.Capabilities;
-import dev.converge.node.sync.session.ListMemory;
-import dev.converge.node.sync.session.ListMemory.Start;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.node.changes.KeyPage;
@@ -20,6 +18,8 @@ import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.GatewayNode;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.node.sync.session.GatewaySession;
+import dev.converge.node.sync.session.ListMemory;
+import dev.converge.node.sync.session.ListMemory.Start;
 import dev.converge.node.sync.session.OpenSession;
 import dev.converge.node.sync.session.ScopedFilters;
 import dev.converge.pekko.ReadLevel;
@@ -167,9 +167,12 @@ final class Downstream {
                 return completedFuture(changes);
               }
               UserPage user = page.user();
-              CompletableFuture<Void> wake = page.isOutdated() ? CompletableFuture.allOf() : user != null
-                      ? user.nextChange()
-                      : wanted.nextChange(SyncCursor.parse(changes.from()).token().positions());
+              CompletableFuture<Void> wake =
+                  page.isOutdated()
+                      ? CompletableFuture.allOf()
+                      : user != null
+                          ? user.nextChange()
+                          : wanted.nextChange(SyncCursor.parse(changes.from()).token().positions());
               open.state().wakeOnNotification(wake);
               if (open.state().hasReplaced(want)) {
                 wake.complete(null);
@@ -214,7 +217,9 @@ final class Downstream {
   private record Page(
       Frame.Changes changes,
       boolean isDeferred,
-      boolean lacksPartition, boolean isOutdated, long cost,
+      boolean lacksPartition,
+      boolean isOutdated,
+      long cost,
       @Nullable UserPage user) {}
 
   /** Makes a page in the caller's turn; defers it if the caller's other pages take too long. */
@@ -249,7 +254,8 @@ final class Downstream {
     // Read first, so that the listings include all events up to it.
     long finalTo = wanted.finalTo();
     GroupCursor held = request.held();
-    CompletionStage<Page> made = held == null ? fill(request, finalTo, null, null) : userPage(request, finalTo, held);
+    CompletionStage<Page> made =
+        held == null ? fill(request, finalTo, null, null) : userPage(request, finalTo, held);
     return made.handle((page, error) -> wanted.isCurrent())
         .thenCompose(isCurrent -> isCurrent ? made : page(request));
   }
@@ -272,7 +278,8 @@ final class Downstream {
   }
 
   /** Fills a page; {@code cut} is the latest position at which a user's list may end. */
-  private CompletionStage<Page> fill(Request request, long presentFinalTo, @Nullable UserPage user, @Nullable VersionVector cut) {
+  private CompletionStage<Page> fill(
+      Request request, long presentFinalTo, @Nullable UserPage user, @Nullable VersionVector cut) {
     OpenSession open = request.open();
     SelectedPartitions wanted = request.wanted();
     Frame.Got got = request.got();
@@ -285,8 +292,10 @@ final class Downstream {
     SyncCursor from = isCompleting && after.isEmpty() ? given.withoutPage() : given;
     boolean hasBatches = user == null ? request.hasBatches() : cut != null;
     SessionToken upTo = user == null ? wanted.upTo(from) : user.cap(wanted.upTo(from), cut);
-    Start start = from.page() == null ? new Start(upTo, presentFinalTo) : open.lists().startAt(upTo);
-    ConsistentPage consistent = hasBatches ? new ConsistentPage(node, states, open, from, upTo, start != null) : null;
+    Start start =
+        from.page() == null ? new Start(upTo, presentFinalTo) : open.lists().startAt(upTo);
+    ConsistentPage consistent =
+        hasBatches ? new ConsistentPage(node, states, open, from, upTo, start != null) : null;
     long finalTo = hasBatches && start != null ? start.finalTo() : presentFinalTo;
     CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);
     for (SelectedPartitions.Part whole : wanted.parts()) {
@@ -299,39 +308,84 @@ final class Downstream {
     return listed
         .thenCompose(
             listing ->
-                new ChangesPage(states, key -> forList(open, key, user, consistent), user, consistent, open, from, wanted.behind(), listing, room, responseLimits.timeout(), isBusy)
+                new ChangesPage(
+                        states,
+                        key -> forList(open, key, user, consistent),
+                        user,
+                        consistent,
+                        open,
+                        from,
+                        wanted.behind(),
+                        listing,
+                        room,
+                        responseLimits.timeout(),
+                        isBusy)
                     .fill())
         .thenCompose(
             filled -> {
-              Frame.Changes changes = filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
+              Frame.Changes changes =
+                  filled.frame(got.ask(), upTo, fingerprint, finalTo, node.now());
               if (consistent != null && changes.more()) {
-                open.lists().continues(consistent.isTorn() ? null : start, user == null ? Set.of() : user.user().groups());
+                open.lists()
+                    .continues(
+                        consistent.isTorn() ? null : start,
+                        user == null ? Set.of() : user.user().groups());
               }
               return finish(request, filled, changes, user, consistent);
             });
   }
 
-  private static CompletionStage<Page> finish(Request request, ChangesPage filled, Frame.Changes changes, @Nullable UserPage user, @Nullable ConsistentPage consistent) {
+  private static CompletionStage<Page> finish(
+      Request request,
+      ChangesPage filled,
+      Frame.Changes changes,
+      @Nullable UserPage user,
+      @Nullable ConsistentPage consistent) {
     SelectedPartitions wanted = request.wanted();
     boolean lacksPartition = user == null && !changes.more() && !wanted.isComplete();
-    boolean mustComplete = consistent != null && consistent.isTorn() && !changes.more() && !lacksPartition;
+    boolean mustComplete =
+        consistent != null && consistent.isTorn() && !changes.more() && !lacksPartition;
     Frame.Changes own =
         mustComplete
-            ? new Frame.Changes(changes.ask(), changes.items(), SyncCursor.parse(changes.from()).beforeCompletion(wanted.fingerprint()).text(), changes.finalTo(), false)
+            ? new Frame.Changes(
+                changes.ask(),
+                changes.items(),
+                SyncCursor.parse(changes.from()).beforeCompletion(wanted.fingerprint()).text(),
+                changes.finalTo(),
+                false)
             : changes;
     boolean isOutdated = consistent != null && consistent.isOutdated();
-    CompletionStage<Frame.Changes> all = user == null ? completedFuture(own) : user.finish(request.got(), own);
+    CompletionStage<Frame.Changes> all =
+        user == null ? completedFuture(own) : user.finish(request.got(), own);
     return all.thenApply(
-        frame -> new Page(mustComplete || lacksPartition ? withMore(frame) : frame, filled.isDeferred(), lacksPartition, isOutdated, filled.cost(), user));
+        frame ->
+            new Page(
+                mustComplete || lacksPartition ? withMore(frame) : frame,
+                filled.isDeferred(),
+                lacksPartition,
+                isOutdated,
+                filled.cost(),
+                user));
   }
 
   private static Frame.Changes withMore(Frame.Changes frame) {
-    return new Frame.Changes(frame.ask(), frame.items(), frame.from(), frame.finalTo(), true, frame.access(), frame.sums());
+    return new Frame.Changes(
+        frame.ask(),
+        frame.items(),
+        frame.from(),
+        frame.finalTo(),
+        true,
+        frame.access(),
+        frame.sums());
   }
 
-  private CompletableFuture<Encoded> forList(OpenSession open, String key, @Nullable UserPage user, @Nullable ConsistentPage consistent) {
+  private CompletableFuture<Encoded> forList(
+      OpenSession open, String key, @Nullable UserPage user, @Nullable ConsistentPage consistent) {
     CompletableFuture<Encoded> latest = latest(open, key, user);
-    return consistent == null ? latest : latest.thenCompose(state -> consistent.rewound(key, state, user == null ? null : user.user()));
+    return consistent == null
+        ? latest
+        : latest.thenCompose(
+            state -> consistent.rewound(key, state, user == null ? null : user.user()));
   }
 
   private CompletableFuture<Encoded> latest(OpenSession open, String key, @Nullable UserPage page) {

@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -41,6 +40,7 @@ import dev.converge.pekko.wire.Keys;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -209,7 +209,9 @@ final class EncodedStates {
   CompletableFuture<Encoded> at(String key, boolean code, SessionToken position) {
     HostedType<?, ?, ?> type = types.find(Keys.typeOf(key));
     GatewayPartition partition = node.findFor(Keys.idOf(key)).orElse(null);
-    Encoded unknown = Encoded.failed(key, Frame.Problem.of(Frame.Problem.UNAVAILABLE, "the earlier state cannot be read"));
+    Encoded unknown =
+        Encoded.failed(
+            key, Frame.Problem.of(Frame.Problem.UNAVAILABLE, "the earlier state cannot be read"));
     if (type == null || partition == null) {
       return completedFuture(unknown);
     }
@@ -219,18 +221,32 @@ final class EncodedStates {
     if (cached != null && !cached.result().isCompletedExceptionally()) {
       return cached.result();
     }
-    return cached(name, rows,
+    return cached(
+        name,
+        rows,
         throttle
-            .run(1, () -> readAt(partition, type, Keys.idOf(key), rows, code).exceptionally(error -> Optional.empty()))
+            .run(
+                1,
+                () ->
+                    readAt(partition, type, Keys.idOf(key), rows, code)
+                        .exceptionally(error -> Optional.empty()))
             .thenApply(state -> state.orElseThrow(ReadDeferredException::new).orElse(unknown))
             .toCompletableFuture());
   }
 
-  private <S> CompletionStage<Optional<Encoded>> readAt(GatewayPartition partition, HostedType<?, ?, S> type, String id, VersionVector rows, boolean code) {
-    return partition.readAt(type.type(), id, rows).thenApply(found -> found.map(it -> withLink(encode(type, id, it, code), it)));
+  private <S> CompletionStage<Optional<Encoded>> readAt(
+      GatewayPartition partition,
+      HostedType<?, ?, S> type,
+      String id,
+      VersionVector rows,
+      boolean code) {
+    return partition
+        .readAt(type.type(), id, rows)
+        .thenApply(found -> found.map(it -> withLink(encode(type, id, it, code), it)));
   }
 
-  private CompletableFuture<Encoded> cached(Name name, VersionVector at, CompletableFuture<Encoded> result) {
+  private CompletableFuture<Encoded> cached(
+      Name name, VersionVector at, CompletableFuture<Encoded> result) {
     Read begun = new Read(at, result, 0);
     reads.put(name, begun);
     return result.thenApply(

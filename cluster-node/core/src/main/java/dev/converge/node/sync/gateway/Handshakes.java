@@ -36,7 +36,8 @@ final class Handshakes {
 
   private static final Set<String> CAN =
       Set.of(
-          Capabilities.BATCHES, Capabilities.CRC,
+          Capabilities.BATCHES,
+          Capabilities.CRC,
           Capabilities.DELTA,
           Capabilities.GZIP,
           Capabilities.HISTORY,

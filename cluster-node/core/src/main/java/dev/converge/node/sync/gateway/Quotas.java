@@ -45,7 +45,8 @@ final class Quotas {
   }
 
   /**
-   * Charges as many writes as fit. The last may overdraw the bytes, and an all-or-nothing batch both limits, so that none is stuck for its size.
+   * Charges as many writes as fit. The last may overdraw the bytes, and an all-or-nothing batch
+   * both limits, so that none is stuck for its size.
    *
    * @param sender the device and its caller
    */
@@ -59,7 +60,9 @@ final class Quotas {
       for (int i = 0; i < items.size(); i++) {
         long nanos = Math.max(writes.delay(full.writes, now), bytes.delay(full.bytes, now));
         long wait = Math.round((double) nanos / 1e6);
-        if (wait > 0 && (i == 0 || !DeviceBatch.continues(items.get(i - 1), items.get(i)))) { return new Grant(i, wait); }
+        if (wait > 0 && (i == 0 || !DeviceBatch.continues(items.get(i - 1), items.get(i)))) {
+          return new Grant(i, wait);
+        }
         full.writes = writes.charge(full.writes, 1, now);
         full.bytes = bytes.charge(full.bytes, FrameCodec.bytes(items.get(i).command()).length, now);
       }

@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import org.jspecify.annotations.Nullable;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.converge.crdt.clock.VersionVector;
@@ -27,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds what access rules require to one {@code changes} frame: the listing by group, the user's
@@ -116,8 +116,7 @@ final class UserPage {
    * Returns the sync cursor to resume from. With other groups, an interrupted list begins again.
    */
   SyncCursor resume(SyncCursor from) {
-    return groupsHash.equals(held.groupsHash())
-        ? from : from.withoutPage();
+    return groupsHash.equals(held.groupsHash()) ? from : from.withoutPage();
   }
 
   /** Keeps a cursor from passing the index, and {@code limit} if there is one. */

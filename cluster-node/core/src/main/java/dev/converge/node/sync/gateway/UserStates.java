@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import java.util.function.Function;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Checks each state that is sent to a user under access rules. An entity that the user may not read
@@ -45,7 +45,10 @@ final class UserStates {
 
   /** Decides by the entities with all that their hosts have committed before each read. */
   UserStates(GatewayNode node, EncodedStates states) {
-    this(node, key -> node.refresh(Set.of(node.layout().partitionOf(Keys.idOf(key))), VersionVector.empty())
+    this(
+        node,
+        key ->
+            node.refresh(Set.of(node.layout().partitionOf(Keys.idOf(key))), VersionVector.empty())
                 .thenCompose(fresh -> states.latest(key, false)));
   }
 
@@ -79,7 +82,8 @@ final class UserStates {
     String missing = chain.missing();
     if (missing != null) {
       // Read after the state, so that it is never older.
-      return source.apply(missing)
+      return source
+          .apply(missing)
           .thenCompose(
               next ->
                   next.state().problem() != null
@@ -120,8 +124,6 @@ final class UserStates {
     return own.thenCompose(read -> shownTo(user, key, read))
         .thenApply(shown -> !shown.state().gone() && linkOf(key, shown).status() != Status.DELETED);
   }
-
-  
 
   /**
    * Tells the problem of an entity or its ancestor only to those who could read that one when it

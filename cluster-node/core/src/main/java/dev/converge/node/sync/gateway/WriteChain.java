@@ -74,12 +74,15 @@ final class WriteChain {
   synchronized Optional<List<OriginId>> addPart(WriteItem item) {
     add(item, own -> CompletableFuture.completedFuture(Optional.empty()));
     Set<WriteName> own = resolveAll().get(links.size() - 1);
-    return own.stream().anyMatch(this::isStuck) ? Optional.empty() : Optional.of(own.stream().map(this::request).toList());
+    return own.stream().anyMatch(this::isStuck)
+        ? Optional.empty()
+        : Optional.of(own.stream().map(this::request).toList());
   }
 
   /** Returns the verdict on a write whose device must send the earlier ones again. */
   static Verdict lacksEarlier(WriteName name) {
-    return Verdict.again(name, "own", "an earlier write from this device has not reached this node yet", 0);
+    return Verdict.again(
+        name, "own", "an earlier write from this device has not reached this node yet", 0);
   }
 
   synchronized Verdict verdict(WriteName name) {

@@ -1,11 +1,11 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.BatchPart;
-import dev.converge.edge.protocol.Decision;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.NullNode;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Checksum;
+import dev.converge.edge.protocol.Decision;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.FrameCodec;
 import dev.converge.edge.protocol.FrameProblem;
@@ -68,6 +68,7 @@ final class WriteValidator {
 
   /** Shorter than the pause of an undecided write, so that later ones come again without it. */
   private static final long ORDER_PAUSE = 100;
+
   private static final Set<Verdict.Is> UNSETTLED =
       Set.of(Verdict.Is.WAIT, Verdict.Is.AGAIN, Verdict.Is.RENAMED);
 
@@ -112,7 +113,8 @@ final class WriteValidator {
     CompletionStage<Void> done = CompletableFuture.allOf();
     for (List<WriteItem> group : DeviceBatch.split(write.items())) {
       boolean isOneStage = user == null || DeviceBatch.isPart(group.get(0));
-      for (List<WriteItem> stage : isOneStage ? List.of(group) : WriteStages.of(group, node.rules())) {
+      for (List<WriteItem> stage :
+          isOneStage ? List.of(group) : WriteStages.of(group, node.rules())) {
         done = done.thenCompose(before -> upload.runStage(stage, user));
       }
     }
@@ -166,15 +168,18 @@ final class WriteValidator {
     }
 
     private WriteChain chainOf(WriteItem item) {
-      return byEntity.computeIfAbsent(List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier, commands));
+      return byEntity.computeIfAbsent(
+          List.of(item.type(), item.id()), key -> new WriteChain(open.device(), earlier, commands));
     }
 
-    private CompletionStage<Void> runTogether(List<WriteItem> items, BatchPart first, @Nullable User user) {
+    private CompletionStage<Void> runTogether(
+        List<WriteItem> items, BatchPart first, @Nullable User user) {
       Principal writer = open.record().writer(open.who());
       long tried = items.stream().mapToLong(WriteItem::tried).max().orElse(0);
       List<DeviceBatch.Part> all = new ArrayList<>();
       for (WriteItem item : items) {
-        Checked checked = new Checked(commands, open, writer, user, item.withTried(tried), write.until());
+        Checked checked =
+            new Checked(commands, open, writer, user, item.withTried(tried), write.until());
         all.add(checked.asPart(chainOf(item).addPart(item)));
       }
       return new DeviceBatch(all, commands)
@@ -222,11 +227,11 @@ final class WriteValidator {
       return defer(items, Verdict.ACCESS, why, ACCESS_PAUSE);
     }
 
-    private CompletionStage<Void> defer(List<WriteItem> items, String cause, String why, long pause) {
+    private CompletionStage<Void> defer(
+        List<WriteItem> items, String cause, String why, long pause) {
       String rule = isDuplicate ? Verdict.UNDECIDED : cause;
       for (WriteItem item : items) {
-        verdicts.add(
-            new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, pause));
+        verdicts.add(new Verdict(item.name(), Verdict.Is.WAIT, null, rule, why, null, pause));
       }
       return CompletableFuture.allOf();
     }
@@ -287,7 +292,8 @@ final class WriteValidator {
       this.commands = commands;
       this.writer = writer;
       this.user = user;
-      this.item = item.withCommand(BatchPart.unwrapped(item.command())); this.lacking = Parts.referredTo(item.command());
+      this.item = item.withCommand(BatchPart.unwrapped(item.command()));
+      this.lacking = Parts.referredTo(item.command());
       byte[] content = Checksum.content(item.type(), item.id(), item.command());
       String sum = Checksum.of(content);
       this.size = content.length;
@@ -318,7 +324,8 @@ final class WriteValidator {
     }
 
     DeviceBatch.Part asPart(Optional<List<OriginId>> own) {
-      WriteCheck check = Decision.is(item.command())
+      WriteCheck check =
+          Decision.is(item.command())
               ? refused("command", "the decision of a conflict cannot be part of a batch")
               : check();
       return new DeviceBatch.Part(item, types.find(item.type()), options, check, own, mayRead());
@@ -335,7 +342,8 @@ final class WriteValidator {
             Frame.Problem.NOT_ALLOWED, ScopedFilters.refusal(item.type(), item.id()).detail());
       }
       if (lacking != null && !parts.isTooLarge(sender(open), lacking)) {
-        return new WriteCheck.Deferred(Verdict.again(
+        return new WriteCheck.Deferred(
+            Verdict.again(
                 item.name(), Parts.MISSING, "the gateway does not have the command's parts", 0));
       }
       HostedType<?, ?, ?> type = types.find(item.type());
@@ -390,14 +398,14 @@ final class WriteValidator {
     }
 
     private CompletionStage<Optional<Verdict>> refuse(String rule, String why) {
-      return commands.refuse(types.find(item.type()), item, options, new Commands.Refusal(mayRead(), rule, why));
+      return commands.refuse(
+          types.find(item.type()), item, options, new Commands.Refusal(mayRead(), rule, why));
     }
 
-    private WriteCheck afterUpgrade(String why) { return new WriteCheck.Deferred(
+    private WriteCheck afterUpgrade(String why) {
+      return new WriteCheck.Deferred(
           new Verdict(
               item.name(), Verdict.Is.WAIT, null, Frame.Problem.SCHEMA, why, null, UPGRADE_PAUSE));
     }
   }
-
-  
 }

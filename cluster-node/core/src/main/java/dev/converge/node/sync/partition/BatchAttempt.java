@@ -1,28 +1,30 @@
 package dev.converge.node.sync.partition;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.recording.DeviceCommands;
-import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessDeniedException;
+import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.User;
+import dev.converge.pekko.EarlierRequestMissingException;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.RunOptions;
-import dev.converge.pekko.EarlierRequestMissingException;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Optional;
 import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+
 /** One execution of a device's batch at its partition; see {@link Commands#runTogether}. */
 final class BatchAttempt {
   private final EntityCommands commands;
@@ -34,7 +36,11 @@ final class BatchAttempt {
   /** Entities evaluate preconditions only for a batch that they have not stored before. */
   private volatile boolean isNew;
 
-  BatchAttempt(EntityCommands commands, HostedPartition partition, List<Commands.Part> parts, @Nullable User user) {
+  BatchAttempt(
+      EntityCommands commands,
+      HostedPartition partition,
+      List<Commands.Part> parts,
+      @Nullable User user) {
     this.commands = commands;
     this.partition = partition;
     this.user = user;
@@ -43,9 +49,12 @@ final class BatchAttempt {
   }
 
   CompletionStage<List<Optional<Verdict>>> run(AccessRules rules) {
-    List<String> keys = steps.stream().map(step -> Keys.key(step.item.type(), step.item.id())).toList();
+    List<String> keys =
+        steps.stream().map(step -> Keys.key(step.item.type(), step.item.id())).toList();
     return Failures.attempt(() -> rules.guardBatch(keys, user, partition::entity, this::attempt))
-        .handle((answers, error) -> error == null ? stored(answers) : completedFuture(failed(Failures.cause(error))))
+        .handle(
+            (answers, error) ->
+                error == null ? stored(answers) : completedFuture(failed(Failures.cause(error))))
         .thenCompose(verdicts -> verdicts);
   }
 
@@ -68,11 +77,13 @@ final class BatchAttempt {
   }
 
   private List<Optional<Verdict>> failed(Throwable error) {
-    List<Optional<Verdict>> verdicts = new ArrayList<>(Collections.nCopies(steps.size(), Optional.empty()));
+    List<Optional<Verdict>> verdicts =
+        new ArrayList<>(Collections.nCopies(steps.size(), Optional.empty()));
     int part = error instanceof BatchRefusedException refused ? refused.part() : 0;
     Throwable cause = error instanceof BatchRefusedException refused ? refused.getCause() : error;
     if (!(cause instanceof EarlierRequestMissingException)) {
-      verdicts.set(part, Optional.of(commands.failed(partition, steps.get(part).item, cause, finalTo)));
+      verdicts.set(
+          part, Optional.of(commands.failed(partition, steps.get(part).item, cause, finalTo)));
     }
     return verdicts;
   }
@@ -90,8 +101,13 @@ final class BatchAttempt {
 
     LocalBatch.Part<C, E, S> part() {
       C command = DeviceCommands.parse(type, item);
-      return new LocalBatch.Part<>(type.type(), item.id(),
-          ref -> user == null ? ref.run(command, options) : ref.runIf(this::noteAsNew, command, options));
+      return new LocalBatch.Part<>(
+          type.type(),
+          item.id(),
+          ref ->
+              user == null
+                  ? ref.run(command, options)
+                  : ref.runIf(this::noteAsNew, command, options));
     }
 
     private boolean noteAsNew(EntityAnswer<S> unused) {
@@ -103,9 +119,14 @@ final class BatchAttempt {
     CompletionStage<Verdict> verdict(EntityAnswer<?> answer) {
       EntityAnswer<S> response = (EntityAnswer<S>) answer;
       CompletionStage<EntityAnswer<S>> visible =
-          user == null || isNew ? completedFuture(response) : commands.ifVisible(partition, item, user, options, response);
+          user == null || isNew
+              ? completedFuture(response)
+              : commands.ifVisible(partition, item, user, options, response);
       return visible
-          .thenCompose(same -> commands.verdict(type.type(), partition.entity(type.type(), item.id()), item, user, same))
+          .thenCompose(
+              same ->
+                  commands.verdict(
+                      type.type(), partition.entity(type.type(), item.id()), item, user, same))
           .exceptionally(error -> withoutVerdict(Failures.cause(error)));
     }
 

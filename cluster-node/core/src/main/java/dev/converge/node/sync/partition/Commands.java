@@ -1,11 +1,11 @@
 package dev.converge.node.sync.partition;
 
-import java.util.List;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.RunOptions;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

@@ -101,8 +101,12 @@ public final class EntityCommands implements Commands {
       isNew.set(false);
       return write
           .apply(entity, options)
-          .thenCompose( response -> user == null || isNew.get() ? completedFuture(response) : ifVisible(partition, item, user, options, response))
- .thenCompose(response -> verdict(type.type(), entity, item, user, response))
+          .thenCompose(
+              response ->
+                  user == null || isNew.get()
+                      ? completedFuture(response)
+                      : ifVisible(partition, item, user, options, response))
+          .thenCompose(response -> verdict(type.type(), entity, item, user, response))
           .thenApply(Optional::of)
           .exceptionally(
               error ->
@@ -113,16 +117,26 @@ public final class EntityCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<List<Optional<Verdict>>> runTogether(List<Part> parts, @Nullable User user) {
+  public CompletionStage<List<Optional<Verdict>>> runTogether(
+      List<Part> parts, @Nullable User user) {
     WriteItem first = parts.get(0).item();
     return node.hosting(first.id())
         .map(partition -> new BatchAttempt(this, partition, parts, user).run(node.rules()))
-        .orElseGet(() -> completedFuture(parts.stream().map(it -> Optional.of(unavailable(it.item()))).toList()));
+        .orElseGet(
+            () ->
+                completedFuture(
+                    parts.stream().map(it -> Optional.of(unavailable(it.item()))).toList()));
   }
 
   /** Returns the verdict on a write that its entity has accepted. */
-  <C, E, S> CompletionStage<Verdict> verdict(EntityType<C, E, S> type, EntityRef<C, E, S> entity, WriteItem item, @Nullable User user, EntityAnswer<S> response) {
-    return committed(type, entity, item, response).thenCompose(verdict -> masked(verdict, item, user));
+  <C, E, S> CompletionStage<Verdict> verdict(
+      EntityType<C, E, S> type,
+      EntityRef<C, E, S> entity,
+      WriteItem item,
+      @Nullable User user,
+      EntityAnswer<S> response) {
+    return committed(type, entity, item, response)
+        .thenCompose(verdict -> masked(verdict, item, user));
   }
 
   /**
@@ -331,8 +345,7 @@ public final class EntityCommands implements Commands {
     return new Verdict(item.name(), Verdict.Is.APPLIED, position, rule, lost, null, 0);
   }
 
-  Verdict failed(
-      GatewayPartition partition, WriteItem item, Throwable cause, long finalTo) {
+  Verdict failed(GatewayPartition partition, WriteItem item, Throwable cause, long finalTo) {
     if (!node.isOpen(partition)) {
       return unavailable(item); // a stopped component can throw anything
     }

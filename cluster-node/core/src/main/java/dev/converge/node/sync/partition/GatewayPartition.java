@@ -99,7 +99,8 @@ public interface GatewayPartition {
    * Reads an entity as it was when the partition held exactly these rows; empty if it cannot be
    * folded any more.
    */
-  <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String id, VersionVector rows);
+  <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(
+      EntityType<?, ?, S> type, String id, VersionVector rows);
 
   /**
    * Works like {@link RecentChanges#since} on the scope index; empty if that cannot tell either.

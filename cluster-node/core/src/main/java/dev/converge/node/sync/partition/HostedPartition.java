@@ -1,13 +1,13 @@
 package dev.converge.node.sync.partition;
 
-import dev.converge.pekko.entity.LocalBatch;
-import java.util.List;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.ReadLevel;
+import dev.converge.pekko.entity.LocalBatch;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** A partition that is open in this process, so that commands can run in it. */

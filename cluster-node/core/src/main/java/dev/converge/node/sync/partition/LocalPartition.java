@@ -1,8 +1,5 @@
 package dev.converge.node.sync.partition;
 
-import dev.converge.pekko.entity.LocalBatch;
-import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.wire.BatchMark;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.membership.ReplicaSet;
@@ -13,15 +10,18 @@ import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.changes.ScopeFollower;
 import dev.converge.node.sync.registry.DeviceRecords;
 import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.Partition;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.entity.LocalRef;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.journal.ReplicaLog;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.EventRecordCodec;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -97,8 +97,11 @@ public final class LocalPartition implements HostedPartition {
     return CompletableFuture.supplyAsync(
         () -> {
           Map<String, VersionVector> newest = newestBetween(position, upTo);
-          return newest == null ? new RecentChanges.Delta(upTo, null, null) : recent.delta(position, upTo, newest);
-        }, worker);
+          return newest == null
+              ? new RecentChanges.Delta(upTo, null, null)
+              : recent.delta(position, upTo, newest);
+        },
+        worker);
   }
 
   private @Nullable Map<String, VersionVector> newestBetween(VersionVector from, VersionVector to) {
@@ -140,7 +143,8 @@ public final class LocalPartition implements HostedPartition {
   }
 
   /** Follows the partition's commits from now on. Call it once. */
-  void track() { noteBatches();
+  void track() {
+    noteBatches();
     log.addRowListener(recent);
     if (!id.isWhole()) {
       log.addRowListener(this::noteTimes);
@@ -150,7 +154,8 @@ public final class LocalPartition implements HostedPartition {
   }
 
   /** Accounts for rows of which no listener was notified; returns whether there were any. */
-  boolean catchUp() { noteBatches();
+  boolean catchUp() {
+    noteBatches();
     boolean isBehind = !recent.upTo().covers(heldBefore);
     if (isBehind) {
       noteUnseenRows();
@@ -294,7 +299,8 @@ public final class LocalPartition implements HostedPartition {
   }
 
   @Override
-  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String entity, VersionVector rows) {
+  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(
+      EntityType<?, ?, S> type, String entity, VersionVector rows) {
     return ((LocalRef<?, ?, S>) entities.get(type, entity)).getAt(rows);
   }
 

@@ -56,8 +56,10 @@ final class ForwardedCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<List<Optional<Verdict>>> runTogether(List<Part> parts, @Nullable User user) {
-    List<ForwardedWrite> writes = parts.stream().map(it -> new ForwardedWrite(it.item(), it.options(), user, null)).toList();
+  public CompletionStage<List<Optional<Verdict>>> runTogether(
+      List<Part> parts, @Nullable User user) {
+    List<ForwardedWrite> writes =
+        parts.stream().map(it -> new ForwardedWrite(it.item(), it.options(), user, null)).toList();
     int partition = node.layout().partitionOf(parts.get(0).item().id());
     return CompletableFuture.allOf()
         .thenCompose(now -> node.require(partition).writeTogether(writes))

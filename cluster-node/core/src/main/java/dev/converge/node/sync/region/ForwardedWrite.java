@@ -1,6 +1,5 @@
 package dev.converge.node.sync.region;
 
-import dev.converge.node.sync.partition.Commands;
 import static dev.converge.node.changes.remote.SyncWire.TEXT;
 import static dev.converge.node.changes.remote.SyncWire.TEXT_SET;
 import static dev.converge.node.changes.remote.SyncWire.VARINT;
@@ -19,6 +18,7 @@ import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.PrincipalJson;
 import dev.converge.node.security.access.User;
+import dev.converge.node.sync.partition.Commands;
 import dev.converge.node.sync.partition.Commands.Refusal;
 import dev.converge.node.sync.partition.DeviceTypes;
 import dev.converge.node.sync.partition.EntityCommands;
@@ -95,9 +95,14 @@ record ForwardedWrite(
   }
 
   /** Runs the parts of a batch at the host; see {@link Commands#runTogether}. Never fails. */
-  static CompletionStage<List<Optional<Verdict>>> runTogether(List<ForwardedWrite> parts, DeviceTypes types, EntityCommands commands) {
+  static CompletionStage<List<Optional<Verdict>>> runTogether(
+      List<ForwardedWrite> parts, DeviceTypes types, EntityCommands commands) {
     return CompletableFuture.allOf()
-        .thenApply(now -> parts.stream().map(it -> new Commands.Part(it.typeIn(types), it.item, it.options)).toList())
+        .thenApply(
+            now ->
+                parts.stream()
+                    .map(it -> new Commands.Part(it.typeIn(types), it.item, it.options))
+                    .toList())
         .thenCompose(typed -> commands.runTogether(typed, parts.get(0).user))
         .exceptionally(error -> parts.stream().map(it -> it.undecided(error)).toList());
   }

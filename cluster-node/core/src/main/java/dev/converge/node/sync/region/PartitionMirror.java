@@ -173,7 +173,9 @@ final class PartitionMirror implements AutoCloseable {
       return before;
     }
     RecentChanges recent = newRecent.apply(status.changes().upTo());
-    if (status.changes().batched() != null) { recent.expectBatches(); }
+    if (status.changes().batched() != null) {
+      recent.expectBatches();
+    }
     RemotePartition next =
         new RemotePartition(id, this, region, responseWires, recent, header, status, requestedAt);
     boolean isReopened = before != null || isDown;

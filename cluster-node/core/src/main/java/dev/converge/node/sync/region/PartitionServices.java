@@ -134,7 +134,10 @@ public final class PartitionServices {
           .withTimeout(Region.DEFAULT_TIMEOUT.plusSeconds(2));
 
   static final Service<ReadAt, Reply<Optional<byte[]>>> READ_AT =
-      SyncServices.query("sync-read-at/1", Wire.of(ReadAt.class, TEXT.at("type"), TEXT.at("id")), reply(Wire.REST.optional()));
+      SyncServices.query(
+          "sync-read-at/1",
+          Wire.of(ReadAt.class, TEXT.at("type"), TEXT.at("id")),
+          reply(Wire.REST.optional()));
 
   static final Service<Safe, Reply<Empty>> SAFE =
       SyncServices.poll("sync-safe/1", Wire.of(Safe.class, MILLIS.at("limit")), reply(Wire.EMPTY))
@@ -287,8 +290,11 @@ public final class PartitionServices {
             });
   }
 
-  private <S> CompletionStage<Optional<byte[]>> readAt(LocalPartition local, EntityType<?, ?, S> type, ReadAt read) {
-    return local.readAt(type, read.id(), read.rows()).thenApply(found -> found.map(responseWires.of(type)::encode));
+  private <S> CompletionStage<Optional<byte[]>> readAt(
+      LocalPartition local, EntityType<?, ?, S> type, ReadAt read) {
+    return local
+        .readAt(type, read.id(), read.rows())
+        .thenApply(found -> found.map(responseWires.of(type)::encode));
   }
 
   /** Never fails, as that could be taken to mean that nothing was written. */

@@ -1,9 +1,5 @@
 package dev.converge.node.sync.region;
 
-import java.util.LinkedHashMap;
-import java.util.Set;
-import java.util.HashSet;
-import org.jspecify.annotations.Nullable;
 import static dev.converge.node.changes.remote.SyncWire.STAMP;
 import static dev.converge.node.changes.remote.SyncWire.TEXT;
 import static dev.converge.node.changes.remote.SyncWire.VARINT;
@@ -15,8 +11,12 @@ import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.changes.TimedPositions;
 import dev.converge.node.sync.partition.GatewayPartition;
 import dev.converge.pekko.remote.Wire;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status that a host sends to a worker that follows its partition. Its components, and those of
@@ -41,7 +41,8 @@ record PartitionStatus(
           Wire.REPLICA
               .mapTo(Wire.of(LogEnd.class, VARINT.at("cutOff"), VARINT.at("givenUpAfter")))
               .at("ends"),
-          Wire.of(Changes.class, TEXT.mapTo(Wire.VECTOR).nullableAt("newest")).as(Changes::delta, Changes::of)
+          Wire.of(Changes.class, TEXT.mapTo(Wire.VECTOR).nullableAt("newest"))
+              .as(Changes::delta, Changes::of)
               .at("changes"));
 
   /**

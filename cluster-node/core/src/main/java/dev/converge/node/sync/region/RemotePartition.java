@@ -251,7 +251,8 @@ final class RemotePartition implements GatewayPartition {
   }
 
   @Override
-  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String entity, VersionVector rows) {
+  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(
+      EntityType<?, ?, S> type, String entity, VersionVector rows) {
     return call(PartitionServices.READ_AT, new PartitionServices.ReadAt(type.name(), entity, rows))
         .thenApply(found -> found.map(responseWires.of(type)::decode));
   }

@@ -3,6 +3,7 @@ package dev.converge.node.sync.session;
 import dev.converge.pekko.SessionToken;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+
 /**
  * What a session remembers of its lists of changes once there are batches. A device can forge its
  * cursor, so old states are read only at a position that the session itself has chosen.

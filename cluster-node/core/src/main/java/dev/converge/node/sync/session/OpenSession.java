@@ -84,7 +84,9 @@ public final class OpenSession {
     return comparisons;
   }
 
-  public ListMemory lists() { return lists; }
+  public ListMemory lists() {
+    return lists;
+  }
 
   public PartitionWaits waits() {
     return waits;

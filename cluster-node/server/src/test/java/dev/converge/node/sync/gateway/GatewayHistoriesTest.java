@@ -1,6 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -91,7 +91,8 @@ class GatewayHistoriesTest {
   /** The entities are in two of the partitions; a device that wants all needs the others too. */
   @Test
   void each_write_counts_once_across_partitions_that_close_and_reopen() {
-    play(new PartitionLayout(4, 1), false, HISTORIES / 3); }
+    play(new PartitionLayout(4, 1), false, HISTORIES / 3);
+  }
 
   @Test
   void a_batch_counts_once_or_not_at_all_and_loaded_devices_show_it_whole() {
@@ -164,7 +165,8 @@ class GatewayHistoriesTest {
     private long order;
     private long now = 1_000_000;
 
-    World(long seed, PartitionLayout layout, boolean hasBatches) { this.hasBatches = hasBatches;
+    World(long seed, PartitionLayout layout, boolean hasBatches) {
+      this.hasBatches = hasBatches;
       this.layout = layout;
       random = new Random(seed);
       trouble = random.nextDouble() * 0.4;
@@ -322,7 +324,9 @@ class GatewayHistoriesTest {
     /** Posts a message as the HTTP transports do. */
     private List<Frame> post(SimulatedPhone phone, String link, byte[] message, int repetitions) {
       int node = isBalanced ? requests++ % gateways.size() : links.getOrDefault(link, 0);
-      if (!phone.state().isLoaded() && lacksStatesOf(nodes.get(node), phone)) { misled.add(phone.name); }
+      if (!phone.state().isLoaded() && lacksStatesOf(nodes.get(node), phone)) {
+        misled.add(phone.name);
+      }
       Principal who = narrowed.contains(phone.name) ? NORTH : ANYBODY;
       CompletableFuture<byte[]> answer =
           gateways
@@ -337,7 +341,13 @@ class GatewayHistoriesTest {
     }
 
     private static boolean lacksStatesOf(SimulatedHost node, SimulatedPhone phone) {
-      return phone.state().entities().findKey((name, known) -> !node.partitionOf(name.id()).vector().covers(known.seen().positions())) != null;
+      return phone
+              .state()
+              .entities()
+              .findKey(
+                  (name, known) ->
+                      !node.partitionOf(name.id()).vector().covers(known.seen().positions()))
+          != null;
     }
 
     private static Frame atOnce(Frame frame) {
@@ -416,7 +426,9 @@ class GatewayHistoriesTest {
       }
       phones.forEach(this::checkEnd);
       Map<EntityName, List<String>> stored = new TreeMap<>();
-      ENTITIES.forEach(it -> stored.put(it, nodes.get(0).partitionOf(it.id()).replica("tags|" + it.id()).state()));
+      ENTITIES.forEach(
+          it ->
+              stored.put(it, nodes.get(0).partitionOf(it.id()).replica("tags|" + it.id()).state()));
       assertWhole(stored, "the cluster");
     }
 
@@ -427,7 +439,11 @@ class GatewayHistoriesTest {
       while (commands.size() < 2 || happens(0.3)) {
         EntityName entity = any();
         if (entity.id().startsWith(prefix)) {
-          commands.put(entity, happens(0.8) ? "add" : List.of("picky", "nothing", "malformed").get(random.nextInt(3)));
+          commands.put(
+              entity,
+              happens(0.8)
+                  ? "add"
+                  : List.of("picky", "nothing", "malformed").get(random.nextInt(3)));
         }
       }
       batches.add(phone.batch(commands, "batch-" + batches.size()));
@@ -441,20 +457,24 @@ class GatewayHistoriesTest {
         return;
       }
       Map<EntityName, List<String>> views = new TreeMap<>();
-      ENTITIES.stream().filter(phone.state()::isFetched).forEach(entity -> views.put(entity, phone.view(entity)));
+      ENTITIES.stream()
+          .filter(phone.state()::isFetched)
+          .forEach(entity -> views.put(entity, phone.view(entity)));
       assertWhole(views, phone.name);
     }
 
     private void assertWhole(Map<EntityName, List<String>> states, String where) {
       for (Map<String, EntityName> batch : batches) {
         Set<Boolean> isShown = new HashSet<>();
-        batch.forEach((tag, entity) -> {
-          if (states.containsKey(entity)) {
-            isShown.add(states.get(entity).contains(tag));
-          }
-        });
+        batch.forEach(
+            (tag, entity) -> {
+              if (states.containsKey(entity)) {
+                isShown.add(states.get(entity).contains(tag));
+              }
+            });
         if (isShown.size() > 1) {
-          throw new AssertionError("%s has part of %s at %d: %s".formatted(where, batch, now, states));
+          throw new AssertionError(
+              "%s has part of %s at %d: %s".formatted(where, batch, now, states));
         }
       }
     }
@@ -484,9 +504,10 @@ class GatewayHistoriesTest {
     }
 
     /** Own writes are shown once, except while a discarded state has not come back. */
-    private void check(SimulatedPhone phone) { checkBatches(phone);
- Map<EntityName, List<String>> views = new HashMap<>();
- phone.made.forEach(
+    private void check(SimulatedPhone phone) {
+      checkBatches(phone);
+      Map<EntityName, List<String>> views = new HashMap<>();
+      phone.made.forEach(
           (tag, entity) ->
               assertThat(Collections.frequency(views.computeIfAbsent(entity, phone::view), tag))
                   .as("%s shows %s in %s at %s", phone.name, tag, views.get(entity), now)
@@ -500,7 +521,9 @@ class GatewayHistoriesTest {
     private void checkEnd(SimulatedPhone phone) {
       DeviceState state = phone.state();
       assertThat(state.queue().open()).as("%s is through", phone.name).isEmpty();
-      assertThat(state.isLoaded() || narrowed.contains(phone.name)).as("%s is loaded", phone.name).isTrue();
+      assertThat(state.isLoaded() || narrowed.contains(phone.name))
+          .as("%s is loaded", phone.name)
+          .isTrue();
       for (EntityName entity : ENTITIES) {
         List<String> all =
             nodes.get(0).partitionOf(entity.id()).replica("tags|" + entity.id()).state();

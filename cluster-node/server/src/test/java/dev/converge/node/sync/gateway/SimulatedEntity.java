@@ -1,11 +1,5 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.pekko.wire.BatchMark;
-import dev.converge.pekko.entity.LocalBatch;
-import dev.converge.pekko.batch.BatchRefusedException;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.LinkedHashMap;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
@@ -27,8 +21,14 @@ import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RequestReusedException;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.batch.BatchRefusedException;
+import dev.converge.pekko.entity.LocalBatch;
+import dev.converge.pekko.wire.BatchMark;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,11 +66,13 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
       notedOptions = options;
       return new CompletableFuture<>();
     }
-    return node.writeGate.thenApply(now -> decided(command, options)); }
+    return node.writeGate.thenApply(now -> decided(command, options));
+  }
 
   /** Works like {@link LocalBatch#run}. */
   @SuppressWarnings("unchecked") // there is one type
-  static List<EntityAnswer<?>> runTogether(SimulatedNode node, List<LocalBatch.Part<?, ?, ?>> batch) {
+  static List<EntityAnswer<?>> runTogether(
+      SimulatedNode node, List<LocalBatch.Part<?, ?, ?>> batch) {
     List<SimulatedEntity> parts = new ArrayList<>();
     for (LocalBatch.Part<?, ?, ?> part : batch) {
       SimulatedEntity entity = new SimulatedEntity(node, part.id());
@@ -82,7 +84,8 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
     if (parts.stream().allMatch(part -> part.counted(part.notedOptions).isEmpty())) {
       for (SimulatedEntity part : parts) {
         try {
-          part.admit(part.noted, part.notedOptions).ifPresent(context -> effects.put(part, context));
+          part.admit(part.noted, part.notedOptions)
+              .ifPresent(context -> effects.put(part, context));
         } catch (RuntimeException e) {
           throw new BatchRefusedException(parts.indexOf(part), part.key, e);
         }
@@ -92,10 +95,13 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
     for (Map.Entry<SimulatedEntity, CausalContext> effect : effects.entrySet()) {
       SimulatedEntity part = effect.getKey();
       node.next(part.key);
-      part.store(part.noted, part.notedOptions, effect.getValue(), new BatchMark(--following, 0, 0));
+      part.store(
+          part.noted, part.notedOptions, effect.getValue(), new BatchMark(--following, 0, 0));
     }
     requireTimelyCommit(node);
-    return parts.stream().<EntityAnswer<?>>map(part -> part.answer(part.counted(part.notedOptions))).toList();
+    return parts.stream()
+        .<EntityAnswer<?>>map(part -> part.answer(part.counted(part.notedOptions)))
+        .toList();
   }
 
   private List<Dot> counted(RunOptions options) {
@@ -104,10 +110,12 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
 
   private EntityAnswer<List<String>> decided(Tag command, RunOptions options) {
     if (counted(options).isEmpty()) {
-      admit(command, options).ifPresent(context -> {
-        store(command, options, context, null);
-        requireTimelyCommit(node);
-      });
+      admit(command, options)
+          .ifPresent(
+              context -> {
+                store(command, options, context, null);
+                requireTimelyCommit(node);
+              });
     }
     return answer(counted(options));
   }
@@ -141,7 +149,9 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
     if (effect instanceof Effect.Refuse<Tag> refuse) {
       throw new CommandRefusedException(refuse.reason());
     }
-    if (!(effect instanceof Effect.Persist<Tag>)) { return Optional.empty(); }
+    if (!(effect instanceof Effect.Persist<Tag>)) {
+      return Optional.empty();
+    }
     long late = node.next(key) - Objects.requireNonNull(options.notAfter());
     if (late > 0) {
       throw new CommandTooLateException(late);
@@ -149,17 +159,18 @@ final class SimulatedEntity implements EntityRef<Tag, Tag, List<String>> {
     return Optional.of(context);
   }
 
-  private void store(Tag command, RunOptions options, CausalContext context, @Nullable BatchMark mark) {
+  private void store(
+      Tag command, RunOptions options, CausalContext context, @Nullable BatchMark mark) {
     OriginId request = Objects.requireNonNull(options.request());
     node.mint(key, command, request, context, mark);
     node.commandHashes.put(request, Objects.requireNonNull(options.commandHash()));
     node.authors.put(request, Objects.requireNonNullElse(options.author(), ""));
-    }
+  }
 
- private static void requireTimelyCommit(SimulatedNode node) { if (node.commitIsSlow.getAsBoolean()) {
+  private static void requireTimelyCommit(SimulatedNode node) {
+    if (node.commitIsSlow.getAsBoolean()) {
       throw new EntityUnavailableException("there is no answer within 3000 ms", null);
     }
-    
   }
 
   private void requireHere(SessionToken seen) {

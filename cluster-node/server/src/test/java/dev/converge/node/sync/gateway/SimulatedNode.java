@@ -1,18 +1,12 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.pekko.wire.BatchMark;
-import dev.converge.engine.event.EventFields;
-import dev.converge.pekko.wire.EventRecord;
-import dev.converge.pekko.entity.LocalBatch;
-import dev.converge.pekko.EntityAnswer;
-import dev.converge.pekko.ReadLevel;
-import org.jspecify.annotations.Nullable;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridLogicalClock;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.event.ReplicatedEvent;
 import dev.converge.engine.replica.EntityReplica;
@@ -21,11 +15,16 @@ import dev.converge.node.changes.RecentChanges;
 import dev.converge.node.sync.gateway.TagsType.Tag;
 import dev.converge.node.sync.partition.HostedPartition;
 import dev.converge.node.sync.partition.LogMatch;
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.SessionToken;
+import dev.converge.pekko.entity.LocalBatch;
 import dev.converge.pekko.partition.PartitionId;
+import dev.converge.pekko.wire.BatchMark;
+import dev.converge.pekko.wire.EventRecord;
 import dev.converge.pekko.wire.Keys;
 import dev.converge.pekko.wire.LogEntry;
 import dev.converge.pekko.wire.LogRow;
@@ -43,13 +42,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition of a gateway's node, without threads: replicas of entities, and a log of its own.
  */
 final class SimulatedNode implements HostedPartition {
   /** An event in a log; {@code mark} is null unless it is part of a batch. */
-  record Row(ReplicaId origin, long lsn, String key, ReplicatedEvent<Tag> event, @Nullable BatchMark mark) {}
+  record Row(
+      ReplicaId origin,
+      long lsn,
+      String key,
+      ReplicatedEvent<Tag> event,
+      @Nullable BatchMark mark) {}
 
   private record Wait(VersionVector rows, CompletableFuture<Void> done) {}
 
@@ -123,7 +128,10 @@ final class SimulatedNode implements HostedPartition {
 
   /** Forgets the recent changes, as when the partition opens. */
   void restart() {
-    recent = new RecentChanges(3, vector, Runnable::run); if (journal.stream().anyMatch(row -> row.mark() != null)) { recent.expectBatches(); }
+    recent = new RecentChanges(3, vector, Runnable::run);
+    if (journal.stream().anyMatch(row -> row.mark() != null)) {
+      recent.expectBatches();
+    }
   }
 
   @Override
@@ -289,7 +297,8 @@ final class SimulatedNode implements HostedPartition {
   }
 
   @Override
-  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(EntityType<?, ?, S> type, String entity, VersionVector rows) {
+  public <S> CompletionStage<Optional<EntityAnswer<S>>> readAt(
+      EntityType<?, ?, S> type, String entity, VersionVector rows) {
     SimulatedNode then = new SimulatedNode(name(), partition, time, new ArrayList<>());
     journal.stream().filter(row -> row.lsn() <= rows.get(row.origin())).forEach(then.journal::add);
     then.putBack(then.journal.size());
@@ -297,7 +306,9 @@ final class SimulatedNode implements HostedPartition {
   }
 
   /** Makes an event of a command. */
-  Dot mint(String key, Tag tag, OriginId request, CausalContext seen) { return mint(key, tag, request, seen, null); }
+  Dot mint(String key, Tag tag, OriginId request, CausalContext seen) {
+    return mint(key, tag, request, seen, null);
+  }
 
   Dot mint(String key, Tag tag, OriginId request, CausalContext seen, @Nullable BatchMark mark) {
     EntityReplica<List<String>, Tag> replica = replica(key);
@@ -320,19 +331,35 @@ final class SimulatedNode implements HostedPartition {
     EventFields fields = mark == null ? EventFields.NONE : mark.addedTo(EventFields.NONE);
     ReplicatedEvent<Tag> event = row.event();
     byte[] none = {};
-    LogEntry entry = new LogEntry.Event(row.key(), none, new EventRecord(event.dot(), event.time(), event.context(), 1, null, fields, event.hash().bytes(), none));
+    LogEntry entry =
+        new LogEntry.Event(
+            row.key(),
+            none,
+            new EventRecord(
+                event.dot(),
+                event.time(),
+                event.context(),
+                1,
+                null,
+                fields,
+                event.hash().bytes(),
+                none));
     recent.committed(List.of(new LogRow(row.origin(), row.lsn(), VersionVector.empty(), entry, 0)));
     all.forEach(SimulatedNode::tellSafe);
   }
 
   /** Takes what another node has and this lacks, or the first rows of it. */
   void pull(SimulatedNode other, int most) {
-    int taken = 0; boolean isInBatch = false;
+    int taken = 0;
+    boolean isInBatch = false;
     for (Row row : vector.covers(other.vector) ? List.<Row>of() : List.copyOf(other.journal)) {
       if (row.lsn() <= vector.get(row.origin())) {
         continue;
       }
-      if (taken++ >= most && !isInBatch) { return; } isInBatch = row.mark() != null && row.mark().following() > 0;
+      if (taken++ >= most && !isInBatch) {
+        return;
+      }
+      isInBatch = row.mark() != null && row.mark().following() > 0;
       EntityReplica<List<String>, Tag> replica = replica(row.key());
       replica.applied(replica.admit(List.of(row.event())).toPersist());
       clock = clock.observe(row.event().time());

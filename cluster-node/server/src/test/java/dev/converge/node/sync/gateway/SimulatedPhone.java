@@ -1,8 +1,7 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.BatchPart;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.DeviceSync;
@@ -15,6 +14,7 @@ import dev.converge.edge.client.core.Status;
 import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.store.MemoryStore;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -96,7 +96,8 @@ final class SimulatedPhone {
     commands.forEach(
         (entity, command) -> {
           String tag = name + "." + parts.size();
-          JsonNode wrapper = new BatchPart(parts.size(), commands.size(), command(entity, command, tag)).wrapper();
+          JsonNode wrapper =
+              new BatchPart(parts.size(), commands.size(), command(entity, command, tag)).wrapper();
           wrappers.add(wrapper);
           parts.add(new Input.Command(entity, 1, wrapper.toString().length()));
           if (made.containsKey(tag)) {
@@ -120,7 +121,9 @@ final class SimulatedPhone {
       json.put("unknown", true);
     }
     if (!command.equals("nothing")) {
-      made.put(tag, entity); } return json;
+      made.put(tag, entity);
+    }
+    return json;
   }
 
   void take(Input input) {

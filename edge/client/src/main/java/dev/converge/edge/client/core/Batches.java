@@ -3,15 +3,17 @@ package dev.converge.edge.client.core;
 import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Frame;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.HashSet;
+
 /**
  * Keeps all-or-nothing batches whole: the device's own in its queue, and those of other writers in
  * its states. Each part of an own batch is a write in the queue, and their numbers are consecutive.
  */
 public final class Batches {
-  private static final String UNSUPPORTED = "the gateway does not support batches; upgrade the nodes";
+  private static final String UNSUPPORTED =
+      "the gateway does not support batches; upgrade the nodes";
 
   private Batches() {}
 
@@ -21,7 +23,8 @@ public final class Batches {
   /**
    * How far the states are known to contain whole batches.
    *
-   * @param isWhole whether no list of changes is partly stored; false until this run has finished one
+   * @param isWhole whether no list of changes is partly stored; false until this run has finished
+   *     one
    * @param firstRequest the first request that was sent after the last page of an unfinished list
    * @param blocked the number of responses in a row whose batches could not be accepted
    * @param shown see {@link DeviceState#batchesShown}
@@ -37,7 +40,8 @@ public final class Batches {
     }
 
     Progress blockedAgain() {
-      return new Progress(isWhole, firstRequest, blocked + 1, shown); }
+      return new Progress(isWhole, firstRequest, blocked + 1, shown);
+    }
 
     Progress showing() {
       return new Progress(isWhole, firstRequest, blocked, shown + 1);
@@ -47,7 +51,8 @@ public final class Batches {
   /** Returns when to ask again for states that were blocked. */
   static long retryAt(SyncStep step) {
     int blocked = step.batches.blocked();
-    return step.now.steady() + (blocked == 1 ? 0 : step.settings.backoff(blocked - 1, step.now.chance()));
+    return step.now.steady()
+        + (blocked == 1 ? 0 : step.settings.backoff(blocked - 1, step.now.chance()));
   }
 
   /** Returns whether a write is a part that this session's gateway would not run. */

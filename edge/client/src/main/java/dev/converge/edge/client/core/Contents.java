@@ -27,9 +27,11 @@ public record Contents(
     @Nullable String checkpoint,
     long finalTo,
     long lastSync,
-    ClusterFacts facts, Map<Long, Batches.Position> parts) {
+    ClusterFacts facts,
+    Map<Long, Batches.Position> parts) {
   /** Returns the contents of a device that was never used. */
   public static Contents none(String device) {
-    return new Contents(device, List.of(), Map.of(), Map.of(), null, 0, 0, ClusterFacts.NONE, Map.of());
+    return new Contents(
+        device, List.of(), Map.of(), Map.of(), null, 0, 0, ClusterFacts.NONE, Map.of());
   }
 }

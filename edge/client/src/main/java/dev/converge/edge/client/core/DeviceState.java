@@ -76,7 +76,8 @@ public record DeviceState(
     ClusterFacts facts,
     Link connection,
     Schedule schedule,
-    Health health, Batches.Progress batches) {
+    Health health,
+    Batches.Progress batches) {
   /** The value of {@link #wakeAt} when no wake-up is due. */
   public static final long NEVER = Long.MAX_VALUE;
 
@@ -131,7 +132,8 @@ public record DeviceState(
         contents.facts(),
         Link.NONE,
         Schedule.NONE,
-        Health.NONE, Batches.Progress.NONE);
+        Health.NONE,
+        Batches.Progress.NONE);
   }
 
   /** Returns when to give {@link Input.Wake}, by the monotonic clock, or {@link #NEVER}. */
@@ -164,8 +166,10 @@ public record DeviceState(
   /** Returns whether all that is wanted has arrived, and no list of changes is partly stored. */
   public boolean isLoaded() {
     return batches.isWhole()
-        && ranges.findKey((range, isLacking) -> isLacking && !health.isUnknown(range.type())) == null
-        && entities.findKey((name, tracked) -> tracked.isBehind() && !health.isDenied(name)) == null;
+        && ranges.findKey((range, isLacking) -> isLacking && !health.isUnknown(range.type()))
+            == null
+        && entities.findKey((name, tracked) -> tracked.isBehind() && !health.isDenied(name))
+            == null;
   }
 
   /** Returns a number that changes whenever a batch enters or leaves the views. */

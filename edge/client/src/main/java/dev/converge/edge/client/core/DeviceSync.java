@@ -82,7 +82,9 @@ public final class DeviceSync {
   private static void take(SyncStep step, Input input) {
     if (input instanceof Input.Command command) {
       Requests.write(step, command);
-    } else if (input instanceof Input.Batch batch) { Requests.batch(step, batch.parts()); } else if (input instanceof Input.Stored) {
+    } else if (input instanceof Input.Batch batch) {
+      Requests.batch(step, batch.parts());
+    } else if (input instanceof Input.Stored) {
       stored(step);
     } else if (input instanceof Input.Wake wake) {
       GatewayReads.expire(step);

@@ -139,7 +139,8 @@ final class Downloads {
     for (EntityState state : changes.items()) {
       if (isBlocked && state.together()) {
         continue;
-      } step.batches = state.together() ? step.batches.showing() : step.batches;
+      }
+      step.batches = state.together() ? step.batches.showing() : step.batches;
       ResponseHandler.state(step, state, changes.finalTo());
       lacksBase |=
           state.patch() != null && isBehind(step, new EntityName(state.type(), state.id()));
@@ -150,8 +151,12 @@ final class Downloads {
     if (sums != null) {
       Groups.compare(step, session.welcome().want(), sums);
     }
-    step.batches = isBlocked ? step.batches.blockedAgain() : step.batches.stored(changes, step.counter + 1);
-    boolean mustRequestAgain = lacksBase || !step.connection.suspects().isEmpty() || (isBlocked && step.batches.blocked() == 1);
+    step.batches =
+        isBlocked ? step.batches.blockedAgain() : step.batches.stored(changes, step.counter + 1);
+    boolean mustRequestAgain =
+        lacksBase
+            || !step.connection.suspects().isEmpty()
+            || (isBlocked && step.batches.blocked() == 1);
     step.checkpoint = isBlocked ? step.checkpoint : changes.from();
     step.connection = step.connection.caughtUp(!changes.more() && !isBlocked);
     if (step.connection.isCaughtUp()) {
@@ -170,7 +175,10 @@ final class Downloads {
       step.session = session.polling(0, session.pollAt());
       boolean isEarly =
           !hasChanges && step.now.steady() < session.pollAt() + step.settings.poll() / 2;
-      if (step.phase == Phase.IDLE && isBlocked) { step.due = Math.min(step.due, Batches.retryAt(step)); } else if (step.phase == Phase.IDLE && !isEarly
+      if (step.phase == Phase.IDLE && isBlocked) {
+        step.due = Math.min(step.due, Batches.retryAt(step));
+      } else if (step.phase == Phase.IDLE
+          && !isEarly
           && !changes.more()) { // otherwise the next sync polls again
         poll(step, step.session);
       }

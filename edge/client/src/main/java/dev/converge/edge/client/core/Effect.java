@@ -1,8 +1,8 @@
 package dev.converge.edge.client.core;
 
-import dev.converge.edge.protocol.BatchPart;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.edge.client.core.value.ClusterFacts;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Checksum;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
@@ -57,7 +57,9 @@ public sealed interface Effect {
       @Nullable ClusterFacts facts,
       List<Long> scrubbed,
       boolean mustScrub,
-      Map<EntityName, List<String>> groups, List<Queued> batch) implements Effect {}
+      Map<EntityName, List<String>> groups,
+      List<Queued> batch)
+      implements Effect {}
 
   /**
    * Opens a connection.
@@ -117,10 +119,18 @@ public sealed interface Effect {
    * @param position in its all-or-nothing batch; null for a single write
    */
   record Draft(
-      Queued write, List<WriteName> own, long at, WriteItem.Corrected how, boolean isInParts, Batches.@Nullable Position position) {
+      Queued write,
+      List<WriteName> own,
+      long at,
+      WriteItem.Corrected how,
+      boolean isInParts,
+      Batches.@Nullable Position position) {
     /** A part is stored in its wrapper, unless its command was removed. */
     private JsonNode wrapped(JsonNode stored) {
-      return position == null ? stored : new BatchPart(position.index(), position.count(), BatchPart.unwrapped(stored)).wrapper();
+      return position == null
+          ? stored
+          : new BatchPart(position.index(), position.count(), BatchPart.unwrapped(stored))
+              .wrapper();
     }
   }
 

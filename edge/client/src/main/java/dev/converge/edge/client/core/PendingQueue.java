@@ -17,7 +17,9 @@ public final class PendingQueue {
       new PendingQueue(
           PersistentLongMap.empty(),
           PersistentLongMap.empty(),
-          PersistentMap.empty(), PersistentMap.empty(), PersistentLongMap.empty());
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentLongMap.empty());
 
   /** The writes that still need work, kept apart from the rest. */
   private final PersistentLongMap<Queued> open;
@@ -31,7 +33,9 @@ public final class PendingQueue {
       PersistentLongMap<Queued> open,
       PersistentLongMap<Queued> done,
       PersistentMap<EntityName, PersistentLongMap<Queued>> byEntity,
-      PersistentMap<WriteName, Queued> byName, PersistentLongMap<Batches.Position> parts) { this.parts = parts;
+      PersistentMap<WriteName, Queued> byName,
+      PersistentLongMap<Batches.Position> parts) {
+    this.parts = parts;
     this.open = open;
     this.done = done;
     this.byEntity = byEntity;
@@ -52,7 +56,8 @@ public final class PendingQueue {
         byEntity.put(
             write.entity(),
             (same == null ? PersistentLongMap.<Queued>empty() : same).put(write.seq(), write)),
-        names.put(write.name(), write), parts);
+        names.put(write.name(), write),
+        parts);
   }
 
   /** Removes a write. */
@@ -64,7 +69,9 @@ public final class PendingQueue {
         open.remove(write.seq()),
         done.remove(write.seq()),
         rest.isEmpty() ? byEntity.remove(write.entity()) : byEntity.put(write.entity(), rest),
-        byName.remove(write.name()), parts.remove(write.seq())); }
+        byName.remove(write.name()),
+        parts.remove(write.seq()));
+  }
 
   /** Marks a write as a part of a batch. */
   PendingQueue inBatch(long seq, Batches.Position position) {

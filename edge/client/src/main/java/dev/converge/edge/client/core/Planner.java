@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Selects the next batch of writes to upload. Writes to one entity are sent in order and wait for
  * each other; writes to other entities may overtake them. A batch has the writes of one priority
  * and those that they depend on, grouped by entity, so that they share commits and need to name few
- * other writes. Under access rules, {@link OrderedWrites} writes also keep their order across entities. The parts of an all-or-nothing batch are sent, and wait, as one unit.
+ * other writes. Under access rules, {@link OrderedWrites} writes also keep their order across
+ * entities. The parts of an all-or-nothing batch are sent, and wait, as one unit.
  */
 final class Planner {
   private final SyncStep step;
@@ -155,7 +156,11 @@ final class Planner {
   private void takeInOrder(Priority priority) {
     OrderedWrites waiting = new OrderedWrites(step);
     for (List<Queued> unit : withPredecessors(priority)) {
-      if (unit.stream().anyMatch(write -> waiting.includes(write) || mustWait(write))) { unit.forEach(waiting::addWaiting); } else { take(unit); }
+      if (unit.stream().anyMatch(write -> waiting.includes(write) || mustWait(write))) {
+        unit.forEach(waiting::addWaiting);
+      } else {
+        take(unit);
+      }
       if (isFull) {
         return;
       }
@@ -163,10 +168,15 @@ final class Planner {
   }
 
   /** Returns the writes of a priority, and the earlier ones that they must not overtake. */
-  private Deque<List<Queued>> withPredecessors(Priority priority) { Deque<List<Queued>> units = new ArrayDeque<>();
+  private Deque<List<Queued>> withPredecessors(Priority priority) {
+    Deque<List<Queued>> units = new ArrayDeque<>();
     OrderedWrites later = new OrderedWrites(step);
     Set<Long> needed = new HashSet<>();
-    Predicate<Queued> isDue = write -> write.handling().priority() == priority || later.includes(write) || needed.contains(write.seq());
+    Predicate<Queued> isDue =
+        write ->
+            write.handling().priority() == priority
+                || later.includes(write)
+                || needed.contains(write.seq());
     List<List<Queued>> open = step.queue.openUnits();
     for (int i = open.size() - 1; i >= 0; i--) {
       List<Queued> unit = open.get(i);
@@ -207,7 +217,9 @@ final class Planner {
       if (mustWait(write)) {
         return Dependencies.awaited(step, write);
       }
-      take(List.of(write)); if (isFull) { return null;
+      take(List.of(write));
+      if (isFull) {
+        return null;
       }
     }
     return null;
@@ -216,7 +228,9 @@ final class Planner {
   private boolean mustWait(Queued write) {
     return Dependencies.awaited(step, write) != null
         || write.status().isLeft() // the other parts are about to fail with it
-        || (write.notBefore() > step.now.steady() && !write.isDone()) || !isRead(write, session) || Batches.isUnsupported(step, session, write)
+        || (write.notBefore() > step.now.steady() && !write.isDone())
+        || !isRead(write, session)
+        || Batches.isUnsupported(step, session, write)
         || isHeld.test(write);
   }
 
@@ -224,8 +238,11 @@ final class Planner {
   private void take(List<Queued> unit) {
     boolean goesAlone = Uploads.isLarge(step, session, unit.get(0));
     int added = unit.stream().mapToInt(Queued::size).sum();
-    isFull |= !batch.isEmpty() && (goesAlone || size + added > room || batch.size() + unit.size() > most);
-    if (!isFull) { size += added; unit.forEach(write -> batch.put(write.seq(), write));
+    isFull |=
+        !batch.isEmpty() && (goesAlone || size + added > room || batch.size() + unit.size() > most);
+    if (!isFull) {
+      size += added;
+      unit.forEach(write -> batch.put(write.seq(), write));
       isFull = goesAlone || batch.size() >= most;
     }
   }

@@ -1,11 +1,11 @@
 package dev.converge.edge.client.core;
 
-import java.util.List;
-import java.util.Collections;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -28,13 +28,15 @@ final class Requests {
     // One instance for all writes to the entity.
     EntityName name = Objects.requireNonNull(step.entities.presentKey(command.entity()));
     TrackedEntity tracked = step.entities.get(name);
-    return Queued.made(step.nextSeq++,
-            new WriteName(step.self.run(), step.nextNumber++),
-            name,
-            tracked == null ? SessionToken.EMPTY : tracked.seen(),
-            command.schema(),
-            command.size(),
-            command.handling(), step.now);
+    return Queued.made(
+        step.nextSeq++,
+        new WriteName(step.self.run(), step.nextNumber++),
+        name,
+        tracked == null ? SessionToken.EMPTY : tracked.seen(),
+        command.schema(),
+        command.size(),
+        command.handling(),
+        step.now);
   }
 
   private static void queued(SyncStep step, Priority priority) {

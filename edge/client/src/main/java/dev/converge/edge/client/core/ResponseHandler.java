@@ -1,6 +1,5 @@
 package dev.converge.edge.client.core;
 
-import java.util.Objects;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
@@ -9,6 +8,7 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,9 @@ final class ResponseHandler {
         SessionToken place = step.tokens.parse(verdict.place());
         // A part that had no effect may have one if another gateway runs its batch again.
         Queued unapplied = isPart && write.place() == null ? write.lost() : write;
-        step.put(unapplied.applied(place, seen(step, write).covers(place), verdict.rule(), verdict.why())
+        step.put(
+            unapplied
+                .applied(place, seen(step, write).covers(place), verdict.rule(), verdict.why())
                 .withConflict(verdict.conflict()));
         if (verdict.conflict() != null
             && write.conflict() == null
@@ -227,9 +229,13 @@ final class ResponseHandler {
   /** Returns whether {@link #state} would leave an entity without what a state adds to it. */
   static boolean blocks(SyncStep step, EntityState state, long finalTo) {
     EntityName name = new EntityName(state.type(), state.id());
-    TrackedEntity tracked = Objects.requireNonNullElse(step.entities.get(name), TrackedEntity.ABSENT);
+    TrackedEntity tracked =
+        Objects.requireNonNullElse(step.entities.get(name), TrackedEntity.ABSENT);
     SessionToken seen = step.tokens.parse(state.seen());
-    if (state.gone() || !(step.isWanted(name) || step.mayMatch(name)) || step.health.isDenied(name) || tracked.seen().covers(seen)) {
+    if (state.gone()
+        || !(step.isWanted(name) || step.mayMatch(name))
+        || step.health.isDenied(name)
+        || tracked.seen().covers(seen)) {
       return false;
     }
     return isUnsure(step, name, seen)

@@ -1,9 +1,9 @@
 package dev.converge.edge.client.core;
 
-import java.util.function.Predicate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Limits how long a device retains and resends its writes. */
 final class Retention {
@@ -50,10 +50,15 @@ final class Retention {
     List<Queued> done = step.queue.done();
     Map<EntityName, Boolean> isQuiet = new HashMap<>();
     long firstKept = done.size() > KEPT ? done.get(done.size() - KEPT).seq() : 0;
-    Predicate<Queued> isOld = write -> write.status() == Status.SAFE && ((write.seq() < firstKept && write.conflict() == null) || Math.abs(step.now.wall() - write.lastTry()) > step.settings.keepSynced())
-          && !step.hasChanged(write) // the application has not been notified of the change yet
-          && isQuiet.computeIfAbsent(
-              write.entity(), name -> step.queue.of(name).stream().allMatch(Queued::isDone));
+    Predicate<Queued> isOld =
+        write ->
+            write.status() == Status.SAFE
+                && ((write.seq() < firstKept && write.conflict() == null)
+                    || Math.abs(step.now.wall() - write.lastTry()) > step.settings.keepSynced())
+                && !step.hasChanged(
+                    write) // the application has not been notified of the change yet
+                && isQuiet.computeIfAbsent(
+                    write.entity(), name -> step.queue.of(name).stream().allMatch(Queued::isDone));
     long last = 0;
     for (Queued write : done) {
       if (write.seq() > last) {

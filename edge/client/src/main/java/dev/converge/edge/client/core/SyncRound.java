@@ -158,7 +158,13 @@ final class SyncRound {
     step.queue.openUnits().forEach(unit -> plan(step, unit, waiting));
     GatewayReads.resend(step, true);
     if (step.isStale || step.schedule.isRequested() || !step.connection.suspects().isEmpty()) {
-      step.due = now; } else if (step.batches.blocked() > 0) { step.due = Math.min(step.due, Batches.retryAt(step)); } else if (session != null) { Downloads.poll(step, session); } }
+      step.due = now;
+    } else if (step.batches.blocked() > 0) {
+      step.due = Math.min(step.due, Batches.retryAt(step));
+    } else if (session != null) {
+      Downloads.poll(step, session);
+    }
+  }
 
   /** Schedules the next sync for a write, or for the parts of a batch. */
   private static void plan(SyncStep step, List<Queued> unit, OrderedWrites waiting) {
@@ -178,7 +184,8 @@ final class SyncRound {
     if (notBefore > step.now.steady()) {
       step.due = Math.min(step.due, notBefore);
       unit.forEach(waiting::addWaiting);
-    } else if ((isUnsent && isHeld) || unit.stream().anyMatch(write -> Dependencies.awaited(step, write) != null)) {
+    } else if ((isUnsent && isHeld)
+        || unit.stream().anyMatch(write -> Dependencies.awaited(step, write) != null)) {
       unit.forEach(waiting::addWaiting);
     } else if (isUnsent) {
       for (Queued write : unit) {

@@ -107,7 +107,8 @@ final class SyncStep {
     facts = before.facts();
     connection = before.connection();
     schedule = before.schedule();
-    health = before.health(); batches = before.batches();
+    health = before.health();
+    batches = before.batches();
   }
 
   /** Copies the fields that are not stored from the state before the store was reloaded. */
@@ -125,7 +126,8 @@ final class SyncStep {
     round = earlier.round();
     asks = earlier.asks();
     schedule = earlier.schedule();
-    health = earlier.health(); batches = earlier.batches().showing(); // the failed step may have been committed
+    health = earlier.health();
+    batches = earlier.batches().showing(); // the failed step may have been committed
   }
 
   void go(Phase next) {
@@ -150,7 +152,8 @@ final class SyncStep {
   /** Adds the next part of a new batch. */
   void addPart(Queued write, int count) {
     queue = queue.put(write).inBatch(write.seq(), new Batches.Position(madeParts.size(), count));
-    madeParts.add(write); batches = batches.showing();
+    madeParts.add(write);
+    batches = batches.showing();
     publish(new News.Moved(write));
     publish(new News.Changed(write.entity()));
   }
@@ -170,7 +173,8 @@ final class SyncStep {
     if (old == null || old.status() != write.status()) {
       publish(new News.Moved(write));
     }
-    if (old != null && old.isOnTop() != write.isOnTop()) { batches = queue.position(write) == null ? batches : batches.showing();
+    if (old != null && old.isOnTop() != write.isOnTop()) {
+      batches = queue.position(write) == null ? batches : batches.showing();
       publish(new News.Changed(write.entity()));
     }
   }
@@ -317,11 +321,16 @@ final class SyncStep {
     }
   }
 
-  DeviceSync.Next end() { if (queue.hasBatches()) { Batches.failTogether(this); }
+  DeviceSync.Next end() {
+    if (queue.hasBatches()) {
+      Batches.failTogether(this);
+    }
     List<Effect> effects = new ArrayList<>();
     boolean isCursorNew = !Objects.equals(checkpoint, before.checkpoint());
     boolean areFactsNew = !facts.equals(before.facts());
-    if (made != null || !madeParts.isEmpty() || !changed.isEmpty()
+    if (made != null
+        || !madeParts.isEmpty()
+        || !changed.isEmpty()
         || !forgotten.isEmpty()
         || !states.isEmpty()
         || !behind.isEmpty()
@@ -347,7 +356,9 @@ final class SyncStep {
               matches,
               areFactsNew ? facts : null,
               scrubbed,
-              mustScrub, groups, madeParts));
+              mustScrub,
+              groups,
+              madeParts));
     }
     effects.addAll(sends);
     effects.addAll(news);
@@ -379,7 +390,9 @@ final class SyncStep {
             rooms,
             facts,
             connection,
-            schedule, health, batches),
+            schedule,
+            health,
+            batches),
         effects);
   }
 

@@ -28,7 +28,8 @@ final class Uploads {
     return (write.size() >= Parts.THRESHOLD
             || step.pacing.up().isTooSlowFor(write.size())
             || isInPieces(step, write))
-        && session.can(Capabilities.PARTS) && step.queue.position(write) == null;
+        && session.can(Capabilities.PARTS)
+        && step.queue.position(write) == null;
   }
 
   private static boolean isInPieces(SyncStep step, Queued write) {
@@ -104,7 +105,14 @@ final class Uploads {
               byEntity.computeIfAbsent(write.entity(), step.queue::of),
               inFlight,
               session.can(Capabilities.RUNS));
-      drafts.add(new Effect.Draft(write, own, made.at(), made.how(), isInPieces(step, write), step.queue.position(write)));
+      drafts.add(
+          new Effect.Draft(
+              write,
+              own,
+              made.at(),
+              made.how(),
+              isInPieces(step, write),
+              step.queue.position(write)));
       inFlight = inFlight.put(write.seq(), write.tried());
     }
     drafts.forEach(draft -> step.put(draft.write().sent(until, step.now.wall())));
@@ -224,7 +232,8 @@ final class Uploads {
     Long any = batch.findKey((seq, tried) -> true);
     Queued sent = any == null ? null : step.queue.get(any);
     List<Queued> unit = sent == null ? List.of() : step.queue.unit(sent);
-    Queued write = unit.stream().filter(it -> !it.isDone() && it.place() == null).findFirst().orElse(null);
+    Queued write =
+        unit.stream().filter(it -> !it.isDone() && it.place() == null).findFirst().orElse(null);
     if (write == null || batch.size() > unit.size()) {
       step.pacing = step.pacing.suspects(Math.max(1, batch.size() / 2));
     } else if (write.tries() + 1 >= step.settings.maxTries()) {

@@ -18,7 +18,8 @@ public interface DeviceStore extends AutoCloseable {
   /**
    * Stores all of this, or nothing. It is there after the process was killed, whenever that is.
    *
-   * @param command of the write that is {@linkplain Effect.Save#made new}, or null. For a {@linkplain Effect.Save#batch batch}, the array of its wrapped commands
+   * @param command of the write that is {@linkplain Effect.Save#made new}, or null. For a
+   *     {@linkplain Effect.Save#batch batch}, the array of its wrapped commands
    */
   void save(Effect.Save what, @Nullable JsonNode command);
 

@@ -1,7 +1,7 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.edge.client.core.Batches;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.Batches;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
@@ -40,7 +40,8 @@ public final class MemoryStore implements DeviceStore {
   public MemoryStore copy() {
     MemoryStore copy = new MemoryStore(device);
     copy.writes.putAll(writes);
-    copy.commands.putAll(commands); copy.parts.putAll(parts);
+    copy.commands.putAll(commands);
+    copy.parts.putAll(parts);
     copy.entities.putAll(entities);
     copy.states.putAll(states);
     copy.ranges = ranges;
@@ -60,7 +61,9 @@ public final class MemoryStore implements DeviceStore {
         ranges,
         checkpoint,
         finalTo,
-        lastSync, facts, new HashMap<>(parts));
+        lastSync,
+        facts,
+        new HashMap<>(parts));
   }
 
   @Override
@@ -83,7 +86,8 @@ public final class MemoryStore implements DeviceStore {
     }
     for (Queued write : what.forgotten()) {
       writes.remove(write.seq());
-      commands.remove(write.seq()); parts.remove(write.seq());
+      commands.remove(write.seq());
+      parts.remove(write.seq());
     }
     for (EntityState state : what.states()) {
       EntityName name = new EntityName(state.type(), state.id());

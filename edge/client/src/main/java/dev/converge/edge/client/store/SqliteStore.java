@@ -1,7 +1,7 @@
 package dev.converge.edge.client.store;
 
-import dev.converge.edge.client.core.Batches;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.client.core.Batches;
 import dev.converge.edge.client.core.Contents;
 import dev.converge.edge.client.core.Effect;
 import dev.converge.edge.client.core.EntityName;
@@ -149,7 +149,8 @@ public final class SqliteStore implements DeviceStore {
         meta(CHECKPOINT),
         number(FINAL_TO),
         number(LAST_SYNC),
-        Tables.readFacts(database).withAccess(readers.ofUser()), Tables.readParts(database));
+        Tables.readFacts(database).withAccess(readers.ofUser()),
+        Tables.readParts(database));
   }
 
   @Override
@@ -169,7 +170,8 @@ public final class SqliteStore implements DeviceStore {
     needsCheckpoint |= overwrites && what.groups().values().stream().anyMatch(List::isEmpty);
     Queued made = what.made();
     if (made != null && command != null) {
-      insert(made, command, null); }
+      insert(made, command, null);
+    }
     for (int i = 0; command != null && i < what.batch().size(); i++) {
       insert(what.batch().get(i), command.get(i), new Batches.Position(i, what.batch().size()));
     }

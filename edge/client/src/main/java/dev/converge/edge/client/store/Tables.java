@@ -107,7 +107,11 @@ final class Tables {
     Map<Long, Batches.Position> parts = new HashMap<>();
     database.query(
         "SELECT seq, -coalesces FROM pending WHERE coalesces < 0",
-        row -> parts.put(row.number(1), new Batches.Position((int) row.number(2) % PART_BASE, (int) row.number(2) / PART_BASE)));
+        row ->
+            parts.put(
+                row.number(1),
+                new Batches.Position(
+                    (int) row.number(2) % PART_BASE, (int) row.number(2) / PART_BASE)));
     return parts;
   }
 
@@ -243,7 +247,9 @@ final class Tables {
       write.at(),
       write.steady(),
       write.handling().priority().name(),
-      position != null ? -(position.count() * PART_BASE + position.index()) : write.handling().coalesces() ? 1 : 0,
+      position != null
+          ? -(position.count() * PART_BASE + position.index())
+          : write.handling().coalesces() ? 1 : 0,
       write.handling().needs()
     };
   }

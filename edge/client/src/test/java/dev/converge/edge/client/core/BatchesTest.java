@@ -1,18 +1,20 @@
 package dev.converge.edge.client.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.converge.edge.protocol.Verdict;
-import dev.converge.edge.protocol.WriteItem;
+
 import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Capabilities;
-import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.EntityState;
+import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Verdict;
+import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.json.Json;
 import java.util.List;
-import java.util.Set;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+
 class BatchesTest extends DrivenDevice {
   private static final String LATER = "AQEGbm9kZS0xAAI";
 
@@ -45,7 +47,8 @@ class BatchesTest extends DrivenDevice {
     long poll = last(Frame.Got.class).ask();
     write("a", Priority.NORMAL, 0);
     wakeWhenDue();
-    List<EntityState> items = List.of(state("a", LATER).asTogether(), state("b", LATER).asTogether(), state("c", LATER));
+    List<EntityState> items =
+        List.of(state("a", LATER).asTogether(), state("b", LATER).asTogether(), state("c", LATER));
 
     hear(new Frame.Changes(poll, items, LATER, 0, false));
 
@@ -70,9 +73,10 @@ class BatchesTest extends DrivenDevice {
     connectWithBatches();
     hear(new Frame.Slow(1, 2));
     answer(name -> name.number() == 2 ? Verdict.none(name) : Verdict.applied(name, PLACE));
-    take(new Input.Lost(state.link(), "cut", 0)); time += 10;
+    take(new Input.Lost(state.link(), "cut", 0));
+    time += 10;
 
- connectWithBatches();
+    connectWithBatches();
 
     assertThat(sent).filteredOn(Frame.Write.class::isInstance).hasSize(2);
     assertThat(batch()).containsExactly(1L, 2L, 3L);
@@ -95,14 +99,18 @@ class BatchesTest extends DrivenDevice {
     connectWithBatches();
     queueBatch("a", "c");
 
-    hear(new Frame.Changes(99, List.of(EntityState.erased("note", "a", PLACE, 0, "asked")), PLACE, 0, false));
+    hear(
+        new Frame.Changes(
+            99, List.of(EntityState.erased("note", "a", PLACE, 0, "asked")), PLACE, 0, false));
 
-    assertThat(statuses()).containsExactly(Status.SENDING, Status.SENDING, Status.REFUSED, Status.REFUSED);
+    assertThat(statuses())
+        .containsExactly(Status.SENDING, Status.SENDING, Status.REFUSED, Status.REFUSED);
     take(new Input.Lost(state.link(), "cut", 0));
     connectWithBatches();
     assertThat(last(Frame.Write.class).items())
         .extracting(WriteItem::command)
-        .containsExactly(new BatchPart(0, 2, Json.object()).wrapper(), new BatchPart(1, 2, COMMAND).wrapper());
+        .containsExactly(
+            new BatchPart(0, 2, Json.object()).wrapper(), new BatchPart(1, 2, COMMAND).wrapper());
     answer(name -> name.number() == 1 ? Verdict.none(name) : Verdict.applied(name, PLACE));
     assertThat(statuses()).startsWith(Status.SAFE, Status.APPLIED);
   }
@@ -112,8 +120,10 @@ class BatchesTest extends DrivenDevice {
     queueBatch("a", "b", "c");
     for (int i = 0; i < Settings.DEFAULT.maxTries(); i++) {
       time += 600_000;
-      connectWithBatches(); if (sent.get(sent.size() - 1) instanceof Frame.Got) { states(); // it fetches first after several failed uploads
-}
+      connectWithBatches();
+      if (sent.get(sent.size() - 1) instanceof Frame.Got) {
+        states(); // it fetches first after several failed uploads
+      }
       assertThat(batch()).containsExactly(1L, 2L, 3L);
       hear(Frame.Problem.of(Frame.Problem.TOO_LARGE, "too many writes"));
     }

@@ -1,7 +1,7 @@
 package dev.converge.edge.client.core;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.converge.edge.client.core.value.DeviceIdentity;
 import dev.converge.edge.client.core.value.Moment;
 import dev.converge.edge.client.store.MemoryStore;
@@ -49,8 +49,8 @@ abstract class DrivenDevice {
     for (Effect effect : next.effects()) {
       if (effect instanceof Effect.Save save) {
         ArrayNode parts = Json.array();
- save.batch().forEach(part -> parts.add(COMMAND));
- store.save(save, parts.isEmpty() ? COMMAND : parts);
+        save.batch().forEach(part -> parts.add(COMMAND));
+        store.save(save, parts.isEmpty() ? COMMAND : parts);
       } else if (effect instanceof Effect.Send send) {
         sent.add(send.frame());
       } else if (effect instanceof Effect.SendWrites writes) {

@@ -178,7 +178,8 @@ class GroupsTest extends DrivenDevice {
       entities.put(name(one), known.withGroups(texts(one.get("groups"))));
     }
     Contents contents =
-        new Contents("phone", List.of(), entities, Map.of(), null, 0, 0, ClusterFacts.NONE, Map.of());
+        new Contents(
+            "phone", List.of(), entities, Map.of(), null, 0, 0, ClusterFacts.NONE, Map.of());
     Moment now = new Moment(1, 1, 0);
     SyncStep turn =
         new SyncStep(DeviceState.of(Settings.DEFAULT, state.self(), contents, 0, now), now);

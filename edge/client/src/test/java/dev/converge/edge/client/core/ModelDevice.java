@@ -114,7 +114,8 @@ final class ModelDevice {
                 contents.checkpoint(),
                 contents.finalTo(),
                 contents.lastSync(),
-                contents.facts(), contents.parts()),
+                contents.facts(),
+                contents.parts()),
             world.random.nextInt(10),
             now());
     return faults.contains(Fault.DEVICE_TRUSTS_ITS_DISK) ? trusting(started, writes) : started;
@@ -311,7 +312,8 @@ final class ModelDevice {
     if (faults.contains(Fault.DEVICE_FORGETS_ITS_OWN)) {
       List<Effect.Draft> drafts = new ArrayList<>();
       for (Effect.Draft draft : writes.writes()) {
-        drafts.add(new Effect.Draft(draft.write(), List.of(), draft.at(), draft.how(), false, null));
+        drafts.add(
+            new Effect.Draft(draft.write(), List.of(), draft.at(), draft.how(), false, null));
       }
       return new Effect.SendWrites(writes.link(), writes.batch(), writes.until(), drafts, null)
           .frame(store::command);

@@ -70,7 +70,8 @@ class OptionalTablesTest {
             ClusterFacts.NONE.withAccess(ACCESS),
             List.of(),
             false,
-            Map.of(NOTE, ACCESS.groups()), List.of()),
+            Map.of(NOTE, ACCESS.groups()),
+            List.of()),
         null);
   }
 

@@ -42,7 +42,8 @@ class RemovedStatesTest {
         ClusterFacts.NONE.withAccess(ACCESS),
         List.of(),
         false,
-        Map.of(NOTE, groups), List.of());
+        Map.of(NOTE, groups),
+        List.of());
   }
 
   private boolean hasSecret() throws IOException {
