@@ -1,9 +1,9 @@
 package dev.converge.node;
 
-import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.IndexSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.DocumentSettings;
 import dev.converge.node.entity.HostedType;
@@ -75,13 +75,14 @@ record TypeWiring(
       throws StartupException {
     NodeConfig config = setup.config();
     try {
-      AccessSettings settings = AccessSettings.from(setup.raw(), config);
-      if (settings.isEmpty()) {
+      RuleSettings settings = RuleSettings.from(setup.raw(), config);
+      if (settings.access().isEmpty()) {
         return AccessRules.NONE;
       }
       BooleanSupplier isLagging = () -> false;
-      if (!settings.rules().isEmpty() && settings.maxLag().isPresent()) {
-        isLagging = watchLag(partitions, settings.maxLag().get(), setup.wallMillis(), lifetime);
+      if (!settings.access().rules().isEmpty() && settings.access().maxLag().isPresent()) {
+        isLagging =
+            watchLag(partitions, settings.access().maxLag().get(), setup.wallMillis(), lifetime);
       }
       return AccessRulesProvider.load(settings)
           .compile(settings, config.documents(), hosted, isLagging, setup.wallMillis());

@@ -36,7 +36,17 @@ class BatchOverHttpTest {
 
   @BeforeAll
   static void start() throws Exception {
-    node = new RuledNode(folder);
+    node =
+        new RuledNode(
+            folder,
+            """
+        converge.documents.invite { resolver = field-merge, on-create-create = first-wins }
+        converge.access.invite {
+          readers = "['user:' + doc.user]"
+          grants = "has(doc.accepted) ? {doc.user: ['team:' + doc.team]} : {}"
+          update = "changed == ['accepted']"
+        }
+        """);
   }
 
   @AfterAll
@@ -134,6 +144,28 @@ class BatchOverHttpTest {
     assertThat(results.at("/1/state/text").asText()).isEqualTo("hi");
     assertThat(results.at("/2/stateOmitted").asBoolean()).isTrue();
     assertThat(results.get(2).has("state")).isFalse();
+  }
+
+  @Test
+  void aPartThatLosesToARevocationGrantsNothingToTheOthers() throws Exception {
+    String invite = "invite/revoked%2Fi";
+    String context =
+        node.put(OPERATOR, invite, "'user':'eve','team':'secret'")
+            .headers()
+            .firstValue("Converge-Context")
+            .orElseThrow();
+    node.post(OPERATOR, "/v1/entities/" + invite, "{'command':'delete'}");
+    String body =
+        batch(
+            patch("invite", "revoked/i", "'accepted':true"),
+            patch("job", "revoked/j", "'team':'secret'"));
+
+    HttpResponse<String> response =
+        node.send(
+            node.writer("eve"), "POST", BATCH + "?seen=context", body, "Converge-Context", context);
+
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(403);
+    assertThat(node.get(OPERATOR, "/v1/entities/job?prefix=revoked/").path("ids")).isEmpty();
   }
 
   @Test

@@ -7,9 +7,12 @@ import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +51,7 @@ final class BatchGuards {
     private @Nullable Content outcome;
 
     private Set<String> granted = Set.of();
+    private @Nullable Admission admission;
 
     Part(String key, int index) {
       this.key = key;
@@ -86,6 +90,62 @@ final class BatchGuards {
 
     @Override
     public Check<Object> admit(Object state, boolean exists) {
+      admission = new Admission(state, exists);
+      return admission;
+    }
+
+    /** The checks of a part, which are repeated if an earlier part turns out differently. */
+    private final class Admission implements Check<Object> {
+      private final Object state;
+      private final boolean exists;
+      private final List<Consumer<Check<Object>>> steps = new ArrayList<>();
+      private Check<Object> check;
+
+      Admission(Object state, boolean exists) {
+        this.state = state;
+        this.exists = exists;
+        this.check = admitted(state, exists);
+      }
+
+      void repeat() {
+        Check<Object> again = admitted(state, exists);
+        check = again;
+        steps.forEach(step -> step.accept(again));
+      }
+
+      @Override
+      public Object disclosed(Object seen) {
+        steps.add(again -> again.disclosed(seen));
+        return check.disclosed(seen);
+      }
+
+      @Override
+      public void persisting(Supplier<Object> after) {
+        steps.add(again -> again.persisting(after));
+        check.persisting(after);
+      }
+
+      @Override
+      public void unchanged() {
+        steps.add(Check::unchanged);
+        check.unchanged();
+      }
+
+      // Later parts were judged with this one as written. With an old context, a user could
+      // otherwise borrow the groups of a write that is certain to lose.
+      @Override
+      public void resolved(Object merged) {
+        Content expected = outcome;
+        check.resolved(merged);
+        if (!Objects.equals(expected, outcome)) {
+          for (Part later : parts.subList(index + 1, parts.size())) {
+            Objects.requireNonNull(later.admission).repeat();
+          }
+        }
+      }
+    }
+
+    private Check<Object> admitted(Object state, boolean exists) {
       outcome = null;
       granted = Set.of();
       EntityRules rules = new EntityRules(book, Keys.typeOf(key), Keys.idOf(key), this::ancestor);

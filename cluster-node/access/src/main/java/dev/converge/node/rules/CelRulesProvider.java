@@ -4,6 +4,7 @@ import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.GuardedType;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.security.access.AccessRules;
@@ -25,7 +26,7 @@ public final class CelRulesProvider implements AccessRulesProvider {
 
   @Override
   public AccessRules compile(
-      AccessSettings settings,
+      RuleSettings settings,
       Map<String, DocumentTypeConfig> documents,
       List<HostedType<?, ?, ?>> served,
       BooleanSupplier isLagging,
@@ -39,6 +40,7 @@ public final class CelRulesProvider implements AccessRulesProvider {
     }
     List<Problem> problems = new ArrayList<>();
     settings
+        .access()
         .rules()
         .forEach(
             (type, rules) -> {

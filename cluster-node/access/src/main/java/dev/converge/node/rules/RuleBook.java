@@ -9,6 +9,7 @@ import dev.converge.node.config.AccessSettings.Source;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
 import dev.converge.node.config.NodeConfig.Resolver;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.entity.SealedFields;
 import dev.converge.node.security.access.AccessDeniedException;
@@ -52,17 +53,17 @@ final class RuleBook {
 
   /** Compiles the settings. The result must not be used if it reports a problem. */
   RuleBook(
-      AccessSettings settings,
+      RuleSettings settings,
       Map<String, DocumentTypeConfig> documents,
       LongSupplier wallMillis,
       Consumer<Problem> problems) {
-    types = Collections.unmodifiableSet(new TreeSet<>(settings.rules().keySet()));
+    types = Collections.unmodifiableSet(new TreeSet<>(settings.access().rules().keySet()));
     layout = settings.layout();
     reserved = ReservedGroups.of(settings.resolved());
-    hash = types.isEmpty() ? "" : hashOf(settings.rules());
+    hash = types.isEmpty() ? "" : hashOf(settings.access().rules());
     if (!types.isEmpty()) {
       RuleCompiler compiler = new RuleCompiler(wallMillis);
-      for (Map.Entry<String, Map<String, Source>> entry : settings.rules().entrySet()) {
+      for (Map.Entry<String, Map<String, Source>> entry : settings.access().rules().entrySet()) {
         String type = entry.getKey();
         DocumentTypeConfig document = documents.get(type);
         if (document != null && document.resolver() == Resolver.LAST_WRITER_WINS) {
@@ -84,7 +85,7 @@ final class RuleBook {
                 type, compile(compiler, entry.getValue(), sealed(document), ofParent, problems)));
       }
     }
-    for (Map.Entry<String, Source> entry : settings.schemas().entrySet()) {
+    for (Map.Entry<String, Source> entry : settings.access().schemas().entrySet()) {
       Source source = entry.getValue();
       try {
         SealedFields sealed = sealed(documents.get(entry.getKey()));

@@ -11,6 +11,7 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.User;
@@ -48,7 +49,7 @@ public final class RulesTestKit {
 
   private RulesTestKit(LoadedConfig config) throws InvalidConfigException {
     List<Problem> problems = new ArrayList<>();
-    AccessSettings settings = AccessSettings.from(config.raw(), config.node());
+    RuleSettings settings = RuleSettings.from(config.raw(), config.node());
     book =
         new RuleBook(
             settings, config.node().documents(), () -> wallMillis.getAsLong(), problems::add);

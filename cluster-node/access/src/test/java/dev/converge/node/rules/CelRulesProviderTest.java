@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.ReadyMadeTypes;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRulesProvider;
@@ -22,7 +22,7 @@ class CelRulesProviderTest {
         ConfigLoader.load(
             ConfigFactory.parseString(
                 "converge { node.name = a, documents.note.sealed = [pin]\n" + text + "\n}"));
-    AccessSettings settings = AccessSettings.from(config.raw(), config.node());
+    RuleSettings settings = RuleSettings.from(config.raw(), config.node());
     var documents = config.node().documents();
     return AccessRulesProvider.load(settings)
         .compile(settings, documents, ReadyMadeTypes.with(documents), () -> false);

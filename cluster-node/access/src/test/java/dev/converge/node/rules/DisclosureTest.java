@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.event.OriginId;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
@@ -59,7 +59,7 @@ class DisclosureTest {
     rules =
         new CelRulesProvider()
             .compile(
-                AccessSettings.from(config.raw(), config.node()),
+                RuleSettings.from(config.raw(), config.node()),
                 config.node().documents(),
                 node.types(),
                 () -> false);

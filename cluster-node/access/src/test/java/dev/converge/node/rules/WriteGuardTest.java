@@ -10,9 +10,9 @@ import com.typesafe.config.ConfigFactory;
 import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.EventContext;
 import dev.converge.node.ConvergeNode;
-import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.LoadedConfig;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.Document;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.json.Fields;
@@ -121,7 +121,7 @@ class WriteGuardTest {
     rules =
         new CelRulesProvider()
             .compile(
-                AccessSettings.from(config.raw(), config.node()),
+                RuleSettings.from(config.raw(), config.node()),
                 config.node().documents(),
                 node.types(),
                 IS_LAGGING::get);

@@ -33,17 +33,11 @@ import org.jspecify.annotations.Nullable;
  * @param rules the rules by type and key, such as {@code readers} or {@code like}; both sorted
  * @param schemas the JSON Schemas by document type
  * @param maxLag how long a node without a majority serves users; empty for no limit
- * @param cascading the document types with {@code on-parent-deleted = delete}
- * @param layout decides which entities can be parent and child
- * @param resolved all settings of the node
  */
 public record AccessSettings(
     Map<String, Map<String, Source>> rules,
     Map<String, Source> schemas,
-    Optional<Duration> maxLag,
-    Set<String> cascading,
-    PartitionLayout layout,
-    Config resolved) {
+    Optional<Duration> maxLag) {
   /** The key that names the type whose rules a type follows. */
   public static final String LIKE = "like";
 
@@ -86,6 +80,10 @@ public record AccessSettings(
    * lacks come from system properties and {@code application.conf}.
    */
   public static AccessSettings from(Config raw, NodeConfig node) throws InvalidConfigException {
+    return read(raw, node).access();
+  }
+
+  static RuleSettings read(Config raw, NodeConfig node) throws InvalidConfigException {
     Config all =
         raw.withFallback(ConfigFactory.load().withOnlyPath("converge"))
             .withFallback(ConfigFactory.parseString("converge {}"))
@@ -94,17 +92,18 @@ public record AccessSettings(
     Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});
     Section access = converge.section("access");
     Map<String, Map<String, Source>> rules = rules(access, node.documents());
-    AccessSettings settings =
-        new AccessSettings(
-            rules,
-            schemas(converge.section("documents"), node.documents().keySet()),
-            maxLag(access),
+    RuleSettings settings =
+        new RuleSettings(
+            new AccessSettings(
+                rules,
+                schemas(converge.section("documents"), node.documents().keySet()),
+                maxLag(access)),
             cascading(converge.section("documents"), rules, node.documents().keySet()),
             rules.values().stream().anyMatch(type -> type.containsKey(PARENT_ID))
                 ? PartitionSettings.from(raw)
                 : PartitionLayout.SINGLE,
             all);
-    if (!settings.rules().isEmpty()) {
+    if (!rules.isEmpty()) {
       checkCallers(converge.section("security"), node.access());
     }
     requireNone(problems);

@@ -1,11 +1,11 @@
 package dev.converge.node.cli;
 
-import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.CrdtTypes;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.entity.Plugins;
@@ -47,7 +47,7 @@ final class ConfigCommand implements Callable<Integer> {
     List<Problem> warnings = new ArrayList<>();
     LoadedConfig loaded = ConfigLoader.load(file, warnings::add);
     NodeConfig node = loaded.node();
-    String rules = compile(AccessSettings.from(loaded.raw(), node), node).hash();
+    String rules = compile(RuleSettings.from(loaded.raw(), node), node).hash();
     PrintWriter out = spec.commandLine().getOut();
     warnings.forEach(warning -> out.println("Warning: " + warning));
     out.println(
@@ -63,9 +63,9 @@ final class ConfigCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static AccessRules compile(AccessSettings settings, NodeConfig node)
+  private static AccessRules compile(RuleSettings settings, NodeConfig node)
       throws InvalidConfigException, StartupException {
-    if (settings.isEmpty()) {
+    if (settings.access().isEmpty()) {
       return AccessRules.NONE;
     }
     List<HostedType<?, ?, ?>> served =

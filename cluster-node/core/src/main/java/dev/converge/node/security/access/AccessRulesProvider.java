@@ -1,8 +1,8 @@
 package dev.converge.node.security.access;
 
-import dev.converge.node.config.AccessSettings;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.NodeConfig.DocumentTypeConfig;
+import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.StartupException;
@@ -22,8 +22,8 @@ public interface AccessRulesProvider {
    *
    * @throws StartupException if there is none
    */
-  static AccessRulesProvider load(AccessSettings settings) throws StartupException {
-    String feature = settings.rules().isEmpty() ? "a document schema" : "converge.access";
+  static AccessRulesProvider load(RuleSettings settings) throws StartupException {
+    String feature = settings.access().rules().isEmpty() ? "a document schema" : "converge.access";
     return ServiceLoader.load(AccessRulesProvider.class, AccessRulesProvider.class.getClassLoader())
         .findFirst()
         .orElseThrow(
@@ -41,7 +41,7 @@ public interface AccessRulesProvider {
    * @throws InvalidConfigException with every invalid rule and schema
    */
   AccessRules compile(
-      AccessSettings settings,
+      RuleSettings settings,
       Map<String, DocumentTypeConfig> documents,
       List<HostedType<?, ?, ?>> served,
       BooleanSupplier isLagging,
@@ -50,7 +50,7 @@ public interface AccessRulesProvider {
 
   /** Compiles the settings for the system's clock. */
   default AccessRules compile(
-      AccessSettings settings,
+      RuleSettings settings,
       Map<String, DocumentTypeConfig> documents,
       List<HostedType<?, ?, ?>> served,
       BooleanSupplier isLagging)
