@@ -29,10 +29,11 @@ export async function writeBatch(client, tab, build) {
       // The command rests on the present state, even if a newer one comes before the batch ends.
       drafts.set(keyOf(entity), { entity, command: plain(command, 16), files, seen: isLoaded ? seen : undefined });
     },
+    /** @param {Json} call */
     track(call) {
-      if (call instanceof Promise) {
+      if (call?.then) {
         calls.push(call);
-        if (isOpen) call.catch(Boolean); // the batch reports it
+        if (isOpen) call.then(Boolean, Boolean); // the batch reports it
       }
       return call;
     },

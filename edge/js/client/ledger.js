@@ -1,7 +1,7 @@
 /** @import { Change, Confirmed, Contents, Filter, Named, Progress, Write } from './types.js' */
 import { compare, isEqual } from './json.js';
 import { matches } from './query.js';
-import { hasFailed, isDone, keyOf, Queue } from './queue.js';
+import { hasFailed, isDone, isEmptied, keyOf, Queue } from './queue.js';
 import { NOTHING } from './tokens.js';
 
 export const MAX_IDS = 10_000;
@@ -88,7 +88,7 @@ export class Ledger {
   purge(write) {
     const fields = hasFailed(write) ? ERASED : null;
     if (!write.batch) this.update(write, fields);
-    else if (write.command.c?.command)
+    else if (!isEmptied(write))
       this.update(write, { ...(fields ?? { isIn: true }), command: { ...write.command, c: {} } });
   }
 

@@ -4,7 +4,7 @@
 import { demand } from './errors.js';
 import { frozen, isEqual } from './json.js';
 import { hasPrefixOf } from './ledger.js';
-import { commandOf, isOnTop, keyOf, Queue } from './queue.js';
+import { commandOf, isEmptied, isOnTop, keyOf, Queue } from './queue.js';
 import { Table } from './table.js';
 import { NOTHING } from './tokens.js';
 
@@ -174,7 +174,8 @@ export class Mirror {
     view = this.confirmedView({ type, id }, this.states.get(key));
     for (const write of [...this.queue.of(view), ...this.#unsaved.values()]) {
       try {
-        if (write.id === id && write.type === type && isOnTop(write)) view = this.#predict(view, commandOf(write));
+        if (write.id === id && write.type === type && isOnTop(write) && !isEmptied(write))
+          view = this.#predict(view, commandOf(write));
       } catch {
         view.isFinal = false;
         view.pending++; // it does not fit the new state; the gateway's verdict will tell

@@ -22,6 +22,8 @@ export const runOf = ({ name }) => name.slice(0, name.indexOf('.'));
 export const numberOf = ({ name }) => +name.slice(name.indexOf('.') + 1);
 /** Returns the application's command, which a part of a batch wraps. @param {Write} write @returns {Command} */
 export const commandOf = ({ batch, command }) => (batch ? command.c : command);
+/** Tells whether a part only keeps its batch complete. @param {Write} write */
+export const isEmptied = (write) => write.batch && !commandOf(write)?.command;
 /** @param {Write} write */
 export const hasFailed = ({ status }) => status === 'refused' || status === 'asked';
 /** @param {Write} write */

@@ -92,11 +92,12 @@ export class Writer {
     const writes = fitted(entity, sent, batch ? {} : model, mirror.progress.largest).map((part) =>
       newWrite({ ...made, ...(batch && { batch }), name: self.nextName(), command: part }, moment()),
     );
-    const last = /** @type {Write} */ (writes.at(-1));
-    const creation = options.documents?.includes(type) && this.#creationOf(last, before);
-    if (creation) last.creation = creation;
     try {
-      return { view: mirror.check(before, command, writes.length), writes, last, files };
+      const view = mirror.check(before, command, writes.length);
+      const last = /** @type {Write} */ (writes.at(-1));
+      const creation = options.documents?.includes(type) && this.#creationOf(last, before);
+      if (creation) last.creation = creation;
+      return { view, writes, last, files };
     } catch (error) {
       if (error instanceof Error && !('code' in error)) Reflect.set(error, 'code', 'command');
       if (batch) Reflect.set(Object(error), 'part', batch.index);

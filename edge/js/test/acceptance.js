@@ -76,6 +76,46 @@ for (const transport of TRANSPORTS) {
       await eventually(() => client.status.code, 'offline');
     });
 
+    check('batches count once through cuts, are refused whole, and no view shows a part', async (at, open) => {
+      const proxy = await startProxy(NODE);
+      const clients = [await open({ gateways: [proxy.origin] }), await open()];
+      const accounts = { type: 'counter', prefix: at };
+      const sums = new Set();
+      for (const client of clients) {
+        await client.want(accounts).then(() => client.sync());
+        client.watch(accounts, (rows) => sums.add(rows.reduce((sum, { value }) => sum + value.value, 0)));
+      }
+      /** @param {Json} client @param {number} to @returns {Promise<Write>} */
+      const transfer = (client, to) =>
+        client.batch((/** @type {Json} */ batch) => {
+          batch.entity('counter', `${at}0`).write({ command: 'decrement' });
+          batch.entity('counter', at + to).write({ command: 'increment' });
+        });
+      for (let number = 0; number < 10; number++) {
+        for (const client of clients) {
+          const write = await transfer(client, 1 + (number % 2));
+          number % 3 ? await client.verdict(write) : proxy.cut(false);
+        }
+      }
+      for (const client of clients) {
+        const rows = () => client.query(accounts).map(({ value, pending }) => [value.value, pending]);
+        await eventually(rows, [
+          [-20, 0],
+          [10, 0],
+          [10, 0],
+        ]);
+      }
+      assert.deepEqual([...sums], [0]);
+
+      const north = await open({ token: 'token-of-north' });
+      const write = await north.batch((batch) => {
+        for (const team of ['north', 'south']) batch.document('profile', `${team}/${at}`).patch({ n: 1 });
+      });
+      const { id, status, rule } = await north.verdict(write);
+      assert.deepEqual([id, status, rule], [`south/${at}`, 'refused', 'not-allowed']);
+      assert.equal(await fieldsAtNode(`north/${at}`), undefined);
+    });
+
     check('a narrowed scope refuses its writes and deletes its states, while the rest syncs', async (at, open) => {
       const device = `d-${at.slice(0, 8)}`;
       /** @param {string[]} teams */

@@ -181,3 +181,32 @@ test('the leader syncs without the contents in memory, and keeps those on disk',
   await settle(client.sync());
   assert.deepEqual([await tagged('red'), await tagged('green')], ['a/1 a/2', 'a/2']);
 });
+
+test('a query shows no part of a batch that is stored between reading the memory and the disk', async (t) => {
+  const client = await newDevice(t)({ locks: NO_LEADER });
+  const tab = tabOf(client);
+  /** @param {number} n @param {string} seen */
+  const store = (n, seen) =>
+    tab.commit(
+      statesOf(
+        [
+          ['in memory', { n }],
+          ['on disk', { n: -n }],
+        ],
+        seen,
+      ),
+    );
+  const amounts = async () => (await client.find({ type: 'job' })).map(({ value }) => value.fields.n);
+  await store(1, SEEN);
+  client.document('job', 'in memory').watch(Boolean);
+  await eventually(() => client.document('job', 'in memory').view().isLoaded, true);
+  const stored = store(2, 'AQEBYQAC');
+  await Promise.resolve(); // the transaction begins, but the tab does not know its result yet
+  assert.deepEqual(await amounts(), [2, -2]);
+  await stored;
+  await client.batch((batch) => {
+    batch.document('job', 'in memory').edit({ op: 'increment', path: 'n', value: 5 });
+    batch.document('job', 'on disk').edit({ op: 'increment', path: 'n', value: -5 });
+  });
+  assert.deepEqual(await amounts(), [7, -7]);
+});

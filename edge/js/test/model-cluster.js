@@ -1,8 +1,9 @@
 // A model of three gateways, after docs/sync-protocol.md. Its one entity type, `tags`, lists the tags that were added.
 /** @import { Filter, Frame, Json, JsonObject } from '../client/types.js' */
 /** @typedef {number[]} Vector the position in each gateway's log */
-/** @typedef {{ origin: number, at: number, time: number, id: string, name: string, tag: string }} Event */
+/** @typedef {{ origin: number, at: number, time: number, id: string, name: string, tag: string, batch?: string }} Event */
 /** @typedef {{ home: number, hello: Frame, want: Filter[], told: Vector, unsafe: Map<string, Event> }} Session */
+import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { digestOf } from '../client/recovery.js';
 import { positions } from '../client/tokens.js';
@@ -41,6 +42,8 @@ export class ModelCluster {
   isPartitioned = false;
   /** False for gateways that tell their time only in `welcome`, and do not end a long poll at a `hello`. */
   isCurrent = true;
+  /** False for gateways that do not know batches. */
+  hasBatches = true;
   /** @type {Set<string>} entities that the gateways cannot load */
   damaged = new Set();
   /** How often a digest was compared, and was wrong. */
@@ -84,7 +87,9 @@ export class ModelCluster {
 
   /** Goes back to the first events. Later positions are given out again. @param {number} count */
   restore(count, removed = false) {
-    this.events.length = count;
+    const { batch, origin } = this.events[count] ?? {};
+    const first = this.events.findIndex((event) => batch && event.batch === batch && event.origin === origin);
+    this.events.length = first < 0 ? count : first;
     this.held = GATEWAYS.map(() => endOf(this.events));
     this.#restores.push({ kept: endOf(this.events), removed });
     this.restart();
@@ -98,6 +103,12 @@ export class ModelCluster {
     this.held[origin] = this.#heldBy(origin).with(origin, at);
     queueMicrotask(() => this.#wake());
     return event;
+  }
+
+  /** Runs a batch as a client of the HTTP API would. @param {[id: string, tag: string, name?: string][]} parts */
+  addAll(parts, origin = 0) {
+    const batch = parts[0]?.[2] ?? parts[0]?.[1];
+    return parts.map(([id, tag, name]) => Object.assign(this.add(id, tag, origin, name), { batch }));
   }
 
   /** @param {number} gateway */
@@ -169,7 +180,7 @@ export class ModelCluster {
       denied,
       limits: { items: 500, item: 1 << 18, message: 1 << 20 },
       remember: 1e12,
-      can: this.isCurrent ? CAN : ['parts'],
+      can: this.isCurrent ? [...CAN, ...(this.hasBatches ? ['batches'] : [])] : ['parts'],
     };
   }
 
@@ -188,25 +199,64 @@ export class ModelCluster {
     const refused = new Set();
     /** @param {string | number} name */
     const find = (name) => this.#eventsIn(this.#heldBy(session.home)).find((event) => event.name === full(name));
+    /** Returns the verdict of a new write that cannot be applied. @param {JsonObject} item */
+    const obstacleOf = ({ k, c, s = 0, own = [], tried = 0 }) => {
+      const rule = !k.startsWith(this.scope) ? 'not-allowed' : (!c.tag || c.tag.startsWith('bad')) && 'command';
+      if (rule && tried > this.#finalTo) return { is: 'wait', why: 'not final', after: 500 };
+      if (rule) return { is: 'refused', rule, why: 'no' };
+      if (!covers(this.#heldBy(session.home), vectorOf(seen[s]))) return { is: 'wait', after: 1000 };
+      if (own.some((/** @type {string} */ it) => !find(it) && !refused.has(it))) return { is: 'again', rule: 'own' };
+      if (this.now() > until) return { is: 'again', rule: 'late-batch', why: 'too late' };
+    };
+    /** @param {Event} event */
+    const applied = (event) => {
+      session.unsafe.set(event.name, event);
+      return { is: 'applied', place: tokenOf(endOf([event])) };
+    };
     /** @param {JsonObject} item */
-    const judge = ({ n, k, c, s = 0, own = [], tried = 0 }) => {
+    const judge = (item) => {
+      const { n, k, c } = item;
       const whole = this.#parts.get(c.sum);
       if (c.sum && (!whole || createHash('sha256').update(whole).digest('hex') !== c.sum))
         return { is: 'again', rule: 'parts' };
-      const { tag } = whole ? JSON.parse(String(whole)) : c;
-      let event = find(n);
-      const rule = !k.startsWith(this.scope) ? 'not-allowed' : tag.startsWith('bad') && 'command';
-      if (!event && rule && tried > this.#finalTo) return { is: 'wait', why: 'not final', after: 500 };
-      if (!event && rule) return refused.add(n) && { is: 'refused', rule, why: 'no' };
-      if (!event && !covers(this.#heldBy(session.home), vectorOf(seen[s]))) return { is: 'wait', after: 1000 };
-      if (!event && own.some((/** @type {string} */ it) => !find(it) && !refused.has(it)))
-        return { is: 'again', rule: 'own' };
-      if (!event && this.now() > until) return { is: 'again', rule: 'late-batch', why: 'too late' };
-      event ??= this.add(k, tag, session.home, full(n));
-      session.unsafe.set(full(n), event);
-      return { is: 'applied', place: tokenOf(endOf([event])) };
+      const command = whole ? JSON.parse(String(whole)) : c;
+      const event = find(n);
+      const obstacle = !event && obstacleOf({ ...item, c: command });
+      if (obstacle && obstacle.is === 'refused') refused.add(n);
+      return obstacle || applied(event ?? this.add(k, command.tag, session.home, full(n)));
     };
-    const verdicts = items.map((/** @type {JsonObject} */ item) => ({ n: item.n, ...judge(item) }));
+    /** @param {JsonObject[]} parts @returns {JsonObject[]} */
+    const judgeBatch = (parts) => {
+      assert.ok(this.hasBatches, 'a batch was sent to a gateway without the capability');
+      assert.deepEqual(
+        parts.map(({ c }) => [c.i, c.of]),
+        Array.from({ length: parts[0]?.c.of }, (_, index) => [index, parts.length]),
+        'a batch was split',
+      );
+      const stored = parts.flatMap(({ n }) => find(n) ?? []);
+      assert.ok([0, parts.length].includes(stored.length), 'a batch was partly renamed');
+      const obstacles = parts.map((part) => (stored.length ? undefined : obstacleOf({ ...part, c: part.c.c })));
+      const obstacle = obstacles.find((it) => it && it.is !== 'refused') ?? obstacles.find(Boolean);
+      if (obstacle?.is === 'refused') for (const { n } of parts) refused.add(n);
+      if (obstacle)
+        return obstacles.map((it) =>
+          obstacle.is !== 'refused' || it === obstacle ? obstacle : { ...obstacle, rule: 'batch' },
+        );
+      const events = stored.length
+        ? stored
+        : this.addAll(
+            parts.map(({ n, k, c }) => [k, c.c.tag, full(n)]),
+            session.home,
+          );
+      return events.map(applied);
+    };
+    /** @type {JsonObject[]} */
+    const verdicts = [];
+    for (let item = items[0]; item; item = items[verdicts.length]) {
+      const parts = items.slice(verdicts.length, verdicts.length + (item.c.of ?? 1));
+      for (const [at, verdict] of (item.c.command === '~batch' ? judgeBatch(parts) : [judge(item)]).entries())
+        verdicts.push({ n: parts[at].n, ...verdict });
+    }
     return { frame: 'verdicts', batch, run, items: verdicts, safe: this.#takeSafe(session) };
   }
 
@@ -261,12 +311,23 @@ export class ModelCluster {
       .filter((id) => names(lacking, id) || (names(want, id) && !covers(since, vectorOf(this.item(id, held).seen))))
       .sort();
     const named = behind.flatMap((/** @type {Filter} */ it) => it.ids ?? []);
-    const items = [...new Set([...named, ...listed.slice(0, PAGE)])].map((k) => {
-      const code = !k.startsWith(this.scope) ? 'not-allowed' : this.damaged.has(k) && 'unavailable';
-      return code ? { t: 'tags', k, seen: '', problem: { code, detail: 'no' } } : this.item(k, held);
-    });
-    const more = listed.length > PAGE;
+    /** @param {Vector} vector */
+    const batchedAfter = (vector) =>
+      new Set(
+        this.#eventsIn(held).flatMap(({ batch, origin, at, id }) => (batch && at > (vector[origin] ?? 0) ? id : [])),
+      );
+    const isFirst = !since.length || lacking.length || old.page?.question === question;
+    const together = isFirst ? new Set() : batchedAfter(since);
+    const size = listed.some((id) => together.has(id)) ? Infinity : PAGE;
     const upTo = each(Math.min, page.upTo, held);
+    // An entity that a batch changes during a list is sent as it was at its start.
+    const overtaken = batchedAfter(upTo);
+    const more = listed.length > size;
+    const items = [...new Set([...named, ...listed.slice(0, size)])].map((k) => {
+      const code = !k.startsWith(this.scope) ? 'not-allowed' : this.damaged.has(k) && 'unavailable';
+      if (code) return { t: 'tags', k, seen: '', problem: { code, detail: 'no' } };
+      return { ...this.item(k, overtaken.has(k) ? upTo : held), ...(!more && together.has(k) && { together: true }) };
+    });
     const next = more ? { vector: since, page: { question, after: listed[PAGE - 1], upTo } } : { vector: upTo };
     const cursor = JSON.stringify({ ...next, scope: this.scope });
     return {

@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { resolveObjectURL } from 'node:buffer';
 import { test } from 'node:test';
 import { IDBKeyRange, indexedDB } from 'fake-indexeddb';
-import { createElement, StrictMode } from 'react';
+import { createElement, Profiler, StrictMode } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { renderToString } from 'react-dom/server';
@@ -329,4 +329,30 @@ test('hooks render on a server, and say what is missing without a provider', asy
   assert.throws(() => renderToString(createElement(Title)), /inside a ConvergeProvider/);
   const unopened = /** @type {Json} */ (Promise.resolve(client));
   assert.throws(() => renderToString(createElement(ConvergeProvider, { client: unopened })), /await EdgeClient.open/);
+});
+
+test('no render shows part of a batch, in the writing tab or another', async (t) => {
+  const gateway = new MemoryGateway(t);
+  const device = new MemoryDevice();
+  const open = () => gateway.open({ ...device.options(), paused: true });
+  const [client, other] = [await open(), await open()];
+  const pages = [client, other].map((tab) => {
+    // Separate components, each of which learns of a change by its own subscription.
+    const Document = () => `${useDocument('job', 'a')[0].value.fields.n ?? 0}`;
+    const Query = () => `${useQuery({ type: 'job', prefix: 'b' }).rows[0]?.value.fields.n ?? 0}`;
+    const element = document.createElement('div');
+    const shown = new Set();
+    const onRender = () => shown.add(element.textContent);
+    const page = createElement(Profiler, { id: 'page', onRender }, createElement(Document), createElement(Query));
+    const root = createRoot(element);
+    flushSync(() => root.render(createElement(ConvergeProvider, { client: tab }, page)));
+    t.after(() => root.unmount());
+    return shown;
+  });
+  flushSync(() => {
+    // After a burst, single writes reach queries only in a microtask.
+    for (let n = 0; n < 20; n++) client.entity('counter', 'burst').write({ command: 'increment' });
+    client.batch((batch) => ['a', 'b'].map((id) => batch.document('job', id).patch({ n: 1 })));
+  });
+  for (const shown of pages) await eventually(() => [...shown], ['00', '11']);
 });

@@ -2,7 +2,7 @@
 /** @import { EdgeClient } from '../client/index.js' */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addTag, Disk, World } from './world.js';
+import { addTag, addTags, Disk, World } from './world.js';
 
 const FIRST = Number(process.env.SEED ?? 1);
 const SEEDS = Number(process.env.SEEDS ?? (process.env.SEED ? 1 : 4));
@@ -45,7 +45,7 @@ class Device {
   ask() {
     const { client, prefix } = this;
     const asked = client.queue().filter(({ status }) => status === 'asked');
-    for (const { command } of asked) this.#retried.add(command.tag);
+    for (const { command } of asked) this.#retried.add((command.c ?? command).tag);
     return Promise.allSettled([
       prefix !== undefined && client.want({ type: 'tags', prefix }),
       ...asked.map((write) => client.retry(write)),
@@ -53,8 +53,8 @@ class Device {
   }
 }
 
-/** Plays random events, and returns the ids of the stored writes by their tags. @param {World} world @param {Device[]} devices */
-async function play(world, devices) {
+/** Plays random events, and returns the ids of the stored writes by their tags. @param {World} world @param {Device[]} devices @param {string[][]} [batches] gets the tags of each batch */
+async function play(world, devices, batches) {
   const { cluster, offsets } = world;
   /** @type {Map<string, string>} */
   const written = new Map();
@@ -66,6 +66,18 @@ async function play(world, devices) {
     const [id, tag] = [any(IDS), `${kind}-${++number}`];
     return addTag(any(devices).client, id, tag, more).then(
       () => written.set(tag, id),
+      (error) => assert.equal(error.code, 'storage-full'),
+    );
+  };
+  /** @param {string} kind of the last part */
+  const batch = (kind) => {
+    const ids = [...new Set([any(IDS), any(IDS), any(IDS)])].sort();
+    // A batch is as acceptable as its worst part.
+    const rest = kind === 'good' && ids.every((id) => id < 'south') ? 'good' : 'part';
+    const parts = ids.map((id, at) => [id, `${kind === 'bad' && at === ids.length - 1 ? kind : rest}-${++number}`]);
+    batches?.push(parts.map(([, tag]) => String(tag)));
+    return addTags(any(devices).client, Object.fromEntries(parts)).then(
+      () => parts.map(([id = '', tag = '']) => written.set(tag, id)),
       (error) => assert.equal(error.code, 'storage-full'),
     );
   };
@@ -94,6 +106,7 @@ async function play(world, devices) {
   };
   for (let step = 0; step < STEPS; step++) {
     await (world.random(3) ? any(Object.values(events)) : events.write)();
+    if (batches && world.random(2)) await batch(world.random(6) ? 'good' : 'bad');
     await world.pass(any([0, 30, 300, 3000]));
   }
   return written;
@@ -102,13 +115,21 @@ async function play(world, devices) {
 /** Seeds that have found a fault: a digest that left out an entity which was allowed again. */
 const REGRESSIONS = process.env.SEED ? [] : [15];
 
-for (const seed of [...Array.from({ length: SEEDS }, (_, index) => FIRST + index), ...REGRESSIONS]) {
-  test(`every acceptable write arrives once, and all views end equal to the cluster's (SEED=${seed})`, async (t) => {
+const seeds = Array.from({ length: SEEDS }, (_, index) => FIRST + index);
+const runs = [
+  ...[...seeds, ...REGRESSIONS].map((seed) => ({ seed, kind: 'write' })),
+  ...seeds.slice(0, Math.ceil(SEEDS / 2)).map((seed) => ({ seed, kind: 'batch' })),
+];
+
+for (const { seed, kind } of runs) {
+  test(`every acceptable ${kind} arrives once, and all views end equal to the cluster's (SEED=${seed})`, async (t) => {
     const world = new World(t, seed);
     const { cluster } = world;
     const devices = PREFIXES.map((prefix) => new Device(world, prefix));
     for (const device of devices) await device.start();
-    const written = await play(world, devices);
+    /** @type {string[][]} */
+    const batches = [];
+    const written = await play(world, devices, kind === 'batch' ? batches : undefined);
 
     world.link.loss = 0;
     cluster.isPartitioned = false;
@@ -129,6 +150,8 @@ for (const seed of [...Array.from({ length: SEEDS }, (_, index) => FIRST + index
       arrived.filter((tag) => !written.has(tag) || tag.startsWith('bad')),
       [],
     );
+    for (const tags of batches)
+      assert.equal(new Set(tags.map((it) => arrived.includes(it))).size, 1, `${tags} are split`);
     // A write to the south is acceptable only while the scope is wide.
     const lost = [...written].filter(([tag, id]) => tag.startsWith('good') && id < 'south' && !arrived.includes(tag));
     assert.deepEqual(lost, []);

@@ -36,6 +36,8 @@ export class World {
   /** @type {Set<{ at: number, action(): void }>} */
   #timers = new Set();
   #uplinkFreeAt = 0;
+  /** @type {Error | undefined} what the model has found wrong with a message */
+  #violation;
   #seed;
 
   /** Takes over the clocks, randomness and `fetch` until the test ends. @param {TestContext} t */
@@ -92,7 +94,12 @@ export class World {
     this.sent.push(frame);
     this.#uplinkFreeAt = Math.max(this.#uplinkFreeAt, this.time) + body.length / this.link.rate;
     await this.#travel(this.#uplinkFreeAt - this.time);
-    const answer = JSON.stringify(await this.cluster.answer(gateway, headers.get('X-Session-Id'), frame));
+    const frames = await this.cluster.answer(gateway, headers.get('X-Session-Id'), frame).catch((error) => {
+      // The client would take this for a lost connection.
+      if (error instanceof assert.AssertionError) this.#violation = error;
+      throw error;
+    });
+    const answer = JSON.stringify(frames);
     await this.#travel(0);
     signal.throwIfAborted();
     return { ok: true, headers: new Map(), text: async () => answer };
@@ -113,6 +120,7 @@ export class World {
   async pass(millis, isDone = () => false) {
     const end = this.time + millis;
     for (await setImmediate(); !isDone(); await setImmediate()) {
+      if (this.#violation) throw this.#violation;
       const next = [...this.#timers].reduce((first, timer) => (timer.at < first.at ? timer : first));
       this.time = Math.min(next.at, end);
       if (next.at > end) return false;
@@ -141,5 +149,10 @@ export class World {
 
 /** @param {EdgeClient} client @param {string} id @param {string} tag @param {object} [more] */
 export const addTag = (client, id, tag, more) => client.entity('tags', id).write({ command: 'add', tag, ...more });
+/** Adds tags in one batch. @param {EdgeClient} client @param {Record<string, string>} tags by id */
+export const addTags = (client, tags) =>
+  client.batch((batch) => {
+    for (const [id, tag] of Object.entries(tags)) batch.entity('tags', id).write({ command: 'add', tag });
+  });
 /** @param {EdgeClient} client @param {string} id @returns {string[]} */
 export const tagsOf = (client, id) => client.entity('tags', id).view().value.tags;
