@@ -4,9 +4,9 @@ import { parseSync } from 'vite';
 import { minified } from './bundle-order.js';
 
 /** The module compresses the better, the fewer distinct substrings of these lengths it has. */
-const GRAMS = [5, 8];
+const GRAMS = [4, 6, 10];
 const LETTERS = 'etnriaos';
-const PASSES = 3;
+const PASSES = 4;
 
 /** Tells whether a node declares a scope. The body of a function or `catch` shares the scope of its parameters. */
 const hasScope = ({ type }, parent) =>
@@ -72,14 +72,15 @@ function symbolsOf(text) {
 
 /** Returns a module with the same behaviour and other local names. */
 export function renamed(text) {
-  const characters = text.split('');
-  const counts = new Map();
+  const codes = Uint16Array.from(text.split(''), (it) => it.charCodeAt(0));
+  // By hash: a collision only makes a choice slightly worse.
+  const counts = new Int32Array(1 << 22);
   let distinct = 0;
   const count = (start, length, change) => {
-    let hash = length;
-    for (let at = start; at < start + length; at++) hash = Math.imul(hash, 0x01000193) ^ characters[at]?.charCodeAt(0);
-    const before = counts.get(hash >> 2) ?? 0;
-    counts.set(hash >> 2, before + change);
+    let hash = length << 16;
+    for (let at = start; at < start + length; at++) hash = Math.imul(hash ^ codes[at], 0x9e3779b1);
+    const before = counts[hash >>> 10];
+    counts[hash >>> 10] += change;
     distinct += !before - !(before + change);
   };
   const countAround = (at, change) => {
@@ -90,12 +91,12 @@ export function renamed(text) {
       symbol.name = symbol.name === first ? second : first;
       for (const at of symbol.at) {
         countAround(at, -1);
-        characters[at] = symbol.name;
+        codes[at] = symbol.name.charCodeAt(0);
         countAround(at, 1);
       }
     }
   };
-  for (const length of GRAMS) for (let start = 0; start < characters.length; start++) count(start, length, 1);
+  for (const length of GRAMS) for (let start = 0; start < codes.length; start++) count(start, length, 1);
   const symbols = symbolsOf(text);
   for (let pass = 0; pass < PASSES; pass++) {
     for (const symbol of symbols) {
@@ -114,7 +115,7 @@ export function renamed(text) {
       }
     }
   }
-  const result = characters.join('');
+  const result = Array.from(codes, (code) => String.fromCharCode(code)).join('');
   // The minifier names variables by their scopes alone, so equivalent modules get the same names.
   if (minified(result, { compress: false }) !== minified(text, { compress: false }))
     throw new Error('renaming has changed what a name refers to');

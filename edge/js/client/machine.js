@@ -363,7 +363,7 @@ export class Machine {
       session.held.clear();
       takeAccess(ledger, access, items);
     }
-    if (isAsked) Object.assign(session, { asked: 0, isThrough: !more, uploads: 0, turnAt: now.steady });
+    if (isAsked) Object.assign(session, { asked: 0, isThrough: !more || isBlocked, uploads: 0, turnAt: now.steady });
     else if (ask !== session.poll && session.abandoned) session.abandoned--;
     // The first time, the round sends what is in the way and asks again. Later it ends, and the next one backs off.
     if (isBlocked && !session.blocked++) session.isThrough = false;
