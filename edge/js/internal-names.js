@@ -1,5 +1,6 @@
 // Properties that the bundle renames, to save bytes. A name belongs here only if it is never public, stored, sent to a
-// node or another tab, read with a computed key, or used on an object of the platform or the application.
+// node or another tab, read with a computed key, exported by a module that is loaded on demand, or used on an object of
+// the platform or the application.
 // Add names at the end: the position determines the short name, and the most frequent names come first.
 const NAMES = `
   ledger mirror content step due self held confirm rows leader flying advance isThrough effects isStale suspects lead
@@ -10,7 +11,7 @@ const NAMES = `
   emitChanges calls withdraw stable order receive sentAt isWhole isInParts takeChange isInUse tellWanted hasGap take
   stage unstage confirmedView followers plan isStopped lacks readStates writeStates rank hasSynced prefetch prepare
   shed skips idSign asked conditions signedOut hasToken partsOf purge blocked writeAll track check hasListed
-  arrangeLikeBefore mergeInto unwatch
+  unwatch
 `;
 /** The frames of the protocol use c, k, n, s, t and v. */
 const LETTERS = [...'eirouldfhpmgbywxjqzABCDEFGHIJKLMNOPQRSTUVWXYZ'];

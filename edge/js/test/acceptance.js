@@ -113,7 +113,7 @@ for (const transport of TRANSPORTS) {
       });
       const { id, status, rule } = await north.verdict(write);
       assert.deepEqual([id, status, rule], [`south/${at}`, 'refused', 'not-allowed']);
-      assert.equal(await fieldsAtNode(`north/${at}`), undefined);
+      assert.deepEqual(await fieldsAtNode(`north/${at}`), {});
     });
 
     check('a narrowed scope refuses its writes and deletes its states, while the rest syncs', async (at, open) => {

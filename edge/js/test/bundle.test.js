@@ -37,6 +37,15 @@ test('the bundle renames no property that is public, stored or sent', async () =
   for (const [name, short] of Object.entries(SHORT_NAMES)) assert.ok(short && !fields.has(name), name);
 });
 
+test('the bundle renames no export of a module that is loaded on demand, which is read as a property', async () => {
+  const { SHORT_NAMES } = await import(new URL('../internal-names.js', BUNDLE).href);
+  const paths = names.flatMap((name) => [...read(name).matchAll(/import\(["`]([^"`]*)/g)].map(([, path]) => `${path}`));
+  assert.ok(paths.includes('./increments.js'));
+  for (const path of paths) {
+    for (const key of Object.keys(await import(new URL(path, BUNDLE).href))) assert.ok(!(key in SHORT_NAMES), key);
+  }
+});
+
 test('the client loads its optional modules, which share its classes', async () => {
   const { EdgeClient } = await import(new URL('index.js', BUNDLE).href);
   const schema = {
