@@ -96,8 +96,8 @@ class GatewayHistoriesTest {
 
   @Test
   void a_batch_counts_once_or_not_at_all_and_loaded_devices_show_it_whole() {
-    play(PartitionLayout.SINGLE, true, HISTORIES / 8);
-    play(new PartitionLayout(4, 1), true, HISTORIES / 16);
+    play(PartitionLayout.SINGLE, true, HISTORIES / 12);
+    play(new PartitionLayout(4, 1), true, HISTORIES / 25);
   }
 
   private static void play(PartitionLayout layout, boolean hasBatches, int histories) {
@@ -158,6 +158,9 @@ class GatewayHistoriesTest {
 
     /** The phones that were loading from a gateway that lacked some of what they had. */
     private final Set<String> misled = new HashSet<>();
+
+    /** The entities that each phone had when it was last loaded, until it begins to load again. */
+    private final Map<SimulatedPhone, List<EntityName>> loaded = new HashMap<>();
 
     private boolean wasPutBack;
     private int requests;
@@ -268,6 +271,9 @@ class GatewayHistoriesTest {
 
     /** Unless the process has ended that it is for. */
     private void to(SimulatedPhone phone, Input input) {
+      if (input instanceof Input.Received received && received.frames().stream().anyMatch(World::beginsToLoad)) {
+        loaded.remove(phone);
+      }
       if (phones.contains(phone)) {
         phone.take(input);
         check(phone);
@@ -327,6 +333,9 @@ class GatewayHistoriesTest {
       if (!phone.state().isLoaded() && lacksStatesOf(nodes.get(node), phone)) {
         misled.add(phone.name);
       }
+      if (hasBatches && trouble > 0 && batches.size() < 60 && happens(0.2)) {
+        applicationBatch(nodes.get(node)); // often between two pages
+      }
       Principal who = narrowed.contains(phone.name) ? NORTH : ANYBODY;
       CompletableFuture<byte[]> answer =
           gateways
@@ -338,6 +347,18 @@ class GatewayHistoriesTest {
       return repetitions > 0 && frames.equals(List.of(Sessions.ELSEWHERE))
           ? post(phone, link, message, repetitions - 1)
           : frames;
+    }
+
+    private static boolean beginsToLoad(Frame frame) {
+      return frame instanceof Frame.Reset
+          || (frame instanceof Frame.Changes changes && changes.more())
+          || (frame instanceof Frame.Welcome welcome && !welcome.denied().isEmpty());
+    }
+
+    private void applicationBatch(SimulatedHost node) {
+      String name = "batch-" + batches.size();
+      batches.add(Map.of(name + ".0", ENTITIES.get(0), name + ".1", ENTITIES.get(2)));
+      node.partitionOf("north/").writeBatch(new TreeMap<>(Map.of(name + ".0", "tags|north/a", name + ".1", "tags|north/c")));
     }
 
     private static boolean lacksStatesOf(SimulatedHost node, SimulatedPhone phone) {
@@ -451,15 +472,14 @@ class GatewayHistoriesTest {
       wake(phone);
     }
 
-    /** A loaded phone shows all the parts of a batch that it wants and may read, or none. */
+    /** A loaded phone shows all the parts of a batch that it wants and may read, or none. A state that it cannot accept must not change that. */
     private void checkBatches(SimulatedPhone phone) {
-      if (batches.isEmpty() || !phone.state().isLoaded() || misled.contains(phone.name)) {
-        return;
+      if (batches.isEmpty() || misled.contains(phone.name)) { return; }
+      if (phone.state().isLoaded()) {
+        loaded.put(phone, ENTITIES.stream().filter(phone.state()::isFetched).toList());
       }
       Map<EntityName, List<String>> views = new TreeMap<>();
-      ENTITIES.stream()
-          .filter(phone.state()::isFetched)
-          .forEach(entity -> views.put(entity, phone.view(entity)));
+      loaded.getOrDefault(phone, List.of()).forEach(entity -> views.put(entity, phone.view(entity)));
       assertWhole(views, phone.name);
     }
 

@@ -318,6 +318,16 @@ final class SimulatedNode implements HostedPartition {
     return event.dot();
   }
 
+  /** Stores an application's batch that adds tags to entities. */
+  void writeBatch(Map<String, String> keysByTag) {
+    int following = keysByTag.size();
+    for (Map.Entry<String, String> part : keysByTag.entrySet()) {
+      String key = part.getValue();
+      next(key);
+      mint(key, new Tag(part.getKey(), false), new OriginId(part.getKey()), CausalContext.of(replica(key).vector()), new BatchMark(--following, 0, 0));
+    }
+  }
+
   /** Returns the time of an event that is made now. */
   long next(String key) {
     clock = clock.observe(replica(key).latestTime()).tick(now());

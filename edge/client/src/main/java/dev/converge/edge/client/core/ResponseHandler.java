@@ -230,7 +230,7 @@ final class ResponseHandler {
   static boolean blocks(SyncStep step, EntityState state, long finalTo) {
     EntityName name = new EntityName(state.type(), state.id());
     TrackedEntity tracked =
-        Objects.requireNonNullElse(step.entities.get(name), TrackedEntity.ABSENT);
+        step.entities.get(name); tracked = tracked == null ? TrackedEntity.ABSENT : tracked;
     SessionToken seen = step.tokens.parse(state.seen());
     if (state.gone()
         || !(step.isWanted(name) || step.mayMatch(name))
