@@ -1,5 +1,8 @@
 package dev.converge.node.sync.gateway;
 
+import dev.converge.edge.protocol.BatchPart;
+import java.util.ArrayList;
+import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.edge.protocol.WriteItem;
@@ -72,6 +75,17 @@ class BackPressureTest {
     }
     assertThat(writesBySecond.keySet()).allMatch(second -> second >= 1 && second <= 30);
     assertThat(writesBySecond.values()).allMatch(writes -> writes <= 3_500);
+  }
+
+  @Test
+  void aQuotaNeverSplitsAnAllOrNothingBatch() {
+    List<WriteItem> items = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      JsonNode part = new BatchPart(i % 10, 10, Json.object()).wrapper();
+      items.add(new WriteItem(new WriteName("r", i + 1), "t", "x" + i, part, "", List.of(), 0, WriteItem.Corrected.STEADY, 1, 0, ""));
+    }
+
+    assertThat(new Quotas(6, 0).take("phone", items, 0).items()).isEqualTo(10);
   }
 
   @Test
