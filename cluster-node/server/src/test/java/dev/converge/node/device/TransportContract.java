@@ -80,12 +80,15 @@ abstract class TransportContract {
       await("the change")
           .untilAsserted(() -> assertThat(followed.view().value()).hasToString("{\"value\":5}"));
       assertThat(cluster().ask(1, "GET", "/v1/entities/counter/" + id, "")).contains("\"value\":5");
-      Written batch = ann.batch(b -> {
-        note(b, "beside").patch(Map.of("title", "tea"));
-        b.entity("counter", id).write(json("{'command':'increment'}"));
-      });
+      Written batch =
+          ann.batch(
+              b -> {
+                note(b, "count").patch(Map.of("title", "tea"));
+                b.entity("counter", id).write(json("{'command':'increment'}"));
+              });
       assertThat(verdict(batch).rule()).isNull();
-      await("the batch").untilAsserted(() -> assertThat(followed.view().value()).hasToString("{\"value\":6}"));
+      await("the batch")
+          .untilAsserted(() -> assertThat(followed.view().value()).hasToString("{\"value\":6}"));
       assertThat(
               cluster().ask(0, "GET", "/v1/devices/ann", "")
                   + cluster().ask(1, "GET", "/v1/devices/ann", ""))

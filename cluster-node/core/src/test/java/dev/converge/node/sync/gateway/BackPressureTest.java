@@ -1,13 +1,13 @@
 package dev.converge.node.sync.gateway;
 
-import dev.converge.edge.protocol.BatchPart;
-import java.util.ArrayList;
-import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.node.json.Json;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,19 @@ class BackPressureTest {
     List<WriteItem> items = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       JsonNode part = new BatchPart(i % 10, 10, Json.object()).wrapper();
-      items.add(new WriteItem(new WriteName("r", i + 1), "t", "x" + i, part, "", List.of(), 0, WriteItem.Corrected.STEADY, 1, 0, ""));
+      items.add(
+          new WriteItem(
+              new WriteName("r", i + 1),
+              "t",
+              "x" + i,
+              part,
+              "",
+              List.of(),
+              0,
+              WriteItem.Corrected.STEADY,
+              1,
+              0,
+              ""));
     }
 
     assertThat(new Quotas(6, 0).take("phone", items, 0).items()).isEqualTo(10);

@@ -271,7 +271,8 @@ class GatewayHistoriesTest {
 
     /** Unless the process has ended that it is for. */
     private void to(SimulatedPhone phone, Input input) {
-      if (input instanceof Input.Received received && received.frames().stream().anyMatch(World::beginsToLoad)) {
+      if (input instanceof Input.Received received
+          && received.frames().stream().anyMatch(World::beginsToLoad)) {
         loaded.remove(phone);
       }
       if (phones.contains(phone)) {
@@ -358,7 +359,9 @@ class GatewayHistoriesTest {
     private void applicationBatch(SimulatedHost node) {
       String name = "batch-" + batches.size();
       batches.add(Map.of(name + ".0", ENTITIES.get(0), name + ".1", ENTITIES.get(2)));
-      node.partitionOf("north/").writeBatch(new TreeMap<>(Map.of(name + ".0", "tags|north/a", name + ".1", "tags|north/c")));
+      node.partitionOf("north/")
+          .writeBatch(
+              new TreeMap<>(Map.of(name + ".0", "tags|north/a", name + ".1", "tags|north/c")));
     }
 
     private static boolean lacksStatesOf(SimulatedHost node, SimulatedPhone phone) {
@@ -472,14 +475,21 @@ class GatewayHistoriesTest {
       wake(phone);
     }
 
-    /** A loaded phone shows all the parts of a batch that it wants and may read, or none. A state that it cannot accept must not change that. */
+    /**
+     * A loaded phone shows all the parts of a batch that it wants and may read, or none. A state
+     * that it cannot accept must not change that.
+     */
     private void checkBatches(SimulatedPhone phone) {
-      if (batches.isEmpty() || misled.contains(phone.name)) { return; }
+      if (batches.isEmpty() || misled.contains(phone.name)) {
+        return;
+      }
       if (phone.state().isLoaded()) {
         loaded.put(phone, ENTITIES.stream().filter(phone.state()::isFetched).toList());
       }
       Map<EntityName, List<String>> views = new TreeMap<>();
-      loaded.getOrDefault(phone, List.of()).forEach(entity -> views.put(entity, phone.view(entity)));
+      loaded
+          .getOrDefault(phone, List.of())
+          .forEach(entity -> views.put(entity, phone.view(entity)));
       assertWhole(views, phone.name);
     }
 

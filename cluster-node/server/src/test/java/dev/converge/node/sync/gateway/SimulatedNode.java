@@ -324,7 +324,12 @@ final class SimulatedNode implements HostedPartition {
     for (Map.Entry<String, String> part : keysByTag.entrySet()) {
       String key = part.getValue();
       next(key);
-      mint(key, new Tag(part.getKey(), false), new OriginId(part.getKey()), CausalContext.of(replica(key).vector()), new BatchMark(--following, 0, 0));
+      mint(
+          key,
+          new Tag(part.getKey(), false),
+          new OriginId(part.getKey()),
+          CausalContext.of(replica(key).vector()),
+          new BatchMark(--following, 0, 0));
     }
   }
 

@@ -8,7 +8,6 @@ import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
 import dev.converge.pekko.SessionToken;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -229,8 +228,8 @@ final class ResponseHandler {
   /** Returns whether {@link #state} would leave an entity without what a state adds to it. */
   static boolean blocks(SyncStep step, EntityState state, long finalTo) {
     EntityName name = new EntityName(state.type(), state.id());
-    TrackedEntity tracked =
-        step.entities.get(name); tracked = tracked == null ? TrackedEntity.ABSENT : tracked;
+    TrackedEntity tracked = step.entities.get(name);
+    tracked = tracked == null ? TrackedEntity.ABSENT : tracked;
     SessionToken seen = step.tokens.parse(state.seen());
     if (state.gone()
         || !(step.isWanted(name) || step.mayMatch(name))
