@@ -2,6 +2,7 @@ package dev.converge.edge.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.converge.crdt.platform.Backports;
 import dev.converge.edge.client.core.DeviceState;
 import dev.converge.edge.client.core.EntityName;
 import dev.converge.edge.client.core.Handling;
@@ -202,11 +203,11 @@ final class Writes {
     return new Written(
         first,
         reads.view(parts.get(0).entity()),
-        CompletableFuture.allOf(open.verdicts.toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(open.verdicts.toArray(new CompletableFuture<?>[0]))
             .thenApply(
                 all ->
                     QueuedWrite.ofBatch(
-                        open.verdicts.stream().map(CompletableFuture::join).toList())));
+                        Backports.listOf(open.verdicts.stream().map(CompletableFuture::join)))));
   }
 
   private long add(EntityName name, EngineView<?, ?, ?> type, Handling handling, JsonNode command) {

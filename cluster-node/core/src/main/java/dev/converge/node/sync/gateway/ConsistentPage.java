@@ -35,6 +35,7 @@ final class ConsistentPage {
   private final SyncCursor from;
   private final SessionToken upTo;
   private final boolean mayRewind;
+  private final boolean hasNewGroups;
 
   private volatile boolean isTorn;
   private volatile boolean isOutdated;
@@ -50,13 +51,15 @@ final class ConsistentPage {
       OpenSession open,
       SyncCursor from,
       SessionToken upTo,
-      boolean mayRewind) {
+      boolean mayRewind,
+      boolean hasNewGroups) {
     this.node = node;
     this.states = states;
     this.open = open;
     this.from = from;
     this.upTo = upTo;
     this.mayRewind = mayRewind;
+    this.hasNewGroups = hasNewGroups;
     this.isTorn = !mayRewind;
   }
 
@@ -70,8 +73,15 @@ final class ConsistentPage {
     return isOutdated;
   }
 
-  /** Returns whether the device must not store an entity's state without the others. */
+  /**
+   * Returns whether the device must not store an entity's state without the others. It must not
+   * reject a response with new groups, because its old cursor would not record that it has them.
+   */
   boolean isTogether(String key) {
+    return !hasNewGroups && hasBatch(key);
+  }
+
+  private boolean hasBatch(String key) {
     return from.page() == null
         && !from.token().equals(SessionToken.EMPTY)
         && recent(key).mayHaveBatch(key, from.token().positions());
@@ -79,7 +89,7 @@ final class ConsistentPage {
 
   /** Returns the size of the page, which is greater if that may keep a batch in one response. */
   int room(KeyPage listing, int wanted) {
-    return listing.end() == null && listing.keys().stream().anyMatch(this::isTogether)
+    return listing.end() == null && listing.keys().stream().anyMatch(this::hasBatch)
         ? (int) Math.max(wanted, Math.min(MAX_ROOM, (long) wanted * STRETCH))
         : wanted;
   }

@@ -295,7 +295,10 @@ final class Downstream {
     Start start =
         from.page() == null ? new Start(upTo, presentFinalTo) : open.lists().startAt(upTo);
     ConsistentPage consistent =
-        hasBatches ? new ConsistentPage(node, states, open, from, upTo, start != null) : null;
+        hasBatches
+            ? new ConsistentPage(
+                node, states, open, from, upTo, start != null, user != null && user.hasNewGroups())
+            : null;
     long finalTo = hasBatches && start != null ? start.finalTo() : presentFinalTo;
     CompletionStage<KeyPage> listed = completedFuture(KeyPage.EMPTY);
     for (SelectedPartitions.Part whole : wanted.parts()) {

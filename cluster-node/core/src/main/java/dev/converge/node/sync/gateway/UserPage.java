@@ -166,6 +166,11 @@ final class UserPage {
     }
   }
 
+  /** Returns whether the user's groups differ from those that the cursor records. */
+  boolean hasNewGroups() {
+    return !groupsHash.equals(held.groupsHash());
+  }
+
   /** Completes when the user's groups change, or an entity in one of them does. */
   CompletableFuture<Void> nextChange() {
     return node.groups().notifier().next(user().groups(), version);
@@ -182,7 +187,7 @@ final class UserPage {
       open.comparisons().sent(key, isAhead);
     }
     aheadOfIndex.forEach(key -> open.comparisons().sent(key, true));
-    boolean isNew = !groupsHash.equals(held.groupsHash());
+    boolean isNew = hasNewGroups();
     String token =
         isNew
             ? TimedPositions.text(new TimedPositions(member.at(), node.now()), List.of())

@@ -15,6 +15,8 @@ public final class Batches {
   private static final String UNSUPPORTED =
       "the gateway does not support batches; upgrade the nodes";
 
+  private static final int MAX_BLOCKED = 3;
+
   private Batches() {}
 
   /** The position of a write in its batch. */
@@ -53,6 +55,26 @@ public final class Batches {
     int blocked = step.batches.blocked();
     return step.now.steady()
         + (blocked == 1 ? 0 : step.settings.backoff(blocked - 1, step.now.chance()));
+  }
+
+  /**
+   * Returns whether the states may stay blocked for days, because a write waits for the application
+   * or for an upgrade. Its entity then falls behind the others instead.
+   */
+  static boolean isStuck(SyncStep step) {
+    Session session = step.session;
+    boolean[] isStuck = {false};
+    if (session != null && step.batches.blocked() > MAX_BLOCKED) {
+      step.queue.forEachOpen(
+          (seq, write) -> {
+            Queued needed = Dependencies.awaited(step, write);
+            isStuck[0] |=
+                !Planner.isRead(write, session)
+                    || isUnsupported(step, session, write)
+                    || (needed != null && needed.status() == Status.ASKED);
+          });
+    }
+    return isStuck[0];
   }
 
   /** Returns whether a write is a part that this session's gateway would not run. */

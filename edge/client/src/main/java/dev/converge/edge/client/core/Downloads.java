@@ -135,6 +135,7 @@ final class Downloads {
     for (EntityState state : changes.items()) {
       isBlocked |= state.together() && ResponseHandler.blocks(step, state, changes.finalTo());
     }
+    isBlocked = isBlocked && !Batches.isStuck(step);
     boolean lacksBase = false;
     for (EntityState state : changes.items()) {
       if (isBlocked && state.together()) {

@@ -2,6 +2,7 @@ package dev.converge.edge.client.core;
 
 import dev.converge.edge.protocol.Capabilities;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,21 +46,26 @@ final class OrderedWrites {
   }
 
   /**
-   * Adds a write that cannot be sent now. One that waits for an upgrade or for the application may
-   * do so for days, and therefore holds up only its own entity.
+   * Adds a write, or the parts of a batch, that cannot be sent now. What waits for an upgrade or
+   * for the application may do so for days, and therefore holds up only its own entities.
    */
-  void addWaiting(Queued write) {
+  void addWaiting(List<Queued> unit) {
+    if (unit.stream().anyMatch(this::isIsolated)) {
+      unit.forEach(write -> isolated.add(write.entity()));
+    } else {
+      unit.forEach(this::add);
+    }
+  }
+
+  private boolean isIsolated(Queued write) {
     Queued needed = Dependencies.awaited(step, write);
-    if (governed == null
+    return governed == null
         || isolated.contains(write.entity())
         || !governed.welcome().types().containsKey(write.entity().type())
         || !Planner.isRead(write, governed)
+        || Batches.isUnsupported(step, governed, write)
         || (needed != null
-            && (needed.status() == Status.ASKED || isolated.contains(needed.entity())))) {
-      isolated.add(write.entity());
-    } else {
-      add(write);
-    }
+            && (needed.status() == Status.ASKED || isolated.contains(needed.entity())));
   }
 
   private boolean grants(Queued write) {

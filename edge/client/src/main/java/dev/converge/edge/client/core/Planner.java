@@ -157,7 +157,7 @@ final class Planner {
     OrderedWrites waiting = new OrderedWrites(step);
     for (List<Queued> unit : withPredecessors(priority)) {
       if (unit.stream().anyMatch(write -> waiting.includes(write) || mustWait(write))) {
-        unit.forEach(waiting::addWaiting);
+        waiting.addWaiting(unit);
       } else {
         take(unit);
       }

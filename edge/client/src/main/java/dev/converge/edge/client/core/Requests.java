@@ -1,5 +1,6 @@
 package dev.converge.edge.client.core;
 
+import dev.converge.crdt.platform.Backports;
 import dev.converge.edge.client.core.value.TrackedEntity;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteName;
@@ -20,7 +21,9 @@ final class Requests {
 
   static void batch(SyncStep step, List<Input.Command> parts) {
     parts.forEach(part -> step.addPart(made(step, part), parts.size()));
-    queued(step, Collections.min(parts.stream().map(part -> part.handling().priority()).toList()));
+    queued(
+        step,
+        Collections.min(Backports.listOf(parts.stream().map(part -> part.handling().priority()))));
   }
 
   private static Queued made(SyncStep step, Input.Command command) {

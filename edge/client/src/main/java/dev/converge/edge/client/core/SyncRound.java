@@ -183,10 +183,10 @@ final class SyncRound {
     }
     if (notBefore > step.now.steady()) {
       step.due = Math.min(step.due, notBefore);
-      unit.forEach(waiting::addWaiting);
+      waiting.addWaiting(unit);
     } else if ((isUnsent && isHeld)
         || unit.stream().anyMatch(write -> Dependencies.awaited(step, write) != null)) {
-      unit.forEach(waiting::addWaiting);
+      waiting.addWaiting(unit);
     } else if (isUnsent) {
       for (Queued write : unit) {
         step.due = Math.min(step.due, Math.max(step.now.steady(), dueOf(step, write)));

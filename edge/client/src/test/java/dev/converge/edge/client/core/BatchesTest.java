@@ -83,6 +83,30 @@ class BatchesTest extends DrivenDevice {
   }
 
   @Test
+  void a_write_that_waits_for_an_upgrade_does_not_block_the_states_for_ever() {
+    take(new Input.WantAll(new EntityRange("note", "")));
+    connectWithBatches();
+    states(state("a", PLACE), state("b", PLACE));
+    queueBatch("a", "c");
+    wakeWhenDue();
+    take(new Input.Lost(state.link(), "cut", 0));
+    time += 10;
+    hello();
+    welcome(Set.of(), List.of(), null);
+
+    for (int blocked = 0; blocked <= 4; blocked++) {
+      assertThat(seen("b")).isEqualTo(PLACE);
+      states(state("a", LATER).asTogether(), state("b", LATER).asTogether());
+      if (state.phase() != Phase.SYNCING) {
+        wakeWhenDue();
+      }
+    }
+
+    assertThat(List.of(seen("a"), seen("b"))).containsExactly(PLACE, LATER);
+    assertThat(state.isLoaded()).isFalse();
+  }
+
+  @Test
   void a_rollback_holds_every_part() {
     queueBatch("a", "b");
     connectWithBatches();
