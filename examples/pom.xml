@@ -64,6 +64,16 @@
           <include>dist/*</include>
         </includes>
       </resource>
+      <resource>
+        <!-- The same for the boards application. -->
+        <directory>boards</directory>
+        <targetPath>dev/converge/examples/boards</targetPath>
+        <includes>
+          <include>node.conf</include>
+          <include>*.schema.json</include>
+          <include>dist/*</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -1,5 +1,5 @@
 // Shared by the tests in Chromium.
-/** @import { BrowserContext } from 'playwright-core' */
+/** @import { BrowserContext, BrowserContextOptions } from 'playwright-core' */
 /** @import { Options } from '../client/types.js' */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -25,9 +25,9 @@ after(async () => {
   rmSync(folder, { recursive: true, maxRetries: 10 });
 });
 
-/** Opens a profile without any data. */
-export async function newProfile() {
-  const context = await shared.browser.newContext({ viewport: { width: 1280, height: 860 } });
+/** Opens a profile without any data. @param {BrowserContextOptions} [options] */
+export async function newProfile(options) {
+  const context = await shared.browser.newContext({ viewport: { width: 1280, height: 860 }, ...options });
   contexts.push(context);
   return context;
 }

@@ -1,17 +1,16 @@
-import { nameOf } from './demo';
+import { Session } from '../../web/Session';
+import { Brand, Empty, Icon } from '../../web/ui';
 import { Invitations } from './Invitations';
 import { JobDetail } from './JobDetail';
 import { JobList } from './JobList';
-import { useTeams } from './memberships';
+import { useNotices } from './notices';
 import { Refusals } from './Refusals';
 import { useRoute } from './route';
-import { SignOut } from './SignOut';
-import { SyncStatus } from './SyncStatus';
 import { Teams } from './Teams';
-import { Avatar, Brand, Empty, Icon } from './ui';
+import { forgetTitles } from './titles';
 
 export function App() {
-  const { user } = useTeams();
+  useNotices();
   const { isTeams, jobId } = useRoute();
   return (
     <div className="app">
@@ -28,17 +27,7 @@ export function App() {
           Teams
         </a>
       </nav>
-      <aside aria-label="Session">
-        <SyncStatus />
-        <a className="account" href="/">
-          <Avatar user={user} />
-          <span>
-            <strong>{nameOf(user)}</strong>
-            <small>Switch demo user</small>
-          </span>
-        </a>
-        <SignOut />
-      </aside>
+      <Session forget={forgetTitles} />
       <main>
         <div className="banners">
           <Refusals />

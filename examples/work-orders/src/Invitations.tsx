@@ -1,7 +1,7 @@
 import { useClient } from '@converge/edge/react';
+import { useAttempt } from '../../web/Toasts';
+import { Icon } from '../../web/ui';
 import { useTeams } from './memberships';
-import { useAttempt } from './Toasts';
-import { Icon } from './ui';
 
 export function Invitations() {
   const client = useClient();

@@ -1,14 +1,15 @@
 import type { TypedDocument } from '@converge/edge';
 import { useDocument, usePresence } from '@converge/edge/react';
 import { useState } from 'react';
-import { nameOf } from './demo';
+import { nameOf } from '../../web/demo';
+import { useAttempt } from '../../web/Toasts';
+import { Avatar, Empty, Icon } from '../../web/ui';
+import { Due } from './Due';
 import { type Job, type JobView, keysOf, STATES } from './documents';
 import { JobForm } from './JobForm';
 import { useTeams } from './memberships';
 import { Note } from './Note';
 import { Photos } from './Photos';
-import { useAttempt } from './Toasts';
-import { Avatar, Due, Empty, Icon } from './ui';
 
 export function JobDetail({ id }: { id: string }) {
   const [view, job] = useDocument('job', id);

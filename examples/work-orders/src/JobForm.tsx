@@ -1,11 +1,11 @@
 import { useClient } from '@converge/edge/react';
 import { type SubmitEvent, useId, useState } from 'react';
+import { type Failure, reasonOf } from '../../web/Toasts';
+import { Dialog } from '../../web/ui';
 import { today } from './dates';
 import type { JobView } from './documents';
 import { useTeams } from './memberships';
-import { type Failure, reasonOf } from './reasons';
 import { jobLink } from './route';
-import { Dialog } from './ui';
 
 const LABELS = { title: 'Title', site: 'Site', due: 'Due date' } as const;
 const NAMES = ['title', 'site', 'due'] as const;

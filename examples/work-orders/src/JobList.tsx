@@ -1,10 +1,11 @@
 import { useQuery } from '@converge/edge/react';
 import { useState } from 'react';
+import { Avatar, Empty, Icon } from '../../web/ui';
+import { Due } from './Due';
 import { type Job, type JobView, keysOf, STATES } from './documents';
 import { JobForm } from './JobForm';
 import { useTeams } from './memberships';
 import { jobLink } from './route';
-import { Avatar, Due, Empty, Icon } from './ui';
 
 const PAGE = 50;
 

@@ -3,7 +3,7 @@ import { EditorView, keymap, placeholder } from '@codemirror/view';
 import { sharedText } from '@converge/edge/codemirror';
 import { useClient } from '@converge/edge/react';
 import { useEffect, useRef } from 'react';
-import { useToast } from './Toasts';
+import { useToast } from '../../web/Toasts';
 
 const basics = [
   history(),

@@ -1,9 +1,9 @@
 import type { FileRef, TypedDocument } from '@converge/edge';
 import { useFile } from '@converge/edge/react';
 import type { ChangeEvent } from 'react';
+import { useAttempt } from '../../web/Toasts';
+import { Icon } from '../../web/ui';
 import type { Job } from './documents';
-import { useAttempt } from './Toasts';
-import { Icon } from './ui';
 
 const PLACEHOLDERS = { none: '', loading: 'Loading…', waiting: 'Not available yet', failed: 'Cannot be loaded' };
 

@@ -1,9 +1,9 @@
 import type { Write } from '@converge/edge';
 import { useClient, useQueue } from '@converge/edge/react';
+import { useAttempt } from '../../web/Toasts';
+import { Icon } from '../../web/ui';
 import { contentOf, refusalOf } from './reasons';
-import { useAttempt } from './Toasts';
 import { useTitles } from './titles';
-import { Icon } from './ui';
 
 /** Lists the writes that a node refused. They stay in the queue, also after a restart, until the user decides. */
 export function Refusals() {

@@ -1,10 +1,11 @@
 import { useClient } from '@converge/edge/react';
 import type { SubmitEvent } from 'react';
-import { nameOf, USERS } from './demo';
+import { nameOf } from '../../web/demo';
+import { useAttempt } from '../../web/Toasts';
+import { Avatar, Empty } from '../../web/ui';
+import { USERS } from './demo';
 import { keysOf, type Member, ROLES } from './documents';
 import { useTeams } from './memberships';
-import { useAttempt } from './Toasts';
-import { Avatar, Empty } from './ui';
 
 export function Teams() {
   const { teams } = useTeams();

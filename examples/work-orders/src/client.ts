@@ -1,5 +1,5 @@
 import { EdgeClient } from '@converge/edge';
-import { fetchToken, NODE_URL } from './demo';
+import { fetchToken, NODE_URL } from '../../web/demo';
 import { Job, Member } from './documents';
 
 export async function openClient(user: string) {

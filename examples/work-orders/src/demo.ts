@@ -1,4 +1,5 @@
-// DEMO ONLY: anyone can sign in as anyone. A real application gets its user and tokens from an OpenID Connect provider.
+import type { Demo } from '../../web/demo';
+import logo from './icon.svg';
 
 /** The users of the demo server, with their initial situation. */
 export const USERS = {
@@ -9,20 +10,9 @@ export const USERS = {
   'lead-2': 'Leads team South',
 };
 
-export const NODE_URL = document.querySelector<HTMLMetaElement>('meta[name=converge-node]')?.content ?? '';
-
-/** Returns the user in the page's URL, so that each tab can be a different one. */
-export function signedInUser() {
-  const user = new URLSearchParams(location.search).get('user') ?? '';
-  return Object.hasOwn(USERS, user) ? user : undefined;
-}
-
-export async function fetchToken(user: string) {
-  const response = await fetch(`/demo/token/${user}`, { method: 'POST' });
-  if (!response.ok) throw new Error(`The demo sign-in returned ${response.status}.`);
-  return response.text();
-}
-
-/** Turns `worker-1` into `Worker 1`. */
-export const nameOf = (user?: string) =>
-  user ? user.charAt(0).toUpperCase() + user.slice(1).replace('-', ' ') : 'Unassigned';
+export const DEMO: Demo = {
+  name: 'Work orders',
+  logo,
+  hint: 'Open two roles in two windows, and take one of them offline.',
+  users: USERS,
+};

@@ -1,8 +1,7 @@
 import { useQuery } from '@converge/edge/react';
-import { createContext, use } from 'react';
+import { use } from 'react';
+import { UserContext } from '../../web/demo';
 import type { Member } from './documents';
-
-export const UserContext = createContext('');
 
 export type Membership = Member & { id: string };
 

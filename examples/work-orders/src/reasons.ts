@@ -1,13 +1,8 @@
 // Describes failed writes to users.
 import type { Command, Edit, Write } from '@converge/edge';
-import { nameOf } from './demo';
+import { nameOf } from '../../web/demo';
+import { reasonOf } from '../../web/Toasts';
 import { type Job, STATES } from './documents';
-
-/** An error of the client. A write that violates a schema has `errors`. */
-export type Failure = Pick<Write, 'errors'> & { message?: string };
-
-export const reasonOf = ({ errors, message = 'The write failed.' }: Failure) =>
-  errors?.length ? errors.map((error) => error.message).join(' ') : message;
 
 export function refusalOf({ rule, why, errors }: Write) {
   if (rule !== 'not-allowed') return reasonOf({ errors, message: why });

@@ -1,17 +1,12 @@
-import { useSyncExternalStore } from 'react';
+import { useHash } from '../../web/hash';
 
 const JOB = '#job/';
 
-function subscribe(notify: () => void) {
-  addEventListener('hashchange', notify);
-  return () => removeEventListener('hashchange', notify);
-}
-
 export const jobLink = (id: string) => JOB + new URLSearchParams({ id });
 
-/** Returns the page that the URL's fragment selects, so that the browser's history works. */
+/** Returns the page that the URL's fragment selects. */
 export function useRoute() {
-  const hash = useSyncExternalStore(subscribe, () => location.hash);
+  const hash = useHash();
   const jobId = hash.startsWith(JOB) ? new URLSearchParams(hash.slice(JOB.length)).get('id') : undefined;
   return { isTeams: hash === '#teams', jobId: jobId || undefined };
 }

@@ -2,9 +2,9 @@
 /** @import { Page } from 'playwright-core' */
 import assert from 'node:assert/strict';
 import { afterEach, test } from 'node:test';
-import axe from 'axe-core';
 import { newProfile } from '../../../edge/js/test/fixture.js';
 import { eventually, LIMIT } from '../../../edge/js/test/node.js';
+import { checkPage, isStored } from '../../web/steps.js';
 import {
   append,
   assign,
@@ -21,6 +21,7 @@ import {
 
 const APP = process.env.APP_URL ?? assert.fail('set APP_URL to the URL of a demo with unchanged sample data');
 const PHONE = { width: 390, height: 844 };
+const PANES = '.list, .detail, .teams';
 
 /** @type {Error[]} */
 const errors = [];
@@ -46,36 +47,6 @@ async function device(name) {
 
 /** @param {Page} page */
 const titlesOf = async (page) => (await page.locator('a.job strong').allTextContents()).sort();
-
-/** Tells whether any row of a device's databases contains a text. @param {Page} page @param {string} text */
-const isStored = (page, text) =>
-  page.evaluate(async (text) => {
-    /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
-    const result = (request) =>
-      new Promise((resolve, reject) => {
-        request.onsuccess = () => resolve(request.result);
-        request.onerror = () => reject(request.error);
-      });
-    const rows = [];
-    for (const { name = '' } of await indexedDB.databases()) {
-      const database = await result(indexedDB.open(name));
-      for (const store of Array.from(database.objectStoreNames))
-        rows.push(await result(database.transaction(store).objectStore(store).getAll()));
-      database.close();
-    }
-    return JSON.stringify(rows).includes(text);
-  }, text);
-
-/** Checks accessibility, and that nothing is wider than the screen. @param {Page} page */
-async function checkPage(page) {
-  await page.evaluate(axe.source);
-  const violations = 'axe.run().then((it) => it.violations.map(({ id, nodes }) => id + nodes[0].html))';
-  assert.deepEqual(await page.evaluate(violations), []);
-  const overflowing = await page
-    .locator('html, .list, .detail, .teams')
-    .evaluateAll((all) => all.filter((it) => it.scrollWidth > it.clientWidth).map((it) => it.className));
-  assert.deepEqual(overflowing, []);
-}
 
 test('a lead and a worker share a job with its photo and note, also after working offline', async () => {
   const [lead, worker] = [await device('Lead'), await device('Worker 1')];
@@ -200,14 +171,14 @@ test('the pages are accessible and fit the screen, on a desktop and on a phone i
     if (isPhone) await page.setViewportSize(PHONE);
     await page.emulateMedia({ colorScheme: isPhone ? 'dark' : 'light' });
     await page.getByText('For demonstration only.').waitFor();
-    await checkPage(page);
+    await checkPage(page, PANES);
     await signIn(page, 'Lead');
-    await checkPage(page);
+    await checkPage(page, PANES);
     await cardOf(page, 'Replace the pump seal').click();
     await awaitNote(page, 'Close valve V-12');
-    await checkPage(page);
+    await checkPage(page, PANES);
     await follow(page, 'Teams');
     await page.getByRole('heading', { name: 'Team North' }).waitFor();
-    await checkPage(page);
+    await checkPage(page, PANES);
   }
 });

@@ -1,29 +1,9 @@
 // The steps that the end-to-end test and the script for the screenshots share.
 /** @import { Page } from 'playwright-core' */
-
-/** @param {Page} page @param {string} name */
-export const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
-
-/** @param {Page} page @param {string} name */
-export const follow = (page, name) => page.getByRole('link', { name, exact: true }).click();
+export { awaitSync, follow, press, signIn, toggleSync } from '../../web/steps.js';
 
 /** @param {Page} page @param {string} title */
 export const cardOf = (page, title) => page.locator('a.job', { hasText: title });
-
-/** @param {Page} page @param {'Synced' | 'Offline'} state */
-export const awaitSync = (page, state) => page.locator(`.sync[data-state=${state}]`).waitFor();
-
-/** Chooses a role on the sign-in page. @param {Page} page @param {string} name */
-export async function signIn(page, name) {
-  await page.getByRole('link').getByText(name, { exact: true }).click();
-  await awaitSync(page, 'Synced');
-}
-
-/** Flips the sync switch. @param {Page} page @param {'Synced' | 'Offline'} state the state that results */
-export async function toggleSync(page, state) {
-  await page.getByRole('switch').click();
-  await awaitSync(page, state);
-}
 
 /** Types at the end of the shared note. @param {Page} page @param {string} text */
 export async function append(page, text) {

@@ -13,6 +13,7 @@ class ExamplesTest {
   private static final Set<String> WITH_NODES =
       Set.of(
           "auction",
+          "boards",
           "edge-notes",
           "order-numbers",
           "parcels",
@@ -32,6 +33,7 @@ class ExamplesTest {
         .extracting(example -> new CommandLine(example).getCommandName())
         .contains(
             "auction",
+            "boards",
             "edge-fleet",
             "edge-notes",
             "order-numbers",

@@ -18,7 +18,7 @@ class WorkOrderRulesTest {
 
   WorkOrderRulesTest() throws InvalidConfigException {
     kit =
-        RulesTestKit.of(Demo.settings())
+        RulesTestKit.of(new WorkOrders().settings())
             .given("member", "m1", member("North", "lead", "lead", true))
             .given("member", "m2", member("North", "worker-1", "worker", true))
             .given("member", "m3", member("North", "worker-2", "worker", true))

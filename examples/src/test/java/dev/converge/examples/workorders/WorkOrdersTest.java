@@ -1,29 +1,8 @@
 package dev.converge.examples.workorders;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import dev.converge.client.ConvergeClient;
-import dev.converge.examples.Run;
-import dev.converge.node.cli.local.FreePorts;
-import java.io.File;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
+import dev.converge.examples.web.InChromium;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,115 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class WorkOrdersTest {
-  private final int port = FreePorts.row(3, new Random());
-
   @Test
   void twoUsersWorkTogetherInChromium(@TempDir Path directory) throws Exception {
-    assumeTrue(
-        Files.isDirectory(Path.of("../node_modules/playwright-core")),
-        "needs Node.js, and 'npm ci' in the root of the repository");
-    Optional<Path> chromium = chromium();
-    assumeTrue(chromium.isPresent(), "needs Chromium on the PATH");
-    Path log = directory.resolve("node.js.log");
-    try (Demo demo = Demo.start(port, directory.resolve("data"), List.of())) {
-      ProcessBuilder builder =
-          new ProcessBuilder("node", "--test-reporter=spec", "work-orders/test/e2e.js");
-      builder.environment().put("APP_URL", demo.url().toString());
-      builder.environment().put("CHROMIUM", chromium.orElseThrow().toString());
-      Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-      try {
-        boolean passed = process.waitFor(8, TimeUnit.MINUTES) && process.exitValue() == 0;
-        assertThat(passed).as("%s", Files.readString(log)).isTrue();
-      } finally {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-      }
-    }
-  }
-
-  @Test
-  void aRestartKeepsTheChangesOfUsers(@TempDir Path data) throws Exception {
-    try (Demo demo = Demo.start(port, data, List.of());
-        ConvergeClient worker = signIn(demo, "worker-1")) {
-      worker.document("job", "job-1").patch(Map.of("state", "done")).toCompletableFuture().join();
-    }
-    try (Demo demo = Demo.start(port, data, List.of());
-        ConvergeClient worker = signIn(demo, "worker-1")) {
-      var job = worker.document("job", "job-1").get().toCompletableFuture().join();
-      assertThat(job.fields())
-          .hasEntrySatisfying("state", state -> assertThat(state.asText()).isEqualTo("done"));
-      assertThat(worker.entities("job").ids("", "", 100).toCompletableFuture().join())
-          .containsExactly("job-1", "job-2", "job-5");
-
-      URI console = DemoServer.urlOf(port + 1);
-      assertThat(demo.directions().get(1)).contains(console.toString());
-      HttpRequest status =
-          HttpRequest.newBuilder(console.resolve("/v1/status"))
-              .header("Authorization", "Bearer " + demo.directions().get(2))
-              .build();
-      assertThat(HttpClient.newHttpClient().send(status, BodyHandlers.discarding()).statusCode())
-          .isEqualTo(200);
-    }
-  }
-
-  @Test
-  void theServerGivesOutOnlyTheBuildAndTokensOfDemoUsers() throws Exception {
-    try (DemoServer server = serverWithoutNode()) {
-      String host = server.url().getAuthority();
-      assertThat(send("GET /", host)).startsWith("HTTP/1.1 200").contains(":" + (port + 1) + "\"");
-      assertThat(send("GET /service-worker.js", host)).contains("text/javascript");
-      assertThat(send("GET /demo/keys", host)).contains("\"x\"").doesNotContain("\"d\"");
-      assertThat(send("GET /../node.conf", host)).startsWith("HTTP/1.1 404");
-      assertThat(send("POST /demo/token/lead", host)).startsWith("HTTP/1.1 200");
-      assertThat(send("POST /demo/token/admin", host)).startsWith("HTTP/1.1 404");
-      assertThat(send("POST /demo/token/lead", "other.example")).startsWith("HTTP/1.1 403");
-    }
-  }
-
-  @Test
-  void anUnusablePortIsReported(@TempDir Path data) throws Exception {
-    try (DemoServer server = serverWithoutNode()) {
-      String taken = String.valueOf(server.url().getPort());
-      Run run = Run.of(new WorkOrders(), "--port", taken, "--data", data.toString());
-      assertThat(run.exit()).isEqualTo(1);
-      assertThat(run.lines()).anyMatch(line -> line.contains("Cannot listen on port " + taken));
-    }
-    assertThat(Run.of(new WorkOrders(), "--port", "0").lines())
-        .contains("--port must be between 1 and 65533, but was 0");
-  }
-
-  private DemoServer serverWithoutNode() throws Exception {
-    DemoIssuer issuer = new DemoIssuer(DemoServer.urlOf(port));
-    return DemoServer.start(port, issuer, DemoServer.urlOf(port + 1));
-  }
-
-  private ConvergeClient signIn(Demo demo, String user) throws IOException {
-    String response = send("POST /demo/token/" + user, demo.url().getAuthority());
-    return ConvergeClient.builder()
-        .nodes(List.of(DemoServer.urlOf(port + 1)))
-        .token(response.substring(response.lastIndexOf('\n') + 1))
-        .build();
-  }
-
-  /** Uses a socket, because the JDK's HTTP client cannot set {@code Host}. */
-  private String send(String request, String host) throws IOException {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(60_000);
-      String head = request + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
-      socket.getOutputStream().write(head.getBytes(UTF_8));
-      return new String(socket.getInputStream().readAllBytes(), UTF_8);
-    }
-  }
-
-  private static Optional<Path> chromium() {
-    String path = System.getenv().getOrDefault("PATH", "");
-    return Stream.of("chromium", "chromium-browser", "google-chrome", "chrome")
-        .flatMap(
-            name ->
-                Pattern.compile(File.pathSeparator)
-                    .splitAsStream(path)
-                    .map(entry -> Path.of(entry, name)))
-        .filter(Files::isExecutable)
-        .findFirst();
+    InChromium.run(new WorkOrders(), "work-orders/test/e2e.js", directory);
   }
 }

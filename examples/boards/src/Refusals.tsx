@@ -1,0 +1,58 @@
+import type { Write } from '@converge/edge';
+import { useClient, useQueue } from '@converge/edge/react';
+import { reasonOf, useAttempt } from '../../web/Toasts';
+import { Icon } from '../../web/ui';
+import { COLUMNS, type ColumnId } from './documents';
+
+/** Describes a write with the words that the user typed, which would otherwise be lost. */
+function contentOf({ type, command: { command, fields = {} } }: Write) {
+  if (type === 'claim') return 'Free the address';
+  if (command === 'delete') return `Delete the ${type}`;
+  const { board, column, rank, title, description, text, email, role, user } = fields;
+  if (type === 'invitation') return user ? 'Accept' : email ? `Invite ${email}` : `Change the role to ${role}`;
+  const parts = [
+    command === 'replace' ? `Add a ${type}` : board && 'Move to another board',
+    command === 'patch' && (column ? `Move to ${COLUMNS[column as ColumnId]}` : rank && !board && 'Reorder'),
+    'public' in fields && `Turn the public link ${fields.public ? 'on' : 'off'}`,
+    ...[title, description, text].map((typed) => typed && `“${typed}”`),
+  ];
+  return parts.filter(Boolean).join(' · ') || 'Remove the description';
+}
+
+function causeOf({ rule, why, errors, command }: Write) {
+  if (rule !== 'not-allowed') return reasonOf({ errors, message: why });
+  return command.fields?.user ? 'The invitation had expired or was withdrawn.' : 'You no longer had permission.';
+}
+
+/** Lists the writes that a node refused. They stay in the queue, also after a restart, until the user decides. */
+export function Refusals() {
+  const client = useClient();
+  const attempt = useAttempt();
+  // The part at fault stands for its batch: retrying or dropping it affects all parts.
+  const refused = useQueue().filter(({ status, rule }) => status === 'refused' && rule !== 'batch');
+  return refused.map((write) => {
+    const { type, id } = write;
+    const title = type === 'card' || type === 'board' ? client.document(type, id).view().value.fields.title : undefined;
+    return (
+      <div className="banner refusal" role="alert" key={write.seq}>
+        <Icon name="alert" />
+        <div className="what">
+          <strong>Refused: {title ?? `your ${type}`}</strong>
+          <blockquote>{contentOf(write)}</blockquote>
+        </div>
+        <details className="why">
+          <summary>{causeOf(write)}</summary>
+          {write.why}
+        </details>
+        <div className="actions">
+          <button type="button" onClick={() => attempt(() => client.retry(write))}>
+            Try again
+          </button>
+          <button type="button" onClick={() => attempt(() => client.drop(write))}>
+            Discard
+          </button>
+        </div>
+      </div>
+    );
+  });
+}

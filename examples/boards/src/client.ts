@@ -1,0 +1,26 @@
+import { EdgeClient } from '@converge/edge';
+import { fetchToken, NODE_URL } from '../../web/demo';
+import { Board, Card, Comment, Invitation } from './documents';
+
+export async function openClient(user: string) {
+  const client = await EdgeClient.open({
+    name: `boards-${user}`,
+    user,
+    gateways: [NODE_URL],
+    token: () => fetchToken(user),
+    documents: { board: Board, card: Card, comment: Comment, invitation: Invitation },
+    // Only nodes decide who holds a claim, so the device predicts nothing.
+    types: { claim: { empty: {}, predict: (state) => state } },
+    indexes: { card: [['fields.board', 'fields.rank']], comment: [['fields.card', 'fields.at']] },
+  });
+  for (const type of ['board', 'invitation', 'card', 'comment'] as const) await client.want({ type });
+  // The typed client knows only documents and its built-in types.
+  await client.want({ type: 'claim', prefix: 'address/' } as never);
+  return client;
+}
+
+declare module '@converge/edge/react' {
+  interface Register {
+    client: Awaited<ReturnType<typeof openClient>>;
+  }
+}

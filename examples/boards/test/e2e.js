@@ -1,0 +1,269 @@
+// Runs the application in Chromium. APP_URL names a demo with unchanged sample data; BoardsTest starts one. The
+// screenshots go to the directory SCREENSHOTS, by default examples/target/screenshots.
+/** @import { BrowserContextOptions, Locator, Page } from 'playwright-core' */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { afterEach, test } from 'node:test';
+import { newProfile } from '../../../edge/js/test/fixture.js';
+import { eventually, LIMIT } from '../../../edge/js/test/node.js';
+import { awaitSync, checkPage, isStored, press, signIn, toggleSync } from '../../web/steps.js';
+
+const APP = process.env.APP_URL ?? assert.fail('set APP_URL to the URL of a demo with unchanged sample data');
+const SCREENSHOTS = process.env.SCREENSHOTS ?? join(import.meta.dirname, '../../target/screenshots');
+const PHONE = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
+
+/** @type {Error[]} */
+const errors = [];
+afterEach(() => assert.deepEqual(errors.splice(0), []));
+
+/** Opens a URL on a device of its own. @param {string} url @param {BrowserContextOptions} [options] */
+async function open(url, options) {
+  const page = await (await newProfile({ reducedMotion: 'reduce', ...options })).newPage();
+  page.setDefaultTimeout(LIMIT);
+  page.on('pageerror', (error) => errors.push(error));
+  page.on('dialog', (dialog) => dialog.accept());
+  await page.goto(url);
+  // A page that is loading while the service worker activates is never controlled by it.
+  await page.waitForFunction(() => navigator.serviceWorker.controller);
+  return page;
+}
+
+/** @param {string} name @param {string} [hash] @param {BrowserContextOptions} [options] */
+async function device(name, hash = '', options = {}) {
+  const page = await open(`${APP}/${hash}`, options);
+  await signIn(page, name);
+  return page;
+}
+
+/** Checks a page and takes its picture. @param {Page} page @param {string} name */
+async function shoot(page, name) {
+  await page.mouse.move(0, 0);
+  await page.screenshot({ path: join(SCREENSHOTS, `boards-${name}.png`) });
+  await checkPage(page, 'main, dialog');
+}
+
+/** @param {Page} page @param {string} title */
+const tileOf = (page, title) => page.locator('.tile:not([inert])', { hasText: title });
+
+/** @param {Page} page @param {string} column */
+const titlesOf = (page, column) =>
+  page.locator(`[data-column=${column}] .tile:not([inert]) > :first-child`).allTextContents();
+
+/** @param {Page} page @param {string} column @param {string[]} titles */
+const awaitColumn = (page, column, titles) => eventually(() => titlesOf(page, column), titles);
+
+/** @param {Page} page @param {string} title */
+async function openBoard(page, title) {
+  await page.getByRole('navigation').getByRole('link', { name: title }).click();
+  await page.getByRole('heading', { name: title }).waitFor();
+}
+
+/** Submits a form by one of its fields, and waits until it has been stored. @param {Page} page @param {string} label @param {string} text */
+async function enter(page, label, text) {
+  const input = page.getByLabel(label, { exact: true });
+  await input.fill(text);
+  await input.press('Enter');
+  await page.locator('form[aria-busy=true]').waitFor({ state: 'detached' });
+}
+
+/** @param {Page} page @param {string} title @param {...string} cards */
+async function createBoard(page, title, ...cards) {
+  await press(page, 'New board');
+  await enter(page, 'Title', title);
+  await page.getByRole('heading', { name: title }).waitFor();
+  for (const card of cards) await enter(page, 'Add a card to To do', card);
+}
+
+/** @param {Locator} locator @param {number} height the share of its height */
+async function pointIn(locator, height = 0.5) {
+  const box = (await locator.boundingBox()) ?? assert.fail('not visible');
+  return { x: box.x + box.width / 2, y: box.y + box.height * height };
+}
+
+/** Waits until a drag has been announced to screen readers. Earlier moves are ignored. @param {Page} page */
+const awaitDrag = (page) =>
+  page.locator('[aria-live]', { hasText: /Picked up|Moved to/ }).waitFor({ state: 'attached' });
+
+/**
+ * Drags a card with the mouse, and drops it once a column has the expected order.
+ * @param {Page} page @param {string} title @param {{x: number, y: number}} to @param {string} column @param {string[]} titles
+ */
+async function drag(page, title, to, column, titles) {
+  const from = await pointIn(tileOf(page, title));
+  await page.mouse.move(from.x, from.y);
+  await page.mouse.down();
+  await page.mouse.move(from.x + 8, from.y);
+  await awaitDrag(page);
+  await page.mouse.move(to.x, to.y);
+  await awaitColumn(page, column, titles);
+  await page.mouse.up();
+  await page.locator('[data-dnd-dragging]').waitFor({ state: 'detached' });
+}
+
+test('two users and an anonymous reader see a board, and a card takes its comments to another board', async () => {
+  const [ann, bob] = [await device('Ann', '#at=launch'), await device('Bob', '#at=launch', PHONE)];
+  await tileOf(bob, 'Design the pricing page').getByText('2 comments').waitFor();
+  assert.ok(await bob.getByRole('button', { name: 'Share' }).isDisabled());
+  assert.ok(!(await isStored(bob, 'Ask finance')), 'a comment on a private board');
+
+  await press(ann, 'Share');
+  await ann.getByLabel('Public link').click();
+  const link = (await ann.getByRole('link', { name: '#public=' }).getAttribute('href')) ?? '';
+  await awaitSync(ann, 'Synced');
+  await shoot(ann, 'share');
+  await press(ann, 'Close');
+  await bob.getByText('Public', { exact: true }).waitFor();
+  await shoot(ann, 'desktop');
+  await shoot(bob, 'phone');
+
+  const reader = await open(link);
+  await awaitColumn(reader, 'done', ['Choose the launch date', 'Interview five beta users']);
+  assert.equal(await reader.locator('button, input').count(), 0);
+  await shoot(reader, 'public');
+  const node = await reader.locator('meta[name=converge-node]').getAttribute('content');
+  const board = `${node}/v1/public/board/${link.split('=')[1]}`;
+  const [card] = (await (await fetch(`${board}/children?child=card`)).json()).entities;
+  for (const url of [`${board}/children?child=invitation`, `${node}/v1/public/card/${card.id}/children?child=comment`])
+    assert.equal((await fetch(url)).status, 400, url);
+
+  await openBoard(ann, 'Ideas');
+  await press(ann, 'Reward referrals');
+  await ann.getByRole('combobox', { name: 'Board' }).selectOption({ label: 'Product launch' });
+  await press(ann, 'Save');
+  await tileOf(reader, 'Reward referrals').waitFor();
+  await press(bob, 'Reward referrals');
+  await bob.getByText('Ask finance what this would cost.').waitFor();
+  await enter(bob, 'Write a comment', 'About 3% of revenue.');
+  await bob.emulateMedia({ colorScheme: 'dark' });
+  await shoot(bob, 'card');
+
+  await openBoard(ann, 'Product launch');
+  await press(ann, 'Reward referrals');
+  await ann.getByText('About 3% of revenue.').waitFor();
+  await ann.getByRole('combobox', { name: 'Board' }).selectOption({ label: 'Ideas' });
+  await press(ann, 'Save');
+  for (const page of [bob, reader]) await tileOf(page, 'Reward referrals').waitFor({ state: 'detached' });
+  await eventually(() => isStored(bob, 'Ask finance'), false);
+
+  await press(ann, 'Share');
+  await ann.getByLabel('Public link').click();
+  await reader.getByText('This link does not work').waitFor();
+});
+
+test('cards move by mouse, keyboard and touch, also offline and between equal ranks', async () => {
+  const [desktop, phone] = [await device('Bob'), await device('Bob', '', PHONE)];
+  await toggleSync(desktop, 'Offline');
+  await desktop.context().setOffline(true);
+  await createBoard(desktop, 'Garden', 'Dig', 'Sow', 'Water');
+  await drag(desktop, 'Water', await pointIn(desktop.locator('[data-column=doing]')), 'doing', ['Water']);
+  await desktop.getByText('5 unsent').waitFor();
+  assert.ok((await desktop.reload())?.fromServiceWorker());
+  await awaitColumn(desktop, 'doing', ['Water']);
+  await desktop.context().setOffline(false);
+  await openBoard(phone, 'Garden');
+  await awaitColumn(phone, 'doing', ['Water']);
+
+  await desktop.getByRole('button', { name: 'Move Dig' }).press('Space');
+  await awaitDrag(desktop);
+  await desktop.keyboard.press('ArrowDown');
+  await awaitColumn(desktop, 'todo', ['Sow', 'Dig']);
+  await desktop.keyboard.press('Space');
+  await awaitColumn(phone, 'todo', ['Sow', 'Dig']);
+
+  const screen = await phone.context().newCDPSession(phone);
+  const [from, to] = [await pointIn(tileOf(phone, 'Dig')), await pointIn(tileOf(phone, 'Sow'))];
+  await screen.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [from] });
+  await awaitDrag(phone);
+  await screen.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [to] });
+  await awaitColumn(phone, 'todo', ['Dig', 'Sow']);
+  await screen.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+  await awaitColumn(desktop, 'todo', ['Dig', 'Sow']);
+
+  await toggleSync(desktop, 'Offline');
+  await enter(desktop, 'Add a card to Done', 'Buy seeds');
+  await enter(phone, 'Add a card to Done', 'Buy a spade');
+  await toggleSync(desktop, 'Synced');
+  await tileOf(desktop, 'Buy a spade').waitFor();
+  const [first = '', second = ''] = await titlesOf(desktop, 'done');
+  const order = [first, 'Water', second];
+  await drag(desktop, 'Water', await pointIn(tileOf(desktop, second), 0.3), 'done', order);
+  await awaitColumn(phone, 'done', order);
+});
+
+test('an invited user gets a role, and a change beyond it is shown as refused', async () => {
+  const [ann, cleo] = [await device('Ann'), await device('Cleo', '', PHONE)];
+  await cleo.getByText('No boards yet').waitFor();
+  await createBoard(ann, 'Offsite', 'Book the venue');
+  await press(ann, 'Share');
+
+  // With Ann's clock eight days behind, the invitation has expired. Cleo's slow clock does not help her to accept it.
+  for (const page of [ann, cleo]) {
+    await page.evaluate(() => {
+      const { now } = Date;
+      Date.now = () => now() - 8 * 86_400_000;
+    });
+  }
+  await enter(ann, 'E-mail address', 'Cleo@example.com');
+  await press(cleo, 'Accept');
+  await cleo.getByRole('alert').getByText('The invitation had expired').waitFor();
+  await press(cleo, 'Discard');
+  await cleo.getByRole('alert').waitFor({ state: 'detached' });
+  for (const page of [ann, cleo]) await page.reload();
+  assert.ok(await cleo.getByRole('button', { name: 'Accept' }).isDisabled());
+  await press(cleo, 'Decline');
+
+  await press(ann, 'Share');
+  await ann.getByLabel('Role of cleo@example.com').waitFor({ state: 'detached' });
+  await enter(ann, 'E-mail address', 'cleo@example.com');
+  await cleo.getByText('The invitation expires').waitFor();
+  await shoot(cleo, 'invitation');
+  await press(cleo, 'Accept');
+  await openBoard(cleo, 'Offsite');
+  await ann.locator('.people').getByRole('img', { name: 'Cleo' }).waitFor();
+  await tileOf(cleo, 'Book the venue').waitFor();
+  await toggleSync(cleo, 'Offline');
+  await press(cleo, 'Book the venue');
+  await cleo.getByLabel('Description').fill('The lake house is free in May.');
+  await press(cleo, 'Save');
+  await ann.getByLabel('Role of cleo@example.com').selectOption('viewer');
+  await eventually(() => ann.getByLabel('Role of cleo@example.com').inputValue(), 'viewer');
+  await awaitSync(ann, 'Synced');
+  await toggleSync(cleo, 'Synced');
+  await cleo.getByRole('alert').getByText('“The lake house is free in May.”').waitFor();
+  assert.match((await cleo.locator('.why').textContent()) ?? '', /card\.update/);
+  await cleo.getByText('View only').waitFor();
+  assert.ok(await cleo.getByLabel('Add a card to To do').isDisabled());
+  await shoot(cleo, 'refused');
+
+  await ann.getByLabel('Role of cleo@example.com').selectOption('editor');
+  await cleo.getByText('View only').waitFor({ state: 'detached' });
+  await press(cleo, 'Try again');
+  await tileOf(ann, 'The lake house is free in May.').waitFor();
+  await press(ann, 'Remove cleo@example.com');
+  await cleo.getByText('This board is not available').waitFor();
+  await eventually(() => isStored(cleo, 'Book the venue'), false);
+});
+
+test('an address belongs to one board, until that is deleted', async () => {
+  const [ann, bob] = [await device('Ann'), await device('Bob')];
+  const pages = [ann, bob];
+  for (const page of pages) {
+    await createBoard(page, 'Roadmap');
+    await press(page, 'Share');
+  }
+  await Promise.all(pages.map((page) => enter(page, 'Address', 'roadmap')));
+  const lost = await Promise.all(pages.map((page) => page.getByText('The address “roadmap” is taken.').count()));
+  assert.deepEqual([...lost].sort(), [0, 1]);
+  const [winner, loser] = lost[0] ? [bob, ann] : [ann, bob];
+  await winner.getByRole('link', { name: '#at=roadmap' }).waitFor();
+  const id = winner.url().split('#board=')[1] ?? assert.fail(winner.url());
+  assert.ok(!(await isStored(loser, id)), "the id of the winner's board");
+
+  await press(winner, 'Close');
+  await press(winner, 'Settings');
+  await press(winner, 'Delete board');
+  await winner.getByRole('heading', { name: 'Your boards' }).waitFor();
+  await awaitSync(winner, 'Synced');
+  await enter(loser, 'Address', 'roadmap');
+  await loser.getByRole('link', { name: '#at=roadmap' }).waitFor();
+});

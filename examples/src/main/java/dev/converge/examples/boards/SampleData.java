@@ -1,0 +1,95 @@
+package dev.converge.examples.boards;
+
+import dev.converge.client.Batch;
+import dev.converge.client.Command;
+import dev.converge.client.ConvergeClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.UUID;
+
+/** Two boards of Ann, one of which she shares with Bob. Users could create all of it themselves. */
+final class SampleData {
+  private final Batch batch = new Batch();
+  private final Instant now;
+  private char rank = 'A';
+
+  private SampleData(Instant now) {
+    this.now = now;
+  }
+
+  /** Writes the data in one batch, so that an interrupted start leaves none of it. */
+  static void addIfEmpty(ConvergeClient admin, Instant now) {
+    if (admin.entities("claim").ids("", "", 1).toCompletableFuture().join().isEmpty()) {
+      admin.run(new SampleData(now).all()).toCompletableFuture().join();
+    }
+  }
+
+  private Batch all() {
+    String launch = add("board", Map.of("owner", "ann", "title", "Product launch"));
+    batch.add(
+        "claim", "address/launch", Command.of("take").with("owner", "ann").with("value", launch));
+    add(
+        "invitation",
+        Map.of(
+            "board",
+            launch,
+            "title",
+            "Product launch",
+            "email",
+            "bob@example.com",
+            "role",
+            "editor",
+            "expires",
+            now.toString(),
+            "user",
+            "bob"));
+    card(launch, "todo", "Write the announcement", "One page, with a customer's story.");
+    card(launch, "todo", "Record the demo video", "");
+    card(launch, "todo", "Brief the support team", "Walk through the ten likeliest questions.");
+    card(launch, "todo", "Translate the store listing", "");
+    String pricing = card(launch, "doing", "Design the pricing page", "Three plans, side by side.");
+    comment(pricing, "ann", "Can we show the yearly price first?", Duration.ofHours(3));
+    comment(pricing, "bob", "Yes. The new draft has a switch for it.", Duration.ofHours(1));
+    String load = card(launch, "doing", "Load-test the sign-up", "");
+    comment(load, "bob", "The mail provider is the limit.", Duration.ofHours(5));
+    card(launch, "done", "Choose the launch date", "");
+    card(launch, "done", "Interview five beta users", "All five asked for offline use.");
+
+    String ideas = add("board", Map.of("owner", "ann", "title", "Ideas"));
+    String referrals = card(ideas, "todo", "Reward referrals", "A free month for both sides.");
+    comment(referrals, "ann", "Ask finance what this would cost.", Duration.ofDays(2));
+    card(ideas, "todo", "Start a newsletter", "");
+    return batch;
+  }
+
+  private String card(String board, String column, String title, String description) {
+    String next = String.valueOf(rank++);
+    return add(
+        "card",
+        Map.of(
+            "board",
+            board,
+            "column",
+            column,
+            "rank",
+            next,
+            "title",
+            title,
+            "description",
+            description));
+  }
+
+  private void comment(String card, String author, String text, Duration age) {
+    add(
+        "comment",
+        Map.of("card", card, "author", author, "text", text, "at", now.minus(age).toString()));
+  }
+
+  /** Adds a document with a random id, because the id of a board is the secret of its link. */
+  private String add(String type, Map<String, String> fields) {
+    String id = UUID.randomUUID().toString();
+    batch.add(type, id, Command.of("patch").with("fields", fields));
+    return id;
+  }
+}

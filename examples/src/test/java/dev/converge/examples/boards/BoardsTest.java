@@ -1,0 +1,18 @@
+package dev.converge.examples.boards;
+
+import dev.converge.examples.web.InChromium;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class BoardsTest {
+  @Test
+  void twoUsersAndAnAnonymousReaderShareBoardsInChromium(@TempDir Path directory) throws Exception {
+    InChromium.run(new Boards(), "boards/test/e2e.js", directory);
+  }
+}

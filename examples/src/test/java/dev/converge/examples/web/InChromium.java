@@ -1,0 +1,56 @@
+package dev.converge.examples.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.converge.node.cli.local.FreePorts;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Runs the browser tests of a web example. */
+public final class InChromium {
+  private InChromium() {}
+
+  /** Starts the example with new data in a directory, and asserts that a script's tests pass. */
+  public static void run(WebExample example, String script, Path directory) throws Exception {
+    assumeTrue(
+        Files.isDirectory(Path.of("../node_modules/playwright-core")),
+        "needs Node.js, and 'npm ci' in the root of the repository");
+    Optional<Path> chromium = chromium();
+    assumeTrue(chromium.isPresent(), "needs Chromium on the PATH");
+    Path log = directory.resolve("node.js.log");
+    int port = FreePorts.row(3, new Random());
+    try (Demo demo = Demo.start(example, port, directory.resolve("data"), List.of())) {
+      ProcessBuilder builder = new ProcessBuilder("node", "--test-reporter=spec", script);
+      builder.environment().put("APP_URL", demo.url().toString());
+      builder.environment().put("CHROMIUM", chromium.orElseThrow().toString());
+      Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+      try {
+        boolean passed = process.waitFor(8, TimeUnit.MINUTES) && process.exitValue() == 0;
+        assertThat(passed).as("%s", Files.readString(log)).isTrue();
+      } finally {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+      }
+    }
+  }
+
+  private static Optional<Path> chromium() {
+    String path = System.getenv().getOrDefault("PATH", "");
+    return Stream.of("chromium", "chromium-browser", "google-chrome", "chrome")
+        .flatMap(
+            name ->
+                Pattern.compile(File.pathSeparator)
+                    .splitAsStream(path)
+                    .map(entry -> Path.of(entry, name)))
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+}

@@ -1,0 +1,58 @@
+// The steps that the browser tests of both examples share.
+/** @import { Page } from 'playwright-core' */
+import assert from 'node:assert/strict';
+import axe from 'axe-core';
+
+/** @param {Page} page @param {string} name */
+export const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+/** @param {Page} page @param {string} name */
+export const follow = (page, name) => page.getByRole('link', { name, exact: true }).click();
+
+/** @param {Page} page @param {'Synced' | 'Offline'} state */
+export const awaitSync = (page, state) => page.locator(`.sync[data-state=${state}]`).waitFor();
+
+/** Chooses a role on the sign-in page. @param {Page} page @param {string} name */
+export async function signIn(page, name) {
+  await page.getByRole('link').getByText(name, { exact: true }).click();
+  await awaitSync(page, 'Synced');
+}
+
+/** Flips the sync switch. @param {Page} page @param {'Synced' | 'Offline'} state the state that results */
+export async function toggleSync(page, state) {
+  await page.getByRole('switch').click();
+  await awaitSync(page, state);
+}
+
+/** Tells whether any row of a device's databases contains a text. @param {Page} page @param {string} text */
+export const isStored = (page, text) =>
+  page.evaluate(async (text) => {
+    /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
+    const result = (request) =>
+      new Promise((resolve, reject) => {
+        request.onsuccess = () => resolve(request.result);
+        request.onerror = () => reject(request.error);
+      });
+    const rows = [];
+    for (const { name = '' } of await indexedDB.databases()) {
+      const database = await result(indexedDB.open(name));
+      for (const store of Array.from(database.objectStoreNames))
+        rows.push(await result(database.transaction(store).objectStore(store).getAll()));
+      database.close();
+    }
+    return JSON.stringify(rows).includes(text);
+  }, text);
+
+/**
+ * Checks accessibility, and that nothing is wider than the screen.
+ * @param {Page} page @param {string} panes selects the elements that must not scroll sideways either
+ */
+export async function checkPage(page, panes) {
+  await page.evaluate(axe.source);
+  const violations = 'axe.run().then((it) => it.violations.map(({ id, nodes }) => id + nodes[0].html))';
+  assert.deepEqual(await page.evaluate(violations), []);
+  const overflowing = await page
+    .locator(`html, ${panes}`)
+    .evaluateAll((all) => all.filter((it) => it.scrollWidth > it.clientWidth).map((it) => it.className));
+  assert.deepEqual(overflowing, []);
+}
