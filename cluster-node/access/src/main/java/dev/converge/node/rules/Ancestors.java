@@ -3,10 +3,16 @@ package dev.converge.node.rules;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import dev.converge.engine.fold.FoldException;
+import dev.converge.engine.fold.UserCodeException;
 import dev.converge.node.security.access.Chain;
 import dev.converge.node.security.access.EntitySource;
 import dev.converge.pekko.CommandRefusedException;
+import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityUnavailableException;
+import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.threads.Failures;
+import dev.converge.pekko.wire.Keys;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +69,29 @@ final class Ancestors {
 
   /** Reads the ancestors of a link. */
   CompletionStage<Chain> above(Chain.Link link) {
-    return Chain.of(link).completeAsync(this::link);
+    return Chain.of(link).completeAsync(key -> withoutDetails(key, link(key)));
+  }
+
+  /** The reader of a child may not be a reader of an ancestor, whose error can quote its data. */
+  private static <T> CompletionStage<T> withoutDetails(String ancestor, CompletionStage<T> read) {
+    return read.exceptionallyCompose(
+        error -> {
+          Throwable cause = Failures.cause(error);
+          boolean isIncompatible = cause instanceof IncompatibleDataException;
+          if (!(isIncompatible
+              || cause instanceof EntityDamagedException
+              || cause instanceof FoldException
+              || cause instanceof UserCodeException)) {
+            return failedFuture(error);
+          }
+          String message =
+              "an ancestor of type '%s' cannot be read on this node"
+                  .formatted(Keys.typeOf(ancestor));
+          return failedFuture(
+              isIncompatible
+                  ? new IncompatibleDataException(message, null)
+                  : new EntityDamagedException(message));
+        });
   }
 
   CompletionStage<Void> loadAll(Collection<String> keys) {
@@ -104,7 +132,7 @@ final class Ancestors {
                     new EntityUnavailableException(
                         "the entity's parent keeps changing; retry", null));
               }
-              return load.apply(unread.key)
+              return withoutDetails(unread.key, load.apply(unread.key))
                   .thenCompose(read -> retrying(retries - 1, load, attempt));
             });
   }

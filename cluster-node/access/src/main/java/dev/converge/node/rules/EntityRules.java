@@ -88,7 +88,11 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
     requireRule(user, old, next, changed);
     book.validate(type, old, next, changed);
     if (next.status() == Status.LIVE) {
-      own().requireGroups(id, old, next, changed);
+      boolean inherits =
+          own().has(RuleKind.PARENT_ID)
+              && own().has(RuleKind.READERS)
+              && book.link(type, id, next).readers() == null;
+      own().requireGroups(id, old, next, changed, inherits);
     }
   }
 

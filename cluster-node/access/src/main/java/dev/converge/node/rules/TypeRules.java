@@ -108,12 +108,16 @@ final class TypeRules {
    * or repair it then.
    *
    * @param changed the fields that the write changes
+   * @param inherits whether the entity has its parent's readers after the write
    */
-  void requireGroups(String id, Content old, Content next, List<String> changed) {
-    boolean isNew = old.status() != Status.LIVE;
+  void requireGroups(String id, Content old, Content next, List<String> changed, boolean inherits) {
+    // A move can make the readers apply for the first time.
+    boolean isNew = old.status() != Status.LIVE || mayMove(changed);
     for (RuleKind kind : List.of(RuleKind.READERS, RuleKind.GRANTS)) {
       Expression rule = rules.get(kind);
-      if (rule == null || !(isNew || rule.dependsOn(changed))) {
+      if (rule == null
+          || (kind == RuleKind.READERS && inherits)
+          || !(isNew || rule.dependsOn(changed))) {
         continue;
       }
       try {

@@ -143,6 +143,16 @@ class ParentsTest {
   }
 
   @Test
+  void onlyAFolderAtTheTopNeedsTheFieldsOfItsReaders() {
+    kit.given("folder", "top", json("{'owner':'ann'}"));
+    assertThat(ann.mayWrite("folder", "sub", json("{'up':'top'}"))).isTrue();
+
+    kit.given("folder", "sub", json("{'up':'top'}"));
+    assertThat(ann.mayWrite("folder", "sub", json("{'up':null}"))).isFalse();
+    assertThat(ann.mayWrite("folder", "sub", json("{'up':null,'owner':'ann'}"))).isTrue();
+  }
+
+  @Test
   void foldersInheritUpToFourLevelsAndNotInACycle() {
     kit.given("folder", "f0", json("{'owner':'ann'}"));
     for (int i = 1; i <= 5; i++) {

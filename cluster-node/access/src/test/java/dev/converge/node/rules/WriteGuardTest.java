@@ -28,6 +28,7 @@ import dev.converge.pekko.CommandUser;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityDamagedException;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.OpenConflict;
@@ -367,6 +368,28 @@ class WriteGuardTest {
     }
     assertThatThrownBy(() -> put(user, "card", "v", "'board':'t/a'"))
         .hasMessageContaining("with the same partition key 'v'");
+  }
+
+  @Test
+  void theErrorOfADamagedAncestorTellsOnlyItsType() {
+    put(null, "card", "d/c", "'board':'d/merger'");
+    put(null, "secret", "d/s", "'card':'d/c','to':'bob'");
+    EntitySource damaged =
+        new EntitySource() {
+          @Override
+          public <C, E, S> EntityRef<C, E, S> get(EntityType<C, E, S> type, String id) {
+            if (id.equals("d/merger")) {
+              throw new EntityDamagedException("board/d/merger is damaged");
+            }
+            return entities.get(type, id);
+          }
+        };
+    assertThatThrownBy(() -> rules.readersOf("secret", "d/s", damaged).toCompletableFuture().join())
+        .rootCause()
+        .isInstanceOf(EntityDamagedException.class)
+        .hasMessage("an ancestor of type 'board' cannot be read on this node");
+    assertThatThrownBy(() -> join(rules.readersOf("board", "d/merger", damaged)))
+        .hasMessageContaining("board/d/merger is damaged");
   }
 
   /** Calls the guards as the runtime does, for parts that replace their documents. */

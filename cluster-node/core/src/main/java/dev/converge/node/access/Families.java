@@ -4,6 +4,7 @@ import dev.converge.node.entity.Document.Status;
 import dev.converge.node.security.access.AccessRules;
 import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Chain.Link;
+import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.wire.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class Families {
 
   private final GroupFollower follower;
   private final AccessRules rules;
+  private final SessionToken indexed;
 
   /**
    * Some keys of a longer list.
@@ -30,7 +32,22 @@ public final class Families {
   Families(GroupFollower follower, AccessRules rules) {
     this.follower = follower;
     this.rules = rules;
-    follower.catchUp().toCompletableFuture().join();
+    this.indexed = SessionToken.of(follower.catchUp().toCompletableFuture().join());
+  }
+
+  /** Returns the positions that the index had reached when this object was created. */
+  public SessionToken indexed() {
+    return indexed;
+  }
+
+  /** Returns the erased, missing or unreadable entities with a key prefix that have children. */
+  public Page absentParents(String prefix, String after) {
+    return page(follower.read(reads -> reads.links().absentParents(prefix, after, PAGE)));
+  }
+
+  /** Returns the unreadable entities with a key prefix whose parents are not known. */
+  public Page unknown(String prefix, String after) {
+    return page(follower.read(reads -> reads.links().unknown(prefix, after, PAGE)));
   }
 
   /** Returns the children of an entity, including deleted ones. */
@@ -72,6 +89,10 @@ public final class Families {
   /** Returns whether a type's entities are deleted with their parents. */
   public boolean cascades(String type) {
     return rules.parent(type).filter(Parent::cascades).isPresent();
+  }
+
+  private static Page page(List<String> keys) {
+    return new Page(keys, keys.size() < PAGE ? Optional.empty() : Optional.of(keys.get(PAGE - 1)));
   }
 
   private static Page page(List<Link> read, List<String> keys) {

@@ -97,6 +97,36 @@ final class Links {
         limit);
   }
 
+  /** Returns a page of the parents with a key prefix that have children, but no link themselves. */
+  List<String> absentParents(String prefix, String after, int limit) throws SQLException {
+    List<String> keys = new ArrayList<>();
+    sql.query(
+        "SELECT parent FROM link child WHERE parent >= max(?1, ?2) AND parent <> ?2"
+            + " AND parent <= ?1 || x'FF' GROUP BY parent"
+            + " HAVING NOT EXISTS (SELECT 1 FROM link WHERE entity = child.parent)"
+            + " ORDER BY parent LIMIT ?3",
+        row -> keys.add(row.getString(1)),
+        prefix,
+        after,
+        limit);
+    return keys;
+  }
+
+  /** Returns a page of the entities with a key prefix whose parents could never be read. */
+  List<String> unknown(String prefix, String after, int limit) throws SQLException {
+    List<String> keys = new ArrayList<>();
+    sql.query(
+        "SELECT entity FROM unreadable WHERE entity >= max(?1, ?2) AND entity <> ?2"
+            + " AND entity <= ?1 || x'FF'"
+            + " AND NOT EXISTS (SELECT 1 FROM link WHERE link.entity = unreadable.entity)"
+            + " ORDER BY entity LIMIT ?3",
+        row -> keys.add(row.getString(1)),
+        prefix,
+        after,
+        limit);
+    return keys;
+  }
+
   /** Returns whether an entity has a child of a type that is not deleted. */
   boolean hasLiveChild(String key, String typePrefix) throws SQLException {
     return sql.number(

@@ -191,6 +191,9 @@ public final class Cascades implements AutoCloseable {
       if (link.status() != Status.DELETED || read.parked() > 0) {
         return false;
       }
+      if (!ref(key).conflicts().toCompletableFuture().join().isEmpty()) {
+        return false; // the decision may bring it back
+      }
       long due = read.time().millis() + horizonMillis;
       int rank = TimerRules.rank(Keys.idOf(key), in.self(), in.reachablePeers());
       if (wallMillis.getAsLong() >= due + 2L * rank * pauseMillis) {

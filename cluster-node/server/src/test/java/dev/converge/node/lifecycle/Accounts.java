@@ -22,6 +22,9 @@ import java.util.Optional;
 final class Accounts implements AutoCloseable {
   static final String OPERATOR = "token-of-ops";
 
+  /** An operator whose scopes are jobs and tasks. */
+  static final String PLANNER = "token-of-planner";
+
   private final Path tokensFile;
   private final Path operatorFile;
   private final Issuer issuer;
@@ -29,8 +32,12 @@ final class Accounts implements AutoCloseable {
 
   Accounts(Path folder) throws IOException, JOSEException {
     Principal operator = new Principal("ops", Role.OPERATE, Scopes.ALL, Optional.empty());
+    Scopes plans = new Scopes(List.of(), List.of("job", "task"));
+    Principal planner = new Principal("planner", Role.OPERATE, plans, Optional.empty());
     this.tokensFile =
-        Files.write(folder.resolve("tokens"), List.of(Token.of(operator, OPERATOR).line()));
+        Files.write(
+            folder.resolve("tokens"),
+            List.of(Token.of(operator, OPERATOR).line(), Token.of(planner, PLANNER).line()));
     this.operatorFile = Files.writeString(folder.resolve("operator"), OPERATOR);
     this.issuer = new Issuer();
   }

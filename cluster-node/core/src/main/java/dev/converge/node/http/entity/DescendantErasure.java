@@ -4,17 +4,35 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.access.Families;
 import dev.converge.node.http.HostedTypes;
+import dev.converge.node.http.rules.Readers;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.AccessRules;
+import dev.converge.node.security.access.AccessRules.Parent;
 import dev.converge.node.security.access.Scopes;
+import dev.converge.pekko.EntityAnswer;
+import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityRef;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.Erasure;
+import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.WriteLevel;
+import dev.converge.pekko.partition.PartitionLayout;
 import dev.converge.pekko.threads.Failures;
 import dev.converge.pekko.wire.Keys;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +49,16 @@ final class DescendantErasure {
   private final AccessRules rules;
   private final Families families;
   private final Scopes scopes;
+  private final String root;
+
+  /**
+   * Ends the reason of each descendant. An erased entity no longer names its parent, so only this
+   * connects a child that arrives later to the root.
+   */
+  private final String mark;
+
   private final String reason;
+  private final long start = System.nanoTime();
   private final RunOptions options;
   private final ArrayNode failed = Json.array();
   private @Nullable String last;
@@ -64,6 +91,7 @@ final class DescendantErasure {
       AccessRules rules,
       Families families,
       Scopes scopes,
+      String root,
       String reason,
       RunOptions options) {
     this.entities = entities;
@@ -71,23 +99,108 @@ final class DescendantErasure {
     this.rules = rules;
     this.families = families;
     this.scopes = scopes;
-    this.reason = reason;
+    this.root = root;
+    this.mark = " [descendant of " + hash(root) + "]";
+    int end = Math.min(reason.length(), Erasure.MAX_REASON - mark.length());
+    boolean splitsPair = Character.isHighSurrogate(reason.charAt(end - 1));
+    this.reason = reason.substring(0, splitsPair ? end - 1 : end) + mark;
     this.options = options;
   }
 
+  /**
+   * Completes once this node has what a majority has of an entity's partition. A node that lags
+   * would otherwise erase children that have moved away.
+   */
+  static CompletionStage<Void> catchUp(EntityRef<?, ?, ?> root, RunOptions options) {
+    return root.get(ReadLevel.majority(), options.limit())
+        .handle(
+            (answer, error) -> {
+              // The entity itself is read last, and its state does not matter.
+              Throwable cause = error == null ? null : Failures.cause(error);
+              if (cause == null
+                  || cause instanceof EntityErasedException
+                  || Readers.concernsOneEntity(cause)) {
+                return null;
+              }
+              throw new CompletionException(cause);
+            });
+  }
+
   /** Returns how many it has erased, which ones have failed, and whether it has stopped early. */
-  ObjectNode below(String key) {
-    long start = System.nanoTime();
+  ObjectNode run() {
+    boolean isDone =
+        below(root)
+            && forEach(families::absentParents, key -> !wasDescendant(key) || below(key))
+            && forEach(families::unknown, this::reportUnknown);
+    if (last != null) {
+      erase(last, options); // a log is replicated in order, so this waits for all of them
+    }
+    return Json.object().put("erased", erased).put("more", !isDone).set("failed", failed);
+  }
+
+  /** Erases the descendants of an erased entity; returns false if the time is up. */
+  private boolean below(String key) {
     Deque<Level> levels = new ArrayDeque<>();
     levels.push(new Level(key));
     while (!levels.isEmpty() && (erased == 0 || System.nanoTime() - start < MAX_TIME.toNanos())) {
       step(levels);
     }
-    if (last != null) {
-      erase(last, options); // a log is replicated in order, so this waits for all of them
+    return levels.isEmpty();
+  }
+
+  /**
+   * Visits the listed entities whose type and partition key allow them to be descendants, until the
+   * visitor returns false. Returns whether it has reached the end.
+   */
+  private boolean forEach(
+      BiFunction<String, String, Families.Page> pages, Predicate<String> visitor) {
+    PartitionLayout layout = entities.layout();
+    String shared = layout.isPartitioned() ? layout.keyOf(Keys.idOf(root)) : "";
+    for (String type : rules.types().stream().filter(this::isBelowRoot).sorted().toList()) {
+      Optional<String> after = Optional.of("");
+      while (after.isPresent()) {
+        Families.Page page = pages.apply(Keys.key(type, shared), after.get());
+        for (String key : page.keys()) {
+          boolean isNear = !layout.isPartitioned() || layout.keyOf(Keys.idOf(key)).equals(shared);
+          if (isNear && !visitor.test(key)) {
+            return false;
+          }
+        }
+        after = page.next();
+      }
     }
-    ObjectNode report = Json.object().put("erased", erased).put("more", !levels.isEmpty());
-    return report.set("failed", failed);
+    return true;
+  }
+
+  private boolean isBelowRoot(String type) {
+    return Stream.iterate(
+            rules.parent(type), Optional::isPresent, it -> rules.parent(it.orElseThrow().type()))
+        .limit(rules.types().size()) // a type can be its own parent
+        .anyMatch(parent -> parent.orElseThrow().type().equals(Keys.typeOf(root)));
+  }
+
+  /** Returns whether an entity was erased as a descendant of the same root. */
+  private boolean wasDescendant(String key) {
+    if (!entities.isErased(typeOf(key), Keys.idOf(key))) {
+      return false;
+    }
+    try {
+      read(key);
+      return false;
+    } catch (RuntimeException e) {
+      if (Failures.cause(e) instanceof EntityErasedException gone) {
+        return gone.erasure().filter(it -> it.reason().endsWith(mark)).isPresent();
+      }
+      throw e;
+    }
+  }
+
+  private boolean reportUnknown(String key) {
+    report(
+        key,
+        "it cannot be read, so it may be a descendant; repair it, or erase it with its own"
+            + " descendants");
+    return true;
   }
 
   private void step(Deque<Level> levels) {
@@ -119,43 +232,72 @@ final class DescendantErasure {
   }
 
   private boolean isStillChild(String child, String parent) {
-    String type = Keys.typeOf(child);
-    if (!scopes.hasEntity(type, Keys.idOf(child))) {
-      throw new OutOfScope();
+    if (!isInScope(child)) {
+      throw new IllegalStateException("an entity of this type is outside the token's scopes");
     }
-    return parent.equals(
-        rules
-            .chain(type, Keys.idOf(child), entities)
-            .toCompletableFuture()
-            .join()
-            .links()
-            .get(0)
-            .parent());
+    String type = Keys.typeOf(child);
+    if (rules.parent(type).filter(Parent::isLike).isPresent()) {
+      return !entities.isErased(typeOf(child), Keys.idOf(child)); // its id names its parent
+    }
+    EntityAnswer<?> answer;
+    try {
+      answer = read(child);
+    } catch (RuntimeException e) {
+      if (Failures.cause(e) instanceof EntityErasedException) {
+        return false;
+      }
+      throw e;
+    }
+    if (answer.parked() > 0) {
+      throw new IllegalStateException(
+          "it has events of a newer version, which may have moved it; upgrade this node");
+    }
+    return parent.equals(rules.link(type, Keys.idOf(child), answer.state()).parent());
   }
 
-  private void erase(String key, RunOptions at) {
-    entities
-        .erase(types.named(Keys.typeOf(key)).type(), Keys.idOf(key), reason, at)
+  /** A plain local read may lag behind the journal. */
+  private EntityAnswer<?> read(String key) {
+    return entities
+        .get(typeOf(key), Keys.idOf(key))
+        .get(ReadLevel.session(families.indexed()), null)
         .toCompletableFuture()
         .join();
   }
 
+  private void erase(String key, RunOptions at) {
+    entities.erase(typeOf(key), Keys.idOf(key), reason, at).toCompletableFuture().join();
+  }
+
   private void fail(Level parent, String key, RuntimeException error) {
     parent.hasFailed = true;
+    report(key, String.valueOf(Failures.cause(error).getMessage()));
+  }
+
+  private void report(String key, String detail) {
     if (failed.size() < MAX_LISTED_FAILURES) {
       // The ids of entities outside the scopes are not for this caller.
       failed
           .addObject()
-          .put("entity", error instanceof OutOfScope ? Keys.typeOf(key) : Keys.shown(key))
-          .put("detail", String.valueOf(Failures.cause(error).getMessage()));
+          .put("entity", isInScope(key) ? Keys.shown(key) : Keys.typeOf(key))
+          .put("detail", detail);
     }
   }
 
-  private static final class OutOfScope extends RuntimeException {
-    private static final long serialVersionUID = 1L;
+  private boolean isInScope(String key) {
+    return scopes.hasEntity(Keys.typeOf(key), Keys.idOf(key));
+  }
 
-    OutOfScope() {
-      super("an entity of this type is outside the token's scopes", null, false, false);
+  private EntityType<?, ?, ?> typeOf(String key) {
+    return types.named(Keys.typeOf(key)).type();
+  }
+
+  /** A key can be longer than a reason, and is not for all who may see a descendant's erasure. */
+  private static String hash(String key) {
+    try {
+      byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, 16);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
     }
   }
 }

@@ -291,6 +291,19 @@ public final class EntityRoutes {
     } catch (IllegalArgumentException e) {
       throw new BadInputException("field 'reason': " + e.getMessage(), "reason");
     }
+    return hasDescendants
+        ? DescendantErasure.catchUp(hosted.get(type.type(), id), options)
+            .thenCompose(current -> erase(call, type, reason, options, true))
+        : erase(call, type, reason, options, false);
+  }
+
+  private CompletionStage<HttpResponse> erase(
+      Call call,
+      HostedType<?, ?, ?> type,
+      String reason,
+      RunOptions options,
+      boolean hasDescendants) {
+    String id = call.key("id");
     return hosted
         .erase(type.type(), id, reason, options)
         .thenApply(
@@ -323,8 +336,8 @@ public final class EntityRoutes {
     Families families = rules.readers().groups().familiesOf(Keys.idOf(key));
     ObjectNode report =
         new DescendantErasure(
-                hosted, types, rules.rules(), families, call.who().scopes(), reason, options)
-            .below(key);
+                hosted, types, rules.rules(), families, call.who().scopes(), key, reason, options)
+            .run();
     if (!report.path("more").asBoolean() && !report.path("failed").isEmpty()) {
       throw Problem.conflict(
               ("%s is erased, but some of its descendants are not, such as %s: %s; remove the cause"

@@ -19,7 +19,7 @@ public final class GroupComparisons {
   private @Nullable KeySelection compared;
   private long comparedOpenings;
 
-  /** Returns whether the device needs sums: after each hello, and after an index was replaced. */
+  /** Returns whether the device needs sums: after a hello, a new index, or too many ahead. */
   @SuppressWarnings("ReferenceEquality") // each hello makes a new one
   public synchronized boolean isDue(KeySelection want, long openings) {
     return compared != want || comparedOpenings != openings;
@@ -35,6 +35,8 @@ public final class GroupComparisons {
       ahead.remove(key);
     } else if (ahead.size() < MOST_AHEAD) {
       ahead.add(key);
+    } else if (!ahead.contains(key)) {
+      compared = null; // the sums find what cannot be remembered
     }
   }
 
