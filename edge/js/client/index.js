@@ -268,7 +268,7 @@ export class EdgeClient {
   }
 
   /**
-   * The user's groups as of the last sync, sorted. Empty before the first sync, and without access rules. A `change`
+   * The user's groups as of the last sync, sorted. Empty before the first sync, and without access rules. A `groups`
    * event follows each change; until then, this is the same array instance.
    * @returns {readonly string[]}
    */

@@ -2,7 +2,7 @@
 /** @import { LazyStore } from './lazy-store.js' */
 /** @import { Mirror } from './mirror.js' */
 /** @import { Plan } from './query.js' */
-/** @import { View } from './types.js' */
+/** @import { Confirmed, View } from './types.js' */
 import { frozen } from './json.js';
 import { rowOf } from './lazy-queries.js';
 import { select } from './query.js';
@@ -14,6 +14,8 @@ import { select } from './query.js';
 export class Copy {
   /** @type {Map<string, View>} without pending writes */
   #rows = new Map();
+  /** @type {Map<string, Confirmed>} the states whose rows are built again when they become final */
+  #tentative = new Map();
   /** @type {Set<string> | undefined} while loading, the ids that commits have set, for which a page may be outdated */
   #committed = new Set();
   /** The revision at which the last page was read. */
@@ -40,7 +42,7 @@ export class Copy {
   async load(store) {
     for (let after = ''; !this.#isDiscarded; ) {
       const { revision, states, last } = await store.page(this.#type, after);
-      for (const known of states) if (!this.#committed?.has(known.id)) this.#set(known.id, rowOf(this.#mirror, known));
+      for (const known of states) if (!this.#committed?.has(known.id)) this.#set(known.id, rowOf(this.#mirror, known), known);
       if (last === undefined) {
         this.#committed = undefined;
         this.#revision = revision;
@@ -50,14 +52,21 @@ export class Copy {
     }
   }
 
-  /** Takes the row of a committed state. @param {string} id @param {View} [row] */
-  commit(id, row) {
+  /** Takes the row of a committed state. @param {string} id @param {View | undefined} row @param {Confirmed | null} known */
+  commit(id, row, known) {
     this.#committed?.add(id);
-    this.#set(id, row);
+    this.#set(id, row, known);
   }
 
-  /** @param {string} id @param {View} [row] */
-  #set(id, row) {
+  /** @param {string} id */
+  finalize(id) {
+    const known = this.#tentative.get(id);
+    if (known) this.#set(id, rowOf(this.#mirror, known), known);
+  }
+
+  /** @param {string} id @param {View | undefined} row @param {Confirmed | null} known */
+  #set(id, row, known) {
+    known && row?.isFinal === false ? this.#tentative.set(id, known) : this.#tentative.delete(id);
     const old = this.#rows.get(id);
     row ? this.#rows.set(id, row) : this.#rows.delete(id);
     this.#indexes?.update(this.#rows, new Map([[id, old]]));

@@ -78,11 +78,21 @@ export class Lazy {
     const type = key.slice(0, key.indexOf('|'));
     if (!this.has(type)) return false;
     const [id, row] = [key.slice(type.length + 1), rowOf(mirror, known)];
-    this.#copies.get(type)?.commit(id, row);
+    this.#copies.get(type)?.commit(id, row, known);
     // Watches get the rows of residents from the table, with their pending writes.
     for (const watch of this.#watches) if (watch.type === type && !wasLoaded) watch.notice(id, row);
     mirror.onChange(type);
     return !resident;
+  }
+
+  /** Takes note that a state has become final. @param {string} key */
+  finalize(key) {
+    const type = key.slice(0, key.indexOf('|'));
+    if (!this.has(type)) return;
+    const id = key.slice(type.length + 1);
+    this.#copies.get(type)?.finalize(id);
+    for (const watch of this.#watches) if (watch.type === type) watch.notice(id);
+    this.#tab.mirror.onChange(type);
   }
 
   /** Takes note that the mirror has missed changes and was loaded again. */

@@ -38,9 +38,14 @@ export class Mirror {
   #unsaved = new Map();
   /** @type {Map<number, Change>} changes that overtook those of another tab */
   #early = new Map();
+  #hasFinality;
 
-  /** @param {Map<string, Model>} models @param {(type: string) => void} onChange */
-  constructor(models, onChange) {
+  /**
+   * @param {Map<string, Model>} models @param {(type: string) => void} onChange gets '' for the user's groups
+   * @param {boolean} [hasFinality] whether views have `isFinal`, which makes them change once more
+   */
+  constructor(models, onChange, hasFinality) {
+    this.#hasFinality = hasFinality;
     this.models = models;
     this.onChange = onChange;
   }
@@ -54,7 +59,7 @@ export class Mirror {
     if (head.revision <= this.revision) return;
     this.revision = head.revision;
     this.seq = head.seq;
-    this.progress = head.progress;
+    this.#setProgress(head.progress);
     this.queue = new Queue();
     for (const write of writes) this.queue.put(write);
     for (const [name, { seq }] of this.#unsaved) if (seq && seq <= head.seq) this.#unsaved.delete(name);
@@ -87,12 +92,13 @@ export class Mirror {
     if (progress && (progress.isGrowing !== this.progress.isGrowing || !isEqual(progress.areas, this.progress.areas)))
       for (const { filter } of [...progress.areas, ...this.progress.areas]) this.onChange(filter.type);
     const before = this.progress.finalTo;
-    if (progress && !isEqual(progress.access?.groups, this.progress.access?.groups))
-      for (const type of this.models.keys()) this.onChange(type);
-    this.progress = progress ?? this.progress;
+    if (progress) this.#setProgress(progress);
     if (progress?.finalTo && progress.finalTo !== before)
       for (const [key, time] of this.#tentative)
-        if (time <= progress.finalTo && this.#tentative.delete(key)) this.put(key, this.states.get(key));
+        if (time <= progress.finalTo && this.#tentative.delete(key)) {
+          this.put(key, this.states.get(key));
+          this.lazy?.finalize(key);
+        }
     for (const write of added) {
       this.seq = write.seq;
       this.queue.put(write);
@@ -105,6 +111,12 @@ export class Mirror {
       this.#touch(old, isOnTop(old) !== (!!write && isOnTop(write)));
     }
     for (const [key, state] of states ?? []) if (!this.lazy?.skips(key, state)) this.put(key, state);
+  }
+
+  /** @param {Progress} progress */
+  #setProgress(progress) {
+    if (!isEqual(progress.access?.groups, this.progress.access?.groups)) this.onChange('');
+    this.progress = progress;
   }
 
   /** @param {string} key @param {Confirmed | null} [state] */
@@ -151,7 +163,7 @@ export class Mirror {
   /** @param {View} view @param {Command} command @returns {View} */
   #predict(view, command, writes = 1) {
     const value = command.command === '~decide' ? view.value : this.model(view.type).predict(view.value, command);
-    return { ...view, value, pending: view.pending + writes, isFinal: false };
+    return { ...view, value, pending: view.pending + writes, ...(view.isFinal && { isFinal: false }) };
   }
 
   /** Tells whether all entities of a subscription that passes a test have come. @param {(filter: Filter) => boolean} test */
@@ -177,7 +189,7 @@ export class Mirror {
         if (write.id === id && write.type === type && isOnTop(write) && !isEmptied(write))
           view = this.#predict(view, commandOf(write));
       } catch {
-        view.isFinal = false;
+        view.isFinal &&= false;
         view.pending++; // it does not fit the new state; the gateway's verdict will tell
       }
     }
@@ -188,7 +200,7 @@ export class Mirror {
   /** Returns a view without pending writes. @param {Named} entity @param {Partial<Confirmed>} [known] @returns {View} */
   confirmedView({ type, id }, { state, seen = NOTHING, erased, problem, time = 0, isBehind } = {}) {
     const isLoaded = state !== undefined || erased !== undefined;
-    const isTentative = time > (this.progress.finalTo ?? 0);
+    const isTentative = this.#hasFinality && time > (this.progress.finalTo ?? 0);
     if (isTentative) this.#tentative.set(keyOf({ type, id }), time);
     return {
       type,
@@ -197,7 +209,7 @@ export class Mirror {
       pending: 0,
       seen,
       isLoaded,
-      isFinal: isLoaded && !isTentative && !isBehind,
+      ...(this.#hasFinality && { isFinal: isLoaded && !isTentative && !isBehind }),
       erased,
       ...(problem && { code: problem.code, error: problem.detail }),
     };

@@ -69,7 +69,7 @@ export class Tab extends Emitter {
       keepUsed: options.keepUsed,
       nextName: () => `${run}.${++number}`,
     };
-    this.mirror = new Mirror(this.self.models, (type) => this.#touch(type));
+    this.mirror = new Mirror(this.self.models, (type) => this.#touch(type), options.finality);
     const name = store.name === undefined ? undefined : `converge:${store.name}`;
     this.#election = new Election(name, (signal) => this.#lead(signal), options.locks);
   }
@@ -294,6 +294,7 @@ export class Tab extends Emitter {
   emitChanges() {
     const types = this.#changed;
     this.#changed = new Set();
+    if (types.delete('')) this.emit('groups', undefined);
     if (types.size) this.emit('change', types);
   }
 

@@ -135,6 +135,8 @@ export interface Options {
   joinPatches?: Record<string, string[]>;
   /** If false, an entity that matches no filter is deleted locally once it has no watchers or pending writes. */
   keepUsed?: boolean;
+  /** If true, views have `isFinal`, and listeners are also called when only that changes. */
+  finality?: boolean;
   /** The device name to use when the database is created; random by default. */
   device?: string;
   /** The application's name and version, such as `till/2.4`. Nodes can use it to require an upgrade. */
@@ -230,7 +232,10 @@ export interface View<T = Json> extends Named {
   seen: string;
   /** False until a gateway has sent the entity. */
   isLoaded: boolean;
-  /** True if the view is loaded, has no pending writes, and no event can still be ordered before those in it. */
+  /**
+   * True if the view is loaded, has no pending writes, and no event can still be ordered before those in it. Present
+   * only with the option `finality`.
+   */
   isFinal?: boolean;
   erased?: string;
   /**
@@ -541,6 +546,8 @@ export interface Events {
   status: Status;
   /** The types whose entities or writes have changed. */
   change: Set<string>;
+  /** The user's groups have changed; `client.groups` has the new ones. */
+  groups: undefined;
   conflict: Write;
   /** A write whose status has changed to `refused` or `asked`. */
   refused: Write;

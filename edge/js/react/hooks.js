@@ -52,16 +52,16 @@ export function useDocument(type, id) {
   return /** @type {DocumentOf<N>} */ (/** @type {unknown} */ ([useSource(source), source.handle]));
 }
 
-/** @template T @param {(client: EdgeClient) => T} read */
-function useClientValue(read) {
+/** @template T @param {(client: EdgeClient) => T} read @param {'change' | 'groups'} event */
+function useClientValue(read, event = 'change') {
   const client = useEdgeClient();
   return useSource(
     useMemo(
       () => ({
-        subscribe: (notify) => lingering(client.on('status', notify), client.on('change', notify)),
+        subscribe: (notify) => lingering(client.on('status', notify), client.on(event, notify)),
         read: () => read(client),
       }),
-      [client, read],
+      [client, read, event],
     ),
   );
 }
@@ -83,7 +83,7 @@ export const useQueue = () => useClientValue(queueOf);
  * Returns the user's groups as of the last sync, so that a component can disable what the access rules would refuse.
  * @returns {readonly string[]}
  */
-export const useGroups = () => useClientValue(groupsOf);
+export const useGroups = () => useClientValue(groupsOf, 'groups');
 
 /**
  * Joins an entity's presence room while the component is mounted, and shares `state`, which is compared by content.

@@ -37,12 +37,15 @@ test('the groups are stored, and a change is reported even if it affects no stat
   assert.equal(client.groups, groups);
   /** @type {readonly string[]} */
   let reported = groups;
-  client.on('change', () => {
+  client.on('groups', () => {
     reported = client.groups;
   });
+  const onChange = t.mock.fn();
+  client.on('change', onChange);
   cluster.groups = ['a'];
   await world.until(client.sync());
   assert.deepEqual(reported, ['a']);
+  assert.equal(onChange.mock.callCount(), 0);
   await client.close();
   const offline = await world.open({ store, paused: true });
   assert.deepEqual(offline.groups, ['a']);

@@ -14,7 +14,7 @@ async function synced(world, options) {
 
 test('a view becomes final without a new state, and a write makes it tentative again', async (t) => {
   const world = new World(t);
-  const client = await synced(world);
+  const client = await synced(world, { finality: true });
   const entity = client.entity('tags', 'a');
   let shown = entity.view();
   entity.watch((view) => {
@@ -34,6 +34,27 @@ test('a view becomes final without a new state, and a write makes it tentative a
   await world.until(client.verdict(await write));
   await world.until(client.sync());
   assert.deepEqual([shown.pending, shown.isFinal], [0, false]);
+});
+
+test('without the option finality, no listener is called when a state becomes final', async (t) => {
+  const world = new World(t);
+  world.cluster.add('a', 'first');
+  const client = await synced(world);
+  const entity = client.entity('tags', 'a');
+  const listener = t.mock.fn();
+  entity.watch(listener);
+  client.watch({ type: 'tags' }, listener);
+  await world.pass(1000);
+  await world.until(client.sync());
+  const view = entity.view();
+  client.on('change', listener);
+  listener.mock.resetCalls();
+
+  world.cluster.announcedFinalTo = world.cluster.now();
+  await world.until(client.sync());
+  assert.equal(listener.mock.callCount(), 0);
+  assert.equal(entity.view(), view);
+  assert.ok(view.isLoaded && !('isFinal' in view));
 });
 
 test('a photo on a slow link arrives in pieces, while other writes and states pass it', async (t) => {

@@ -33,6 +33,22 @@ async function twoTabs(t) {
 /** Waits for the broadcasts of a tab's commits. @param {EdgeClient} client @param {EdgeClient} other */
 const heard = (client, other) => eventually(() => tabOf(client).mirror.revision, tabOf(other).mirror.revision);
 
+for (const preload of [[], ['job']])
+  test(`rows become final ${preload.length ? 'in the copy' : 'on disk'}`, async (t) => {
+    const client = await newDevice(t)({ preload, finality: true });
+    const tab = tabOf(client);
+    await tab.commit(statesOf(jobs(6)));
+    if (preload.length) await preloaded(t, client);
+    /** @type {unknown[]} */
+    let shown = [];
+    client.watch(LIST, (rows) => {
+      shown = rows.map((row) => row.isFinal);
+    });
+    await eventually(() => shown, [false, false, false]);
+    await tab.commit({ progress: { ...tab.mirror.progress, finalTo: 1 } });
+    await eventually(() => shown, [true, true, true]);
+  });
+
 test("another tab's writes and synced states reach the copy", async (t) => {
   const { leader, client } = await twoTabs(t);
   await preloaded(t, client);

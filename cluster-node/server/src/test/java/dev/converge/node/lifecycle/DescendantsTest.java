@@ -157,13 +157,15 @@ class DescendantsTest {
     assertThat(cluster.node(0).entities().conflicted()).hasSize(1);
   }
 
-  private static void eraseAroundAnUnknownTask(ClockedCluster cluster) {
+  private static void eraseAroundAnUnknownTask(ClockedCluster cluster) throws Exception {
     assertThat(eraseAll(cluster, "job/p/far", "").expect(409).body().at("/descendants/failed"))
         .extracting(it -> it.path("entity").asText())
         .containsExactly("task/p/unknown");
-    eraseAll(cluster, "task/p/unknown", "").expect(200);
+    String undo = "UPDATE event_log SET crc = crc - 1 WHERE persistence_id = 'task|p/unknown'";
+    assertThat(update(cluster, "journal.db", undo)).isOne();
+    cluster.post(0, "/v1/entities/task/p%2Funknown/repair", json("{}"), "").expect(200);
+    await("the erasure").atMost(Duration.ofSeconds(20)).until(() -> eraseAll(cluster, "job/p/far", "").status() == 200);
     cluster.read(0, path("remark/p/unknown")).expect(410);
-    eraseAll(cluster, "job/p/far", "").expect(200);
   }
 
   /** All these tasks were erased with the same reason, but only one below the job. */

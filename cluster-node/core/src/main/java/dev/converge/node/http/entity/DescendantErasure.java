@@ -196,10 +196,7 @@ final class DescendantErasure {
   }
 
   private boolean reportUnknown(String key) {
-    report(
-        key,
-        "it cannot be read, so it may be a descendant; repair it, or erase it with its own"
-            + " descendants");
+    report(key, "it cannot be read, so it may be a descendant; repair it");
     return true;
   }
 
