@@ -42,7 +42,8 @@ export class Copy {
   async load(store) {
     for (let after = ''; !this.#isDiscarded; ) {
       const { revision, states, last } = await store.page(this.#type, after);
-      for (const known of states) if (!this.#committed?.has(known.id)) this.#set(known.id, rowOf(this.#mirror, known), known);
+      for (const known of states)
+        if (!this.#committed?.has(known.id)) this.#set(known.id, rowOf(this.#mirror, known), known);
       if (last === undefined) {
         this.#committed = undefined;
         this.#revision = revision;

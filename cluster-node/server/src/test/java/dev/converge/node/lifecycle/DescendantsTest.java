@@ -83,7 +83,9 @@ class DescendantsTest {
       cluster.read(1, "task/moved").expect(200);
       cluster.node(0).faults().cut(Set.of(cluster.name(1)));
       cluster.node(1).faults().cut(Set.of(cluster.name(0)));
-      cluster.write(1, "task/moved", json("{'command':'patch','fields':{'job':'new'}}")).expect(200);
+      cluster
+          .write(1, "task/moved", json("{'command':'patch','fields':{'job':'new'}}"))
+          .expect(200);
 
       eraseAll(cluster, "job/old", "&timeout=300ms").expect(503);
       cluster.get(0, "/v1/entities/job/old").expect(200);
@@ -164,7 +166,9 @@ class DescendantsTest {
     String undo = "UPDATE event_log SET crc = crc - 1 WHERE persistence_id = 'task|p/unknown'";
     assertThat(update(cluster, "journal.db", undo)).isOne();
     cluster.post(0, "/v1/entities/task/p%2Funknown/repair", json("{}"), "").expect(200);
-    await("the erasure").atMost(Duration.ofSeconds(20)).until(() -> eraseAll(cluster, "job/p/far", "").status() == 200);
+    await("the erasure")
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> eraseAll(cluster, "job/p/far", "").status() == 200);
     cluster.read(0, path("remark/p/unknown")).expect(410);
   }
 
@@ -175,7 +179,10 @@ class DescendantsTest {
     put(cluster, "remark/other", "task", "p/recent");
     put(cluster, "remark/alone", "task", "alone");
     try (ConvergeClient narrow =
-        ConvergeClient.builder().nodes(List.of(cluster.uri(0, ""))).token(Accounts.PLANNER).build()) {
+        ConvergeClient.builder()
+            .nodes(List.of(cluster.uri(0, "")))
+            .token(Accounts.PLANNER)
+            .build()) {
       EntityClient jobs = narrow.entities("job");
       assertThatThrownBy(
               () -> jobs.eraseWithDescendants("p/back", "a test").toCompletableFuture().join())
