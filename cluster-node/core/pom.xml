@@ -243,6 +243,7 @@
         <!-- The bundle has modules of these names, so their sources are never served. -->
         <excludes>
           <exclude>client/files*.js</exclude>
+          <exclude>client/finality.js</exclude>
           <exclude>client/increments.js</exclude>
           <exclude>client/index*.js</exclude>
           <exclude>client/keyring.js</exclude>

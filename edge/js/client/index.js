@@ -69,6 +69,7 @@ export class EdgeClient {
     const tab = new Tab(await storeOf(options), options);
     if (schemas) (await import('./schemas.js')).addSchemas(tab.mirror, schemas);
     if (options.indexes) (await import('./indexes.js')).addIndexes(tab.mirror, options.indexes);
+    if (options.finality) (await import('./finality.js')).addFinality(tab.mirror);
     if (options.lazy?.length) (await import('./lazy.js')).addLazyTypes(tab);
     await tab.start(device).catch((thrown) => {
       const error = storageFailure(thrown);

@@ -26,26 +26,21 @@ export class Mirror {
   lazy;
   /** @type {((view: View, value: Json, command: Command) => void) | undefined} throws if a new value is invalid */
   validate;
+  /** @type {{ check(view: View, known: Partial<Confirmed>): void, advance(): void } | undefined} maintains `isFinal` */
+  finality;
   /** @type {Map<string, Confirmed>} */
   states = new Map();
   /** @type {Map<string, Table>} of the types that have been queried */
   #tables = new Map();
   /** @type {Map<string, View>} */
   #views = new Map();
-  /** @type {Map<string, number>} the times of the states whose views wait to become final */
-  #tentative = new Map();
   /** @type {Map<string, Write>} this tab's writes on their way to the database, by name */
   #unsaved = new Map();
   /** @type {Map<number, Change>} changes that overtook those of another tab */
   #early = new Map();
-  #hasFinality;
 
-  /**
-   * @param {Map<string, Model>} models @param {(type: string) => void} onChange gets '' for the user's groups
-   * @param {boolean} [hasFinality] whether views have `isFinal`, which makes them change once more
-   */
-  constructor(models, onChange, hasFinality) {
-    this.#hasFinality = hasFinality;
+  /** @param {Map<string, Model>} models @param {(type: string) => void} onChange gets '' for the user's groups */
+  constructor(models, onChange) {
     this.models = models;
     this.onChange = onChange;
   }
@@ -91,14 +86,7 @@ export class Mirror {
     // Queries may have become complete or incomplete.
     if (progress && (progress.isGrowing !== this.progress.isGrowing || !isEqual(progress.areas, this.progress.areas)))
       for (const { filter } of [...progress.areas, ...this.progress.areas]) this.onChange(filter.type);
-    const before = this.progress.finalTo;
     if (progress) this.#setProgress(progress);
-    if (progress?.finalTo && progress.finalTo !== before)
-      for (const [key, time] of this.#tentative)
-        if (time <= progress.finalTo && this.#tentative.delete(key)) {
-          this.put(key, this.states.get(key));
-          this.lazy?.finalize(key);
-        }
     for (const write of added) {
       this.seq = write.seq;
       this.queue.put(write);
@@ -117,6 +105,7 @@ export class Mirror {
   #setProgress(progress) {
     if (!isEqual(progress.access?.groups, this.progress.access?.groups)) this.onChange('');
     this.progress = progress;
+    this.finality?.advance();
   }
 
   /** @param {string} key @param {Confirmed | null} [state] */
@@ -198,21 +187,20 @@ export class Mirror {
   }
 
   /** Returns a view without pending writes. @param {Named} entity @param {Partial<Confirmed>} [known] @returns {View} */
-  confirmedView({ type, id }, { state, seen = NOTHING, erased, problem, time = 0, isBehind } = {}) {
-    const isLoaded = state !== undefined || erased !== undefined;
-    const isTentative = this.#hasFinality && time > (this.progress.finalTo ?? 0);
-    if (isTentative) this.#tentative.set(keyOf({ type, id }), time);
-    return {
+  confirmedView({ type, id }, known = {}) {
+    const { state, seen = NOTHING, erased, problem } = known;
+    const view = {
       type,
       id,
       value: state ?? this.model(type).empty,
       pending: 0,
       seen,
-      isLoaded,
-      ...(this.#hasFinality && { isFinal: isLoaded && !isTentative && !isBehind }),
+      isLoaded: state !== undefined || erased !== undefined,
       erased,
       ...(problem && { code: problem.code, error: problem.detail }),
     };
+    this.finality?.check(view, known);
+    return view;
   }
 
   /** Returns the stored writes, and those on their way to the database. */

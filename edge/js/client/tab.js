@@ -69,7 +69,7 @@ export class Tab extends Emitter {
       keepUsed: options.keepUsed,
       nextName: () => `${run}.${++number}`,
     };
-    this.mirror = new Mirror(this.self.models, (type) => this.#touch(type), options.finality);
+    this.mirror = new Mirror(this.self.models, (type) => this.#touch(type));
     const name = store.name === undefined ? undefined : `converge:${store.name}`;
     this.#election = new Election(name, (signal) => this.#lead(signal), options.locks);
   }

@@ -1,0 +1,1 @@
+import{B as o}from"./index.js";function c(n){let s=new Map,i=0;n.finality={lp(t,{time:e=0,isBehind:a}){let f=e>(n.progress.finalTo??0);f&&s.set(o(t),e),t.isFinal=t.isLoaded&&!f&&!a},g(){let{finalTo:t=0}=n.progress;if(t!==i){i=t;for(let[e,a]of s)a>t||(s.delete(e),n.put(e,n.states.get(e)),n.lazy?.finalize(e))}}}}export{c as addFinality};

@@ -1,0 +1,1 @@
+import{l as e}from"./queue.js";function t(t){let n=new Map,r=0;t.finality={check(r,{time:i=0,isBehind:a}){let o=i>(t.progress.finalTo??0);o&&n.set(e(r),i),r.isFinal=r.isLoaded&&!o&&!a},advance(){let{finalTo:e=0}=t.progress;if(e!==r){r=e;for(let[r,i]of n)i>e||(n.delete(r),t.put(r,t.states.get(r)),t.lazy?.finalize(r))}}}}export{t as addFinality};
