@@ -157,9 +157,24 @@ final class HistoryVerifier {
   }
 
   /** Returns the frame that makes a device load its states again; its writes are not affected. */
-  Frame.Reset reload(OpenSession open) {
-    SyncLog.reset(open.device(), "the digest of its states differs from this node's");
+  Frame.Reset reload(OpenSession open, String why) {
+    SyncLog.reset(open.device(), why);
     return new Frame.Reset(open.history().give(VersionVector.empty(), node.now()), null, false);
+  }
+
+  /**
+   * Returns whether a device may show a batch that a retirement has cut off. Changes would replace
+   * its parts one by one, as their entities happen to be written, so the device must reload.
+   */
+  boolean mayHoldLostBatch(OpenSession open, SyncCursor from) {
+    if (!open.can(Capabilities.BATCHES) || !open.can(Capabilities.HISTORY)) {
+      return false;
+    }
+    return inOpenPartitions(from.rows()).entrySet().stream()
+        .anyMatch(
+            part ->
+                part.getKey().recent().hasBatches()
+                    && !part.getKey().reachable(part.getValue()).covers(part.getValue()));
   }
 
   /** Returns the response to a frame if the device's history is lost; otherwise empty. */

@@ -140,7 +140,9 @@ final class SessionFrames {
                 differs(open, got, from)
                     .thenCompose(
                         differs ->
-                            differs ? reload(open) : changes(open, got, from, held, decisions)));
+                            differs
+                                ? reload(open, "the digest of its states differs from this node's")
+                                : changes(open, got, from, held, decisions)));
   }
 
   private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, SyncCursor from) {
@@ -154,8 +156,8 @@ final class SessionFrames {
         : downstream.differs(open, from, digest);
   }
 
-  private CompletionStage<List<Frame>> reload(OpenSession open) {
-    Frame.Reset reset = historyVerifier.reload(open);
+  private CompletionStage<List<Frame>> reload(OpenSession open, String why) {
+    Frame.Reset reset = historyVerifier.reload(open, why);
     open.history().reset(reset);
     return reply(reset);
   }
@@ -174,7 +176,12 @@ final class SessionFrames {
                 got.delay() > 0 && !changes.items().isEmpty()
                     ? open.lastBatch().afterResponse().thenApply(done -> changes)
                     : completedFuture(changes))
-        .thenApply(changes -> withNotifications(open, changes, decisions));
+        .thenCompose(
+            changes ->
+                // Checked last, because a node may be retired during a long poll.
+                historyVerifier.mayHoldLostBatch(open, from)
+                    ? reload(open, "it has events that a retirement has cut off")
+                    : completedFuture(withNotifications(open, changes, decisions)));
   }
 
   private List<Frame> withNotifications(
