@@ -6,6 +6,7 @@ import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.event.ContentHash;
+import dev.converge.engine.event.EventFields;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreExport;
 import dev.converge.node.store.StoreLimits;
@@ -30,11 +31,21 @@ final class BackedUp {
   /** Returns an event of an entity that nobody folds. */
   static LogRow row(
       ReplicaId origin, long lsn, HybridTimestamp time, VersionVector after, String key) {
+    return row(origin, lsn, time, after, key, EventFields.NONE);
+  }
+
+  static LogRow row(
+      ReplicaId origin,
+      long lsn,
+      HybridTimestamp time,
+      VersionVector after,
+      String key,
+      EventFields fields) {
     byte[] payload = ("event " + lsn).getBytes(StandardCharsets.UTF_8);
     Dot dot = Dot.of(origin, lsn);
     CausalContext context = CausalContext.empty();
-    ContentHash hash = ContentHash.of(dot, time, context, 1, null, payload);
-    EventRecord event = new EventRecord(dot, time, context, 1, null, hash.bytes(), payload);
+    ContentHash hash = ContentHash.of(dot, time, context, 1, null, fields, payload);
+    EventRecord event = new EventRecord(dot, time, context, 1, null, fields, hash.bytes(), payload);
     return new LogRow(
         origin, lsn, after, new LogEntry.Event(key, EventRecordCodec.encode(event)), 0);
   }

@@ -7,12 +7,14 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.engine.event.EventFields;
 import dev.converge.engine.fold.FoldCheckpoint;
 import dev.converge.engine.frontier.Retention;
 import dev.converge.pekko.StateCodec;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.snapshot.EntitySnapshot;
 import dev.converge.pekko.snapshot.SnapshotCodec;
+import dev.converge.pekko.wire.BatchMark;
 import dev.converge.pekko.wire.LogRow;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -28,6 +30,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random histories of three logs, whose events are committed some time after they are made. */
 class RestoreCutoffTest {
@@ -199,6 +203,39 @@ class RestoreCutoffTest {
         .hasMessageContaining("The earliest possible restore point is 1970-01-01T00:01:01Z");
     assertThat(RestoreCutoff.at(file, end, Instant.ofEpochMilli(61_000)).held().get(origin))
         .isEqualTo(61);
+  }
+
+  @ParameterizedTest(name = "the long part is number {0}")
+  @ValueSource(ints = {0, 1, 2})
+  void aTimeInsideABatchOmitsAllOfIt(int longPart) throws Exception {
+    ReplicaId a = NODES.get(0);
+    ReplicaId b = NODES.get(1);
+    VersionVector none = VersionVector.empty();
+    // The third event of the long part is in the next millisecond.
+    long start = new HybridTimestamp(1_000, HybridTimestamp.MAX_COUNTER - 1).packed();
+    List<LogRow> rows = new ArrayList<>(List.of(BackedUp.row(a, 1, time(1), none, "note|x")));
+    for (int part = 0; part < 3; part++) {
+      for (int offset = 0; offset < (part == longPart ? 3 : 1); offset++) {
+        int lsn = rows.size() + 1;
+        EventFields mark = new BatchMark(6 - lsn, offset, 2).addedTo(EventFields.NONE);
+        HybridTimestamp time = HybridTimestamp.ofPacked(start + offset);
+        rows.add(BackedUp.row(a, lsn, time, none, "note|" + part, mark));
+      }
+    }
+    rows.add(BackedUp.row(b, 1, time(1), none.with(a, 1), "note|y"));
+    rows.add(BackedUp.row(b, 2, time(1), none.with(a, 6), "note|z"));
+    Path file = folder.resolve("x.backup");
+    try (JournalDatabase journal = JournalDatabase.open(folder, "node-1", () -> 4);
+        OutputStream out = Files.newOutputStream(file)) {
+      journal.store(rows).toCompletableFuture().join();
+      BackedUp.write(journal, BackedUp::noStore, BatchMark.FORMAT_VERSION, 9_999, out);
+    }
+    BackupEnd end = BackupContents.check(file).end();
+
+    assertThat(RestoreCutoff.at(file, end, Instant.ofEpochMilli(1_000)).held())
+        .isEqualTo(none.with(a, 1).with(b, 1));
+    assertThat(RestoreCutoff.at(file, end, Instant.ofEpochMilli(1_001)).held())
+        .isEqualTo(none.with(a, 6).with(b, 2));
   }
 
   private static VersionVector byTimeAlone(List<Made> rows, long until) {

@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,6 +56,10 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 class SplitRestoreTest {
   private static final List<String> IDS = IntStream.range(0, 24).mapToObj(i -> "c" + i).toList();
+
+  /** The entities of one batch, which the split puts into different partitions. */
+  private static final List<String> PARTS = IntStream.range(0, 12).mapToObj(i -> "p" + i).toList();
+
   private static final String NOTE = "/v1/entities/contract/";
 
   /** Enough events for an entity to write a snapshot when its node stops. */
@@ -98,6 +103,8 @@ class SplitRestoreTest {
       api.post("/v1/data/color", "{'type':'lwwregister','op':'set','value':'red'}").expect(200);
       cluster.settle();
       feedCursor = api.get("/v1/feed?from=start&limit=3").json().path("next").asText();
+      // Last, so that the log of most partitions ends with a row that announces further ones.
+      api.post("/v1/batch", increments(PARTS)).expect(200);
       backup = shared.resolve("one.backup");
       run(0, "backup", "--url", api.base(), "--out", backup);
       lostToken = api.increment("c0", "lost").expect(200).token();
@@ -122,7 +129,13 @@ class SplitRestoreTest {
       for (TestApi api :
           List.of(start(north, 0), start(config("south", 2, 4, peer("north", 0)), 2))) {
         await("the restored data").untilAsserted(() -> assertRestored(api));
-        await("the feed").untilAsserted(() -> assertThat(fedIds(api)).containsSubsequence(IDS));
+        await("the feed")
+            .untilAsserted(
+                () ->
+                    assertThat(fedIds(api, ""))
+                        .containsSubsequence(IDS)
+                        .containsOnlyOnceElementsOf(PARTS));
+        assertPartsAreFedByPartition(api);
         assertThat(api.get("/v1/feed?from=" + feedCursor).expect(410).text()).contains("split");
       }
     } finally {
@@ -138,6 +151,29 @@ class SplitRestoreTest {
     for (String id : IDS) {
       await("replication").untilAsserted(() -> assertThat(api(0).value(id)).isEqualTo(2));
     }
+    assertThat(api(2).post("/v1/batch", increments(PARTS)).expect(400).text())
+        .contains("partition key");
+    List<String> related = List.of("acme/1", "acme/2");
+    api(2).post("/v1/batch", increments(related)).expect(200);
+    await("a new batch")
+        .untilAsserted(() -> assertThat(fedIds(api(0), "")).endsWith("acme/1", "acme/2"));
+  }
+
+  private static void assertPartsAreFedByPartition(TestApi api) throws Exception {
+    PartitionLayout layout = new PartitionLayout(4, 1);
+    for (int number = 0; number < layout.count(); number++) {
+      int partition = number;
+      assertThat(fedIds(api, "&partition=" + partition))
+          .filteredOn(PARTS::contains)
+          .isNotEmpty()
+          .isEqualTo(PARTS.stream().filter(id -> layout.partitionOf(id) == partition).toList());
+    }
+  }
+
+  private static String increments(List<String> ids) {
+    return ids.stream()
+        .map("{'type':'counter','id':'%s','body':{'command':'increment'}}"::formatted)
+        .collect(Collectors.joining(",", "{'commands':[", "]}"));
   }
 
   @Test
@@ -255,6 +291,9 @@ class SplitRestoreTest {
   private static void assertRestored(TestApi api) throws Exception {
     assertThat(api.value("old")).isEqualTo(BURST);
     api.get("/v1/entities/counter/secret").expect(410);
+    for (String id : PARTS) {
+      assertThat(api.value(id)).isEqualTo(1);
+    }
     assertThat(api.get("/v1/data/color").json().path("value").asText()).isEqualTo("red");
     for (String id : IDS) {
       String inSession = "/v1/entities/counter/" + id + "?read=session";
@@ -265,12 +304,12 @@ class SplitRestoreTest {
     }
   }
 
-  private static List<String> fedIds(TestApi api) throws Exception {
+  private static List<String> fedIds(TestApi api, String filter) throws Exception {
     List<String> ids = new ArrayList<>();
-    JsonNode page = api.get("/v1/feed?from=start&limit=10").json();
+    JsonNode page = api.get("/v1/feed?from=start&limit=10" + filter).json();
     while (!page.path("events").isEmpty()) {
       page.path("events").forEach(event -> ids.add(event.path("id").asText()));
-      page = api.get("/v1/feed?limit=10&from=" + page.path("next").asText()).json();
+      page = api.get("/v1/feed?limit=10&from=" + page.path("next").asText() + filter).json();
     }
     return ids;
   }
