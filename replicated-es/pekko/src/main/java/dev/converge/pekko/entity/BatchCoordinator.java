@@ -1,6 +1,5 @@
 package dev.converge.pekko.entity;
 
-import java.util.concurrent.CompletionStage;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.entity.command.BatchCommand;
 import dev.converge.pekko.entity.command.BatchDecider;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -204,7 +204,8 @@ final class BatchCoordinator {
       wait = runtime.parts().replicas().reachLevel(BatchMark.FORMAT_VERSION);
     } else if (decider.isPartlyDuplicate()) {
       // The earlier execution may have arrived while the entities were being taken.
-      wait = runtime.dispatchProgress().await(runtime.log().held(), runtime.settings().askTimeout());
+      wait =
+          runtime.dispatchProgress().await(runtime.log().held(), runtime.settings().askTimeout());
     }
     hasAwaited = wait != null;
     return wait;

@@ -45,7 +45,9 @@ public final class WholeBatches {
     }
     // Compaction removes only final rows, so what is missing then will never come.
     int size =
-        page.truncated() || page.accepts(rows.get(open)) ? rows.size() : endBefore(open, rows.size(), i -> name(rows.get(i)));
+        page.truncated() || page.accepts(rows.get(open))
+            ? rows.size()
+            : endBefore(open, rows.size(), i -> name(rows.get(i)));
     FeedCursor next = size == 0 ? from : rows.get(size - 1).cursor();
     return CompletableFuture.completedFuture(
         size == rows.size()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.converge.pekko.EntityType;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.engine.event.OriginId;
@@ -13,6 +12,7 @@ import dev.converge.engine.fold.Folded;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityErasedException;
+import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.FinalFeed;
 import dev.converge.pekko.RequestReusedException;

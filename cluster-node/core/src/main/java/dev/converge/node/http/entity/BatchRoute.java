@@ -1,6 +1,5 @@
 package dev.converge.node.http.entity;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.IntNode;
@@ -39,6 +38,7 @@ import dev.converge.pekko.threads.Failures;
 import io.opentelemetry.context.Context;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -133,7 +133,8 @@ final class BatchRoute {
                   return done(result, budget, null);
                 }
                 // For a user under access rules, the failure has what that user may see.
-                EntityAnswer<S> shown = Objects.requireNonNullElse(EntityWrites.late(error), answer);
+                EntityAnswer<S> shown =
+                    Objects.requireNonNullElse(EntityWrites.late(error), answer);
                 String why = String.valueOf(Failures.cause(error).getMessage());
                 return done(new Result<>(shown, null), budget, why);
               });
