@@ -64,6 +64,7 @@ final class Backups {
     int port = FreePorts.row(2, new Random());
     String settings =
         """
+        pekko.fail-mixed-versions = off
         converge {
           node { name = %s, data-dir = "%s", drain-time = 0s }
           http.port = %d

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * feed and every backup, and each counts once at every node. A seed fixes the transfers and the
  * victims, but not the timing.
  */
-@Tag("integration")
+@Tag("full")
 @MultiNodeTest(
     nodes = {"node-1", "node-2", "node-3"},
     startedLater = {"node-1", "node-2", "node-3"},

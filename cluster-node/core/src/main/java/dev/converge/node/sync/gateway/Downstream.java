@@ -248,7 +248,8 @@ final class Downstream {
   /** Discards a page during which a partition closed: its cursor would skip the failed reads. */
   private CompletionStage<Page> page(Request request) {
     SelectedPartitions wanted = request.wanted();
-    if (!wanted.isCurrent()) {
+    // The empty list of a joining node would tell a device that it is fully loaded.
+    if (!wanted.isCurrent() || (request.open().can(Capabilities.BATCHES) && wanted.isJoining())) {
       return completedFuture(new Page(request.unchanged(0), false, true, false, 0, null));
     }
     // Read first, so that the listings include all events up to it.

@@ -92,6 +92,11 @@ final class SelectedPartitions {
     return parts;
   }
 
+  /** Returns whether any of the open partitions still has to copy the data of its cluster. */
+  boolean isJoining() {
+    return parts.stream().anyMatch(part -> part.partition().isJoining());
+  }
+
   /** Returns whether any of the open partitions has ever had a batch. */
   boolean hasBatches() {
     return parts.stream().anyMatch(part -> part.partition().recent().hasBatches());

@@ -48,6 +48,11 @@ public interface GatewayPartition {
    */
   long finalTo();
 
+  /** Returns whether the journal is empty only because the replica has not joined its set yet. */
+  default boolean isJoining() {
+    return false;
+  }
+
   /** Asks the cluster to move {@link #finalTo} up to the present, which an idle one does not do. */
   default void requestFinality() {}
 

@@ -245,6 +245,11 @@ public final class LocalPartition implements HostedPartition {
   }
 
   @Override
+  public boolean isJoining() {
+    return log.held().isEmpty() && replicas.refusesWrites() != null;
+  }
+
+  @Override
   public boolean hasWholeLog(ReplicaId origin) {
     ReplicaSet set = replicas.set();
     // A node that refuses writes may still be fetching its own rows, and a process that has
