@@ -112,8 +112,10 @@ class ConsoleDocumentsTest {
     page.evaluate("document.querySelector('#readers').scrollIntoView()");
     page.saveScreenshots("readers");
     page.press("invitation i1");
-    page.see("#readers tbody", "Whoever signs in with the verified address b@example.com");
+    page.see("#readers tbody", "The user <b>bob");
     assertThat(page.texts("main b")).isEmpty();
+    node.put(OPERATOR, "invitation/i1", "'user':null");
+    page.see("#readers tbody", "Whoever signs in with the verified address b@example.com");
   }
 
   @Test
