@@ -5,7 +5,7 @@ import { minifySync, parseSync } from 'vite';
 /** Declarations are similar if they share substrings of this length that few others have. */
 const GRAM = 5;
 const MAX_OWNERS = 30;
-const PASSES = 4;
+const PASSES = 7;
 /** The approximate cost of a reference by its distance, in bits. Beyond the window, the text has to be repeated. */
 const costOf = (distance) =>
   Math.round(8 * Math.log2(Math.min(distance, 32_000) + 100)) / 8 + (distance > 30_000 ? 5 : 0);
