@@ -171,30 +171,30 @@ class SyncUnderRulesTest {
 
   @Test
   void anEarlierStateIsNotSentToAUserWhoCouldNotReadIt() throws Exception {
-    invite("una", "una");
-    assign(0, "una%2Fa", "una");
-    assign(0, "una%2Fb", "una");
-    put(0, "job/una%2Fc", "'team':'others','title':'secret'");
+    invite("zoe", "zoe");
+    assign(0, "zoe%2Fa", "zoe");
+    assign(0, "zoe%2Fb", "zoe");
+    put(0, "job/zoe%2Fc", "'team':'others','title':'secret'");
     RuledDevice operator =
         new RuledDevice(
                 "ops-desk",
                 (body, headers) -> cluster.ask(0, OPERATOR, "/v1/sync", body, headers),
                 "job")
             .withBatches();
-    operator.write(RuledDevice.batch(operator.patch("job", "una/a", "'count':1")));
-    RuledDevice una = device("una").withBatches();
-    una.room = 1;
+    operator.write(RuledDevice.batch(operator.patch("job", "zoe/a", "'count':1")));
+    RuledDevice zoe = device("zoe").withBatches();
+    zoe.room = 1;
     await()
         .atMost(LIMIT)
         .pollInSameThread()
-        .until(() -> una.poll(0) != null && !una.held.isEmpty());
+        .until(() -> zoe.poll(0) != null && !zoe.held.isEmpty());
 
     operator.sync();
     operator.write(
-        RuledDevice.batch(operator.patch("job", "una/c", "'team':'una','title':'open'")));
+        RuledDevice.batch(operator.patch("job", "zoe/c", "'team':'zoe','title':'open'")));
 
-    una.awaitKeys("job|una/a", "job|una/b", "job|una/c");
-    assertThat(una.heard.toString()).contains("open").doesNotContain("secret");
+    zoe.awaitKeys("job|zoe/a", "job|zoe/b", "job|zoe/c");
+    assertThat(zoe.heard.toString()).contains("open").doesNotContain("secret");
   }
 
   @Test
