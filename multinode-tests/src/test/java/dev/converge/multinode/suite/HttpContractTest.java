@@ -162,6 +162,7 @@ class HttpContractTest extends HttpContract {
       String body = method.equals("POST") ? "{}" : "";
       Answer refused = one.call(method, asked + "?no-such-parameter=1", body);
       assertThat(refused.status()).as(method + " " + path).isEqualTo(400);
+      assertThat(refused.detail()).as(method + " " + path).contains("supported parameters: ");
       String known = refused.detail().substring(refused.detail().indexOf("supported parameters: "));
       assertThat(known).as(method + " " + path).isEqualTo("supported parameters: " + query);
     }

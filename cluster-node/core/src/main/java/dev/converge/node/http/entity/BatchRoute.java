@@ -165,6 +165,8 @@ final class BatchRoute {
   }
 
   private CompletionStage<HttpResponse> run(Call call) {
+    // Before the body, so that an error in the query is not reported as one of the first part.
+    EntityWrites.checkQuery(call);
     List<Part<?, ?, ?>> parts = parse(call);
     List<String> keys = parts.stream().map(Part::key).toList();
     try {

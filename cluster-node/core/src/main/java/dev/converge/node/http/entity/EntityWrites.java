@@ -94,12 +94,17 @@ final class EntityWrites {
   }
 
   Execution execution(Call call, HostedType<?, ?, ?> type) {
-    call.onlyQuery("write", "timeout", "seen", UnderReplicatedWrite.PARAMETER);
-    boolean unused = UnderReplicatedWrite.isAccepted(call);
+    checkQuery(call);
     return new Execution(
         EntityLevels.write(call, types.levels(type)),
         EntityLevels.session(call),
         EntityLevels.seesOnlySession(call));
+  }
+
+  /** Rejects query parameters that a write does not support. */
+  static void checkQuery(Call call) {
+    call.onlyQuery("write", "timeout", "seen", UnderReplicatedWrite.PARAMETER);
+    boolean unused = UnderReplicatedWrite.isAccepted(call);
   }
 
   <C, E, S> CompletionStage<HttpResponse> run(Call call, HostedType<C, E, S> type) {
