@@ -5,7 +5,9 @@ import { demand } from './errors.js';
 const DIGITS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 /** A last digit of 0 would leave no room between a rank and its prefix. */
 const RANK = /^[0-9A-Za-z]*[1-9A-Za-z]$/;
-/** So many used-up digits indicate a run in one direction. A counter leaves no gaps, so it must not start by chance. */
+/**
+ * So many used-up digits indicate a run in one direction. A counter leaves no gaps, so random inserts must not start it.
+ */
 const RUN = 2;
 
 /** @param {string} rank @param {number} at */

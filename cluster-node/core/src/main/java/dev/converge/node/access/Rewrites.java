@@ -53,7 +53,7 @@ final class Rewrites {
     } else if (hasOwnReaders) {
       groups.add(ANY_GROUP);
     }
-    // Even without a difference: the entity may have left a tree whose rewrite is under way.
+    // Even without a difference: the entity may have left a tree whose rewrite is in progress.
     long number = push(after.links().get(0).key(), 1, step);
     for (String group : groups) {
       sql.update("INSERT INTO rewritten VALUES (?, ?)", group, number);

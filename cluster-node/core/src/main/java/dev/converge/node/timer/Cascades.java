@@ -91,7 +91,7 @@ public final class Cascades implements AutoCloseable {
     thread.shutdownNow();
   }
 
-  /** The passes over one opening of a partition. */
+  /** Scans a partition repeatedly until it is closed. */
   private final class Sweep {
     private final PartitionTimers in;
     private final TimerPlacement placement;

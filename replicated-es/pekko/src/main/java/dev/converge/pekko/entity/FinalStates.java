@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Folds the state that an entity had at a final time, or at a position. It reads the journal
- * directly, so a pass over all entities evicts none from memory. Thread-safe; blocks on the
- * database.
+ * directly, so a scan of all entities evicts none from memory. Thread-safe; blocks on the database.
  */
 public final class FinalStates {
   private final EntityRuntime runtime;

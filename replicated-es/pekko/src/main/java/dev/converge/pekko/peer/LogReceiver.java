@@ -57,7 +57,7 @@ final class LogReceiver {
   /** The first rows of all-or-nothing batches whose last row is missing, by origin. */
   private final Map<ReplicaId, List<LogRow>> incomplete = new HashMap<>();
 
-  /** Held, under way, ready or incomplete. */
+  /** Held, in progress, ready or incomplete. */
   private VersionVector given;
 
   private List<LogRow> ready = new ArrayList<>();

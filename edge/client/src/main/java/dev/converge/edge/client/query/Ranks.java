@@ -22,8 +22,8 @@ public final class Ranks {
   private static final Pattern RANK = Pattern.compile("[0-9A-Za-z]*[1-9A-Za-z]");
 
   /**
-   * So many used-up digits indicate a run in one direction. A counter leaves no gaps, so it must
-   * not start by chance.
+   * So many used-up digits indicate a run in one direction. A counter leaves no gaps, so random
+   * inserts must not start it.
    */
   private static final int RUN = 2;
 
