@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * and line, the invalid value and the allowed values.
  */
 public final class ConfigLoader {
-  static final String REFERENCE = "reference-converge.conf";
   private static final String LOCAL_CLUSTER = "local-cluster.conf";
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
@@ -141,12 +140,7 @@ public final class ConfigLoader {
       throws InvalidConfigException {
     Config raw;
     try {
-      raw =
-          overrides
-              .withFallback(said)
-              .withFallback(
-                  ConfigFactory.parseResources(ConfigLoader.class.getClassLoader(), REFERENCE))
-              .resolve();
+      raw = overrides.withFallback(said).withFallback(ReferenceSettings.DEFAULTS).resolve();
     } catch (ConfigException e) {
       throw unreadable(source, e);
     }

@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,9 +46,7 @@ public final class NetworkConfig {
   public static NetworkConfig from(Config settings) {
     Config all =
         settings
-            .withFallback(
-                ConfigFactory.parseResources(
-                    NetworkConfig.class.getClassLoader(), ConfigLoader.REFERENCE))
+            .withFallback(ReferenceSettings.DEFAULTS)
             .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
     List<Problem> problems = new ArrayList<>();
     Section converge = new Section(all.getObject("converge"), "converge", problems, warning -> {});

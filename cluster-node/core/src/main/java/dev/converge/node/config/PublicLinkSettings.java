@@ -1,7 +1,6 @@
 package dev.converge.node.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,9 +25,7 @@ public record PublicLinkSettings(
    * @throws IllegalArgumentException if one is invalid
    */
   public static PublicLinkSettings of(Config settings) {
-    Config defaults =
-        ConfigFactory.parseResources(
-            PublicLinkSettings.class.getClassLoader(), "reference-converge.conf");
+    Config defaults = ReferenceSettings.DEFAULTS;
     Config own = settings.withOnlyPath(PATH).withFallback(defaults.withOnlyPath(PATH));
     List<Problem> problems = new ArrayList<>();
     PublicLinkSettings links =

@@ -1,9 +1,9 @@
 package dev.converge.node.security.jwt;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
 import dev.converge.node.config.AccessSettings;
+import dev.converge.node.config.ReferenceSettings;
 import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.Role;
 import dev.converge.node.security.template.ScopeTemplates;
@@ -79,8 +79,7 @@ public final class JwtRules {
    * @throws IllegalArgumentException if a scope template is unsafe
    */
   public static JwtRules of(Config settings) {
-    Config defaults =
-        ConfigFactory.parseResources(JwtRules.class.getClassLoader(), "reference-converge.conf");
+    Config defaults = ReferenceSettings.DEFAULTS;
     return new JwtRules(
         settings.withOnlyPath(PATH).withFallback(defaults.withOnlyPath(PATH)).getConfig(PATH),
         AccessSettings.types(settings),
