@@ -26,7 +26,10 @@ import dev.converge.node.json.Json;
 import dev.converge.node.storage.OfflineRestore;
 import dev.converge.pekko.SessionToken;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -34,6 +37,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +87,10 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** An HTTP response and its context token. */
   public record Response(int status, JsonNode body, String context) {
+    private static Response of(int status, byte[] body, String context) {
+      return new Response(status, body.length == 0 ? Json.object() : Json.read(body), context);
+    }
+
     public Response expect(int expected) {
       assertThat(status).as("%s", body).isEqualTo(expected);
       return this;
@@ -318,24 +326,51 @@ public final class ClockedCluster implements AutoCloseable {
 
   /** Sends a user's request, with the context of every acknowledged write. */
   HttpResponse<byte[]> getAs(String user, int node, String path) {
-    return getAs(user, node, path, acknowledged.text());
+    HttpRequest request =
+        withContext(requestAs(user, node, path), acknowledged.text()).timeout(LIMIT).build();
+    return HTTP.sendAsync(request, BodyHandlers.ofByteArray()).join();
   }
 
-  HttpResponse<byte[]> getAs(String user, int node, String path, String context) {
-    HttpRequest request =
-        withContext(request(node, path), context)
-            .setHeader("Authorization", "Bearer " + accounts().token(user))
-            .timeout(LIMIT)
-            .build();
-    return HTTP.sendAsync(request, BodyHandlers.ofByteArray()).join();
+  Response getWithoutContextAs(String user, int node, String path) {
+    return send(requestAs(user, node, path));
+  }
+
+  Response getAnonymously(int node, String path) {
+    return send(HttpRequest.newBuilder(uri(node, path)));
+  }
+
+  /** Opens a stream of Server-Sent Events, and returns the data of the first as the body. */
+  Response firstEventAs(String user, int node, String path) {
+    HttpRequest request = requestAs(user, node, path).timeout(LIMIT).build();
+    HttpResponse<Stream<String>> response = HTTP.sendAsync(request, BodyHandlers.ofLines()).join();
+    try (Stream<String> lines = response.body()) {
+      String data = lines.filter(line -> line.startsWith("data:")).findFirst().orElse("data:{}");
+      byte[] body = data.substring("data:".length()).getBytes(StandardCharsets.UTF_8);
+      return Response.of(response.statusCode(), body, "");
+    }
+  }
+
+  WebSocket socketAs(String user, int node, String path, WebSocket.Listener listener) {
+    return HTTP.newWebSocketBuilder()
+        .header("Authorization", "Bearer " + accounts().token(user))
+        .buildAsync(URI.create("ws://" + peers.get(node).http() + path), listener)
+        .join();
+  }
+
+  Response upload(int node, String path, String content) {
+    return send(
+        request(node, path).header("Upload-Offset", "0").PUT(BodyPublishers.ofString(content)));
+  }
+
+  private HttpRequest.Builder requestAs(String user, int node, String path) {
+    return request(node, path).setHeader("Authorization", "Bearer " + accounts().token(user));
   }
 
   Response postAs(String user, int node, String path, JsonNode body) {
     clock.advance(Duration.ofMillis(1));
     Response response =
         send(
-            request(node, path)
-                .setHeader("Authorization", "Bearer " + accounts().token(user))
+            requestAs(user, node, path)
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofByteArray(Json.write(body))));
     acknowledge(response.context());
@@ -422,19 +457,34 @@ public final class ClockedCluster implements AutoCloseable {
     return context.isEmpty() ? request : request.header("Converge-Context", context);
   }
 
-  private static Response send(HttpRequest.Builder request) {
+  private static Response send(HttpRequest.Builder builder) {
+    HttpRequest request = builder.timeout(LIMIT).build();
     try {
-      HttpResponse<byte[]> response =
-          HTTP.send(request.timeout(LIMIT).build(), BodyHandlers.ofByteArray());
-      return new Response(
-          response.statusCode(),
-          response.body().length == 0 ? Json.object() : Json.read(response.body()),
-          response.headers().firstValue("Converge-Context").orElse(""));
+      if (request.method().equals("GET")) {
+        return getOnThisThread(request);
+      }
+      HttpResponse<byte[]> response = HTTP.send(request, BodyHandlers.ofByteArray());
+      String context = response.headers().firstValue("Converge-Context").orElse("");
+      return Response.of(response.statusCode(), response.body(), context);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
+    }
+  }
+
+  /** Tests make thousands of reads, and {@link HttpClient} passes each through several threads. */
+  private static Response getOnThisThread(HttpRequest request) throws IOException {
+    HttpURLConnection http =
+        (HttpURLConnection) request.uri().toURL().openConnection(Proxy.NO_PROXY);
+    http.setReadTimeout((int) LIMIT.toMillis());
+    http.setRequestProperty("Accept", "*/*");
+    request.headers().map().forEach((name, all) -> http.setRequestProperty(name, all.get(0)));
+    int status = http.getResponseCode();
+    String context = Objects.requireNonNullElse(http.getHeaderField("Converge-Context"), "");
+    try (InputStream body = status < 400 ? http.getInputStream() : http.getErrorStream()) {
+      return Response.of(status, body == null ? new byte[0] : body.readAllBytes(), context);
     }
   }
 

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.NodeBuilder;
+import dev.converge.node.json.Json;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Access rules for teams, their jobs and the descendants of those, and an oracle for them that
@@ -72,21 +75,12 @@ record TeamRules(String personField, int maxTitle) {
 
   /** Returns the part of all contents that a user may read. */
   Map<String, JsonNode> readable(String user, Map<String, JsonNode> all) {
-    Set<String> teams = new HashSet<>();
-    Set<String> led = new HashSet<>();
-    all.forEach(
-        (key, fields) -> {
-          if (key.startsWith("member/") && fields.path("user").asText().equals(user)) {
-            teams.add(fields.path("team").asText());
-            if (fields.path("role").asText().equals("lead")) {
-              led.add(fields.path("team").asText());
-            }
-          }
-        });
+    Set<String> teams = teams(user, all, role -> true);
+    Set<String> led = teams(user, all, "lead"::equals);
     Map<String, JsonNode> readable = new TreeMap<>();
     all.forEach(
         (key, content) -> {
-          JsonNode job = jobOf(key, all).orElse(json("{}"));
+          JsonNode job = jobOf(key, all).orElseGet(Json::object);
           boolean mayRead =
               key.startsWith("member/")
                   ? teams.contains(content.path("team").asText())
@@ -97,6 +91,44 @@ record TeamRules(String personField, int maxTitle) {
           }
         });
     return readable;
+  }
+
+  /** Returns whether a user may create a child under a parent, or move a task there. */
+  boolean mayPlace(String user, String key, String parentId, Map<String, JsonNode> all) {
+    String parentType = PARENTS.get(key.substring(0, key.indexOf('/')));
+    String parent = parentType + "/" + parentId;
+    Map<String, JsonNode> readable = readable(user, all);
+    if (!all.containsKey(key) || !readable.containsKey(parent)) {
+      return readable.containsKey(parent);
+    }
+    Set<String> led = teams(user, all, "lead"::equals);
+    return readable.containsKey(key)
+        && (all.get(key).path(parentType).asText().equals(parentId)
+            || Stream.of(key, parent)
+                .allMatch(it -> led.contains(jobOf(it, all).orElseThrow().path("team").asText())));
+  }
+
+  private static Set<String> teams(String user, Map<String, JsonNode> all, Predicate<String> role) {
+    Set<String> teams = new HashSet<>();
+    all.forEach(
+        (key, fields) -> {
+          if (key.startsWith("member/")
+              && fields.path("user").asText().equals(user)
+              && role.test(fields.path("role").asText())) {
+            teams.add(fields.path("team").asText());
+          }
+        });
+    return teams;
+  }
+
+  /** Returns the contents of the running nodes, and fails unless all have the same. */
+  static Map<String, JsonNode> agreedContents(ClockedCluster cluster) {
+    List<Integer> nodes = cluster.running();
+    Map<String, JsonNode> all = contents(cluster, nodes.get(0));
+    for (int node : nodes.subList(1, nodes.size())) {
+      assertThat(contents(cluster, node)).as(cluster.name(node)).isEqualTo(all);
+    }
+    return all;
   }
 
   /** Returns the job that decides for an entity; empty if that or a link to it is missing. */

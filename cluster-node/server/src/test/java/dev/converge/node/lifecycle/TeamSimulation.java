@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.lifecycle.ClockedCluster.Deployment;
+import dev.converge.node.lifecycle.TeamBatch.Kind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,9 +29,18 @@ import java.util.stream.Collectors;
 final class TeamSimulation implements AutoCloseable {
   private static final TeamRules RULES = TeamRules.FIRST;
   private static final Deployment DEPLOYMENT =
-      new Deployment(Deployment.BUILT_IN.offers(), RULES::addTo);
+      new Deployment(
+          Deployment.BUILT_IN.offers(), node -> RULES.addTo(node).settings(ChildRoutes.SETTINGS));
   private static final List<String> USERS = List.of("ann", "bob", "cay", "dan");
   private static final List<String> TEAMS = List.of("north", "south", "west");
+  private static final List<Kind> KINDS =
+      List.of(
+          Kind.FAMILY,
+          Kind.FAMILY,
+          Kind.WITH_MOVE,
+          Kind.WITH_MOVE,
+          Kind.WITH_ORPHAN,
+          Kind.CHILD_FIRST);
   private static final int NODES = 3;
   private static final int JOBS = 12;
 
@@ -52,7 +62,17 @@ final class TeamSimulation implements AutoCloseable {
   /** Each device and key for which a verification has found content. */
   private final Set<String> everHeld = new HashSet<>();
 
+  private final Set<String> everDeleted = new HashSet<>();
+
+  /** The batches of devices whose outcome has not been verified yet. */
+  private final List<TeamBatch> batches = new ArrayList<>();
+
+  /** Subscriptions that stay open from one verification to the next. */
+  private Optional<ChildStream> stream = Optional.empty();
+
   private int comparisons;
+  private int acceptedBatches;
+  private int refusedBatches;
 
   TeamSimulation(long seed, Path folder) throws Exception {
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -64,6 +84,12 @@ final class TeamSimulation implements AutoCloseable {
   /** Returns the steps so far, one on each line. */
   String log() {
     return String.join("\n", log);
+  }
+
+  /** Returns the numbers that show how much a run covered. */
+  String summary() {
+    return "%d steps, %d comparisons of routes, %d accepted and %d refused batches of devices"
+        .formatted(log.size(), comparisons, acceptedBatches, refusedBatches);
   }
 
   void run() {
@@ -86,6 +112,7 @@ final class TeamSimulation implements AutoCloseable {
         .isGreaterThan(devices.stream().mapToInt(device -> device.contents().size()).sum());
     cascade();
     assertThat(comparisons).as("the comparisons of HTTP routes").isPositive();
+    assertThat(batches).as("the batches without a verified outcome").isEmpty();
   }
 
   /** After the offline horizon, exactly the descendants of the deleted documents are deleted. */
@@ -125,6 +152,7 @@ final class TeamSimulation implements AutoCloseable {
     for (int task = 0; task < TASKS; task++) {
       patch(0, "task/p/" + task, Map.of("job", anyProject()));
       patch(0, "remark/p/" + task, Map.of("task", "p/" + task));
+      ChildRoutes.attach(cluster, "remark/p/" + task);
     }
     List<String> owners = new ArrayList<>(USERS);
     owners.add(USERS.get(0));
@@ -159,9 +187,15 @@ final class TeamSimulation implements AutoCloseable {
   private void steps() {
     for (int i = 0; i < STEPS_PER_ROUND; i++) {
       UserDevice device = pick(devices);
-      switch (random.nextInt(15)) {
+      switch (random.nextInt(17)) {
         case 10, 11, 12 -> operateOnFamily(anyNode());
         case 13, 14 -> writeChildOn(device);
+        case 15, 16 -> {
+          // The stranger's device would show its own pending writes.
+          if (!device.user().equals(STRANGER)) {
+            batchOn(device, pick(KINDS), heldProject(device));
+          }
+        }
         case 0, 1, 2, 3 -> operate(anyNode());
         case 4, 5, 6 -> writeOn(device);
         case 7 -> {
@@ -202,12 +236,16 @@ final class TeamSimulation implements AutoCloseable {
     String task = "p/" + random.nextInt(TASKS);
     switch (random.nextInt(11)) {
       case 8, 9, 10 -> batch(node, task);
-      case 0, 1, 2 -> patch(node, "task/" + task, Map.of("job", anyProject()));
+      case 0, 1, 2 -> patch(node, "task/" + task, Map.of("job", anyProject(), "step", newChild()));
       case 3 -> patch(node, "remark/" + newChild(), Map.of("task", task));
       case 4 -> delete(node, random.nextBoolean() ? "job/" + anyProject() : "task/" + task);
       default -> patch(node, "job/" + anyProject(), assignment());
     }
-    comparisons += ChildRoutes.verify(cluster, RULES, node, pick(USERS)) ? 1 : 0;
+    compareRoutes(node, pick(USERS));
+  }
+
+  private void compareRoutes(int node, String user) {
+    comparisons += ChildRoutes.verify(cluster, RULES, node, user, log.size()) ? 1 : 0;
   }
 
   /**
@@ -239,7 +277,7 @@ final class TeamSimulation implements AutoCloseable {
   /** The parent may have been moved or deleted by the time that the write arrives. */
   private void writeChildOn(UserDevice device) {
     Set<String> held = device.contents().keySet();
-    Optional<String> job = any(held, "job/p/").map(key -> key.substring("job/".length()));
+    Optional<String> job = any(held, "job/p/").map(TeamSimulation::idOf);
     Optional<String> task = any(held, "task/");
     String project = anyProject();
     String id = newChild();
@@ -249,6 +287,49 @@ final class TeamSimulation implements AutoCloseable {
       patch(device, "task/" + id, Map.of("job", job.get()));
       patch(device, "remark/" + id, Map.of("task", id));
     }
+  }
+
+  private TeamBatch batchOn(UserDevice device, Kind kind, String project) {
+    Optional<String> moved = any(device.contents().keySet(), "task/").map(TeamSimulation::idOf);
+    Kind possible = kind == Kind.WITH_MOVE && moved.isEmpty() ? Kind.FAMILY : kind;
+    TeamBatch batch = new TeamBatch(device, possible, newChild(), project, moved.orElse(""));
+    note(device, "makes " + batch);
+    batches.add(batch);
+    return batch;
+  }
+
+  /**
+   * While the nodes agree and no write is in flight, the oracle also knows each part's verdict. If
+   * the device is offline, the project may change before the batch arrives.
+   */
+  private void predictBatch(UserDevice device) {
+    device.awaitExactlyReadable(RULES);
+    String project = heldProject(device);
+    boolean isOffline = random.nextBoolean();
+    device.setOnline(!isOffline);
+    Map<String, JsonNode> all = TeamRules.contents(cluster, 0);
+    TeamBatch batch = batchOn(device, pick(KINDS), project);
+    if (isOffline) {
+      switch (random.nextInt(4)) {
+        case 0 -> delete(0, "job/" + project);
+        case 1 -> patch(0, "job/" + project, assignment());
+        default -> log.add("the project stays as it is");
+      }
+      cluster.replicate();
+      all = TeamRules.contents(cluster, 0);
+      device.setOnline(true);
+    }
+    ClockedCluster.await("the verdicts of " + batch).untilAsserted(device::assertSynced);
+    assertThat(batch.refusals()).as("%s", batch).isEqualTo(batch.expectedRefusals(RULES, all));
+  }
+
+  /** Returns a project that the device holds, or else any. */
+  private String heldProject(UserDevice device) {
+    return any(device.contents().keySet(), "job/p/").map(TeamSimulation::idOf).orElse(anyProject());
+  }
+
+  private static String idOf(String key) {
+    return key.substring(key.indexOf('/') + 1);
   }
 
   private String anyProject() {
@@ -294,11 +375,40 @@ final class TeamSimulation implements AutoCloseable {
     for (UserDevice device : online) {
       ClockedCluster.await("the queue of " + device.user()).untilAsserted(device::assertSynced);
     }
+    List<UserDevice> members = online.stream().filter(it -> !it.user().equals(STRANGER)).toList();
+    any(members).ifPresent(this::predictBatch);
+    List<TeamBatch> sent = batches.stream().filter(it -> it.device().isOnline()).toList();
+    // The writes of devices may still be replicating, so the oracle is evaluated in each attempt.
+    ClockedCluster.await("devices and streams have what their users may read")
+        .pollInterval(Duration.ofMillis(100))
+        .untilAsserted(
+            () -> {
+              online.forEach(UserDevice::assertSynced);
+              Map<String, JsonNode> all = TeamRules.agreedContents(cluster);
+              online.forEach(device -> device.assertExactlyReadable(RULES, all));
+              sent.forEach(batch -> batch.verify(all, everDeleted));
+              stream.ifPresent(it -> verifyStream(it, all));
+            });
+    int accepted = (int) sent.stream().filter(it -> it.refusals().isEmpty()).count();
+    acceptedBatches += accepted;
+    refusedBatches += sent.size() - accepted;
+    batches.removeAll(sent);
     for (UserDevice device : online) {
-      device.awaitExactlyReadable(RULES);
       device.contents().keySet().forEach(key -> everHeld.add(device.client().device() + " " + key));
     }
-    comparisons += ChildRoutes.verify(cluster, RULES, anyNode(), pick(devices).user()) ? 1 : 0;
+    compareRoutes(anyNode(), pick(devices).user());
+    stream.ifPresent(ChildStream::close);
+    Set<String> children = ChildRoutes.children(TeamRules.contents(cluster, 0).keySet());
+    stream = Optional.of(new ChildStream(cluster, anyNode(), pick(USERS), children));
+  }
+
+  /** A subscription ends with its user's access, except that a deleted child keeps its readers. */
+  private void verifyStream(ChildStream subscribed, Map<String, JsonNode> all) {
+    Set<String> open = subscribed.open();
+    open.retainAll(all.keySet());
+    assertThat(RULES.readable(subscribed.user(), all).keySet())
+        .as("what %s may read, and is still subscribed to", subscribed.user())
+        .containsAll(open);
   }
 
   private void patch(int node, String key, Map<String, String> fields) {
@@ -308,6 +418,7 @@ final class TeamSimulation implements AutoCloseable {
   }
 
   private void delete(int node, String key) {
+    everDeleted.add(key);
     send(node, key, json("{'command':'delete'}"));
   }
 
@@ -350,15 +461,18 @@ final class TeamSimulation implements AutoCloseable {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** Draws one number whatever the keys are, so that timing does not shift the later choices. */
   private Optional<String> any(Collection<String> keys, String prefix) {
-    double position = random.nextDouble();
-    List<String> matches = keys.stream().filter(key -> key.startsWith(prefix)).toList();
-    return matches.stream().skip((long) (position * matches.size())).findFirst();
+    return any(keys.stream().filter(key -> key.startsWith(prefix)).toList());
+  }
+
+  /** Draws one number whatever the choices are, so that timing does not shift the later ones. */
+  private <T> Optional<T> any(List<T> choices) {
+    return choices.stream().skip((long) (random.nextDouble() * choices.size())).findFirst();
   }
 
   @Override
   public void close() {
+    stream.ifPresent(ChildStream::close);
     devices.forEach(UserDevice::close);
     cluster.close();
     accounts.close();

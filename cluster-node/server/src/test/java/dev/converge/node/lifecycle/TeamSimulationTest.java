@@ -32,6 +32,7 @@ class TeamSimulationTest {
                 .formatted(seed, e.getMessage(), simulation.log()),
             e);
       }
+      System.out.println("seed " + seed + ": " + simulation.summary());
     }
   }
 }

@@ -116,12 +116,12 @@ final class UserDevice implements AutoCloseable {
         .untilAsserted(
             () -> {
               assertSynced();
-              Map<String, JsonNode> all = TeamRules.contents(cluster, cluster.running().get(0));
-              for (int node : cluster.running()) {
-                assertThat(TeamRules.contents(cluster, node)).as(cluster.name(node)).isEqualTo(all);
-              }
-              assertThat(contents()).isEqualTo(rules.readable(user, all));
+              assertExactlyReadable(rules, TeamRules.agreedContents(cluster));
             });
+  }
+
+  void assertExactlyReadable(TeamRules rules, Map<String, JsonNode> all) {
+    assertThat(contents()).as(client.device()).isEqualTo(rules.readable(user, all));
   }
 
   @Override
