@@ -125,10 +125,10 @@ class BankTest {
     awaitMembers("at the start");
     books.deposits().forEach(deposit -> tellers.send(deposit, 0));
     settle("the deposits");
-    writers.add(new Phone(device("socket"), urls, 0));
-    writers.add(new Phone(device("polling").httpOnly(), urls, 1));
+    writers.add(new Phone(device("socket"), urls));
+    writers.add(new Phone(device("polling").httpOnly(), urls));
     phones.addAll(writers);
-    phones.add(new Phone(device("reader"), urls, 2));
+    phones.add(new Phone(device("reader"), urls));
     settle("the devices");
   }
 
@@ -141,7 +141,12 @@ class BankTest {
     int victim = random.nextInt(names.size());
     writers.get(0).moveTo(victim);
     int retries = tellers.retries();
-    tellers.during(LOAD, () -> group.kill(names.get(victim)));
+    tellers.during(
+        LOAD,
+        () -> {
+          group.kill(names.get(victim));
+          writers.get(0).roam();
+        });
     tellers.during(LOAD, () -> group.start(names.get(victim)));
     assertThat(tellers.retries()).isGreaterThan(retries);
     tellers.during(LOAD, () -> backups.take(urls.get(victim), null));
@@ -189,12 +194,17 @@ class BankTest {
     Set<String> former = auditor.replicas();
     writers.get(0).moveTo(second);
     writers.get(1).moveTo(third);
+    Phone reader = phones.get(2);
+    reader.moveTo(second);
     tellers.during(LOAD, () -> List.of(second, third).forEach(this::isolate));
     List<Transfer> lone = new ArrayList<>();
     for (int i = 0; i < LOAD / 4; i++) {
       lone.add(books.next());
       tellers.attempt(lone.get(i), i % 2 == 0 ? second : third).expectSuccess();
     }
+    // The survivor lacks what this device has seen, and shortens its sync cursor.
+    await("a device at an isolated node", () -> reader.assertShowsWhatIsAt(nodes.get(second)));
+    reader.moveTo(survivor);
     Map<String, ?> request = Map.of("replicas", othersThan(survivor), "force", true);
     tellers.during(
         LOAD,
@@ -207,6 +217,7 @@ class BankTest {
         });
     tellers.during(LOAD, group::heal);
     settle("a forced retirement");
+    phones.forEach(Phone::roam);
     for (Transfer transfer : lone) {
       assertThat(auditor.originOf(transfer)).as("the writer of %s", transfer).isNotIn(former);
     }

@@ -8,8 +8,7 @@ import dev.converge.edge.client.EdgeConfig;
 import dev.converge.edge.client.Query;
 import dev.converge.edge.client.QueueStatistics;
 import dev.converge.edge.client.core.Settings;
-import java.util.ArrayList;
-import java.util.Collections;
+import dev.converge.multinode.suite.JsonHttp;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,28 +38,35 @@ final class Phone implements AutoCloseable {
   private volatile EdgeClient client;
   private volatile boolean isClosed;
 
-  Phone(EdgeConfig config, List<String> gateways, int first) {
+  Phone(EdgeConfig config, List<String> gateways) {
     this.config = config.settings(QUICK);
     this.gateways = gateways;
-    this.client = open(first);
+    this.client = open(gateways);
     watcher.setDaemon(true);
     watcher.start();
   }
 
-  private EdgeClient open(int first) {
-    List<String> order = new ArrayList<>(gateways);
-    Collections.rotate(order, -first);
-    EdgeClient opened = EdgeClient.open(config.gateway(order.toArray(String[]::new)));
+  private EdgeClient open(List<String> allowed) {
+    EdgeClient opened = EdgeClient.open(config.gateway(allowed.toArray(String[]::new)));
     opened.listen(news -> changes.release());
     opened.want("counter", "");
     return opened;
   }
 
-  /** Restarts the device with whatever it has queued, online and at another gateway. */
-  synchronized void moveTo(int gateway) {
+  /** Restarts the device with whatever it has queued, online and at one gateway. */
+  void moveTo(int gateway) {
+    restart(List.of(gateways.get(gateway)));
+  }
+
+  /** Restarts the device at a random gateway, from which it fails over to the others. */
+  void roam() {
+    restart(gateways);
+  }
+
+  private synchronized void restart(List<String> allowed) {
     synchronized (opening) {
       client.close();
-      client = open(gateway);
+      client = open(allowed);
     }
   }
 
@@ -132,6 +138,10 @@ final class Phone implements AutoCloseable {
     assertThat(queued()).as("queued at %s, %s", client.device(), client.status()).isZero();
     assertThat(client.isLoaded()).as("%s is loaded, %s", client.device(), client.status()).isTrue();
     Books.assertEqual(client.device(), balances(), expected);
+  }
+
+  synchronized void assertShowsWhatIsAt(JsonHttp node) throws Exception {
+    Books.assertEqual(client.device(), balances(), Books.read(node));
   }
 
   void assertNoWrongView() {

@@ -442,8 +442,9 @@ public final class EdgeClient implements AutoCloseable {
 
   /**
    * Returns whether the device has all that it has subscribed to, as of one sync since it was
-   * opened. It then shows every {@linkplain #batch batch} completely or not at all. That holds
-   * within the result of a query; a batch may arrive between two calls.
+   * opened, at a gateway that had all of its states. It then shows every {@linkplain #batch batch}
+   * completely or not at all. That holds within the result of a query; a batch may arrive between
+   * two calls.
    */
   public boolean isLoaded() {
     return loop.state().isLoaded();

@@ -418,6 +418,8 @@ public sealed interface Frame {
    * @param more whether there is more behind this checkpoint already
    * @param access the user's groups, to be applied before the items; null if they are unchanged
    * @param sums what the device should hold after this frame; null if it need not compare
+   * @param lagging whether the device has events that the gateway lacks, so that these states may
+   *     lack parts of the device's batches
    */
   record Changes(
       long ask,
@@ -426,11 +428,24 @@ public sealed interface Frame {
       long finalTo,
       boolean more,
       @Nullable Access access,
-      @Nullable List<Sum> sums)
+      @Nullable List<Sum> sums,
+      boolean lagging)
       implements Frame {
     public Changes {
       items = List.copyOf(items);
       sums = sums == null ? null : List.copyOf(sums);
+    }
+
+    /** Creates changes that are not lagging. */
+    public Changes(
+        long ask,
+        List<EntityState> items,
+        String from,
+        long finalTo,
+        boolean more,
+        @Nullable Access access,
+        @Nullable List<Sum> sums) {
+      this(ask, items, from, finalTo, more, access, sums, false);
     }
 
     /** Creates the changes for a caller to whom no access rules apply. */

@@ -57,7 +57,8 @@ final class FrameReader {
               part.number("finalTo", 0),
               part.flag("more"),
               part.has("access") ? access(part.part("access")) : null,
-              part.has("sums") ? sums(part) : null);
+              part.has("sums") ? sums(part) : null,
+              part.flag("lagging"));
       case "answer" ->
           new Frame.Answer(
               part.number("ask"),

@@ -109,6 +109,9 @@ final class FrameWriter {
     if (changes.more()) {
       node.put("more", true);
     }
+    if (changes.lagging()) {
+      node.put("lagging", true);
+    }
     Frame.Access access = changes.access();
     if (access != null) {
       ObjectNode one = node.putObject("access");

@@ -124,6 +124,11 @@ final class Downstream {
       return wanted.hasBatches() && open.can(Capabilities.BATCHES);
     }
 
+    /** Ignores {@link #hasBatches}, because a lagging node may not know of the first batch. */
+    boolean isLaggingAt(SessionToken upTo) {
+      return open.can(Capabilities.BATCHES) && !wanted.covers(upTo, open.history().lastChecked());
+    }
+
     /** Returns a response that makes no progress. */
     Frame.Changes unchanged(long finalTo) {
       String cursor = from.text() + (held == null ? "" : held.text());
@@ -335,7 +340,7 @@ final class Downstream {
                         consistent.isTorn() ? null : start,
                         user == null ? Set.of() : user.user().groups());
               }
-              return finish(request, filled, changes, user, consistent);
+              return finish(request, filled, changes, user, consistent, request.isLaggingAt(upTo));
             });
   }
 
@@ -344,7 +349,8 @@ final class Downstream {
       ChangesPage filled,
       Frame.Changes changes,
       @Nullable UserPage user,
-      @Nullable ConsistentPage consistent) {
+      @Nullable ConsistentPage consistent,
+      boolean isLagging) {
     SelectedPartitions wanted = request.wanted();
     boolean lacksPartition = user == null && !changes.more() && !wanted.isComplete();
     boolean mustComplete =
@@ -364,7 +370,7 @@ final class Downstream {
     return all.thenApply(
         frame ->
             new Page(
-                mustComplete || lacksPartition ? withMore(frame) : frame,
+                ended(frame, mustComplete || lacksPartition, isLagging),
                 filled.isDeferred(),
                 lacksPartition,
                 isOutdated,
@@ -372,15 +378,16 @@ final class Downstream {
                 user));
   }
 
-  private static Frame.Changes withMore(Frame.Changes frame) {
+  private static Frame.Changes ended(Frame.Changes frame, boolean hasMore, boolean isLagging) {
     return new Frame.Changes(
         frame.ask(),
         frame.items(),
         frame.from(),
         frame.finalTo(),
-        true,
+        hasMore || frame.more(),
         frame.access(),
-        frame.sums());
+        frame.sums(),
+        isLagging);
   }
 
   private CompletableFuture<Encoded> forList(

@@ -186,6 +186,7 @@ final class Handshakes {
     }
     open.denies(!scoped.denied().isEmpty());
     open.history().helloReceived(history);
+    historyVerifier.reloadIfCut(open, history);
     exchange.session = open;
     exchange.onHello.accept(open);
     SyncLog.helloReceived(open);

@@ -163,18 +163,14 @@ final class HistoryVerifier {
   }
 
   /**
-   * Returns whether a device may show a batch that a retirement has cut off. Changes would replace
-   * its parts one by one, as their entities happen to be written, so the device must reload.
+   * Makes a device reload if it may show a batch that a retirement has cut off. Changes would
+   * replace its parts one by one, as their entities happen to be written. The device's history
+   * tells, and its sync cursor does not, because a lagging gateway shortens that.
    */
-  boolean mayHoldLostBatch(OpenSession open, SyncCursor from) {
-    if (!open.can(Capabilities.BATCHES) || !open.can(Capabilities.HISTORY)) {
-      return false;
+  void reloadIfCut(OpenSession open, HistoryCheck check) {
+    if (check.mayHaveCutBatch() && open.can(Capabilities.BATCHES)) {
+      open.history().reset(reload(open, "it has events that a retirement has cut off"));
     }
-    return inOpenPartitions(from.rows()).entrySet().stream()
-        .anyMatch(
-            part ->
-                part.getKey().recent().hasBatches()
-                    && !part.getKey().reachable(part.getValue()).covers(part.getValue()));
   }
 
   /** Returns the response to a frame if the device's history is lost; otherwise empty. */
@@ -216,8 +212,14 @@ final class HistoryVerifier {
       history.reset(
           reset(
               open.device(),
-              new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp)));
+              new HistoryCheck(history.known(), history.pending(), Map.of(), isGivenUp, false)));
     }
+    return pendingObjection(open);
+  }
+
+  /** Judges the events that this node lacked, and returns the session's reset if it has one. */
+  CompletionStage<Optional<Frame>> pendingObjection(OpenSession open) {
+    SessionHistory history = open.history();
     List<TimedPositions> pending = history.pending();
     if (history.reset() != null || pending.isEmpty() || !decidability(pending).contains(true)) {
       return completedFuture(Optional.ofNullable(history.reset()));
@@ -235,6 +237,7 @@ final class HistoryVerifier {
                 history.reset(reset(open.device(), check));
               } else {
                 history.checked(check);
+                reloadIfCut(open, check);
               }
               return Optional.ofNullable(history.reset());
             });

@@ -102,6 +102,14 @@ final class SelectedPartitions {
     return parts.stream().anyMatch(part -> part.partition().recent().hasBatches());
   }
 
+  /** Returns whether a token covers those of the positions that are in the open partitions. */
+  boolean covers(SessionToken token, VersionVector rows) {
+    Map<Integer, VersionVector> divided = LogPositions.byPartition(node.layout(), rows);
+    return parts.stream()
+        .map(part -> divided.get(part.partition().id().number()))
+        .allMatch(own -> own == null || token.positions().covers(own));
+  }
+
   /** Returns whether all the partitions were open. */
   boolean isComplete() {
     return closed.isEmpty();

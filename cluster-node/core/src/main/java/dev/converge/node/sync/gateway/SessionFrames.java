@@ -140,9 +140,7 @@ final class SessionFrames {
                 differs(open, got, from)
                     .thenCompose(
                         differs ->
-                            differs
-                                ? reload(open, "the digest of its states differs from this node's")
-                                : changes(open, got, from, held, decisions)));
+                            differs ? reload(open) : changes(open, got, from, held, decisions)));
   }
 
   private CompletionStage<Boolean> differs(OpenSession open, Frame.Got got, SyncCursor from) {
@@ -156,8 +154,9 @@ final class SessionFrames {
         : downstream.differs(open, from, digest);
   }
 
-  private CompletionStage<List<Frame>> reload(OpenSession open, String why) {
-    Frame.Reset reset = historyVerifier.reload(open, why);
+  private CompletionStage<List<Frame>> reload(OpenSession open) {
+    Frame.Reset reset =
+        historyVerifier.reload(open, "the digest of its states differs from this node's");
     open.history().reset(reset);
     return reply(reset);
   }
@@ -178,10 +177,14 @@ final class SessionFrames {
                     : completedFuture(changes))
         .thenCompose(
             changes ->
-                // Checked last, because a node may be retired during a long poll.
-                historyVerifier.mayHoldLostBatch(open, from)
-                    ? reload(open, "it has events that a retirement has cut off")
-                    : completedFuture(withNotifications(open, changes, decisions)));
+                // Checked again, because a replica may be retired during a long poll.
+                historyVerifier
+                    .pendingObjection(open)
+                    .thenApply(
+                        objection ->
+                            objection
+                                .map(List::of)
+                                .orElseGet(() -> withNotifications(open, changes, decisions))));
   }
 
   private List<Frame> withNotifications(

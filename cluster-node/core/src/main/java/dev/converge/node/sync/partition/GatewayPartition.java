@@ -48,7 +48,7 @@ public interface GatewayPartition {
    */
   long finalTo();
 
-  /** Returns whether the journal is empty only because the replica has not joined its set yet. */
+  /** Returns whether the replica began without data, and does not serve that of its set yet. */
   default boolean isJoining() {
     return false;
   }

@@ -20,14 +20,17 @@ import java.util.stream.Stream;
  * @param pending those that this node lacks but another may have; each entry is for one partition
  * @param lost the last remaining position of each log that has lost rows
  * @param isGivenUp whether the loss is due to a restore from a backup
+ * @param mayHaveCutBatch whether it names events that a retirement has cut off, which may be parts
+ *     of a batch
  */
 public record HistoryCheck(
     VersionVector known,
     List<TimedPositions> pending,
     Map<ReplicaId, Long> lost,
-    boolean isGivenUp) {
+    boolean isGivenUp,
+    boolean mayHaveCutBatch) {
   public static final HistoryCheck EMPTY =
-      new HistoryCheck(VersionVector.empty(), List.of(), Map.of(), false);
+      new HistoryCheck(VersionVector.empty(), List.of(), Map.of(), false, false);
 
   /**
    * Checks stamps whose positions are all those of events. The positions in a closed partition stay
@@ -69,7 +72,7 @@ public record HistoryCheck(
   }
 
   private HistoryCheck withPending(List<TimedPositions> stamps) {
-    return new HistoryCheck(known, stamps, lost, isGivenUp);
+    return new HistoryCheck(known, stamps, lost, isGivenUp, mayHaveCutBatch);
   }
 
   /** Checks the positions of a sync cursor, which may be those of other rows than events. */
@@ -92,6 +95,9 @@ public record HistoryCheck(
       long here = Math.min(lsn, held.get(origin));
       boolean isGone = here < lsn && (isFinal || partition.hasWholeLog(origin));
       boolean isEvent = areEvents && here == entry.getValue();
+      boolean isCut = lsn < entry.getValue();
+      // A joining node does not know yet whether its cluster has batches.
+      boolean isDecided = here == lsn && !(isCut && partition.isJoining());
       VersionVector named = at(origin, entry.getValue());
       if (partition.isGivenUp(named)) {
         all = all.thenApply(before -> before.and(lost(origin, here, true)));
@@ -110,8 +116,9 @@ public record HistoryCheck(
                 }
                 // A cut-off may be no event, so neither result names it.
                 return before.and(
-                    here == lsn
-                        ? known(at(origin, match.lastEvent()))
+                    isDecided
+                        ? known(
+                            at(origin, match.lastEvent()), isCut && partition.recent().hasBatches())
                         : pending(new TimedPositions(named, stamp.time())));
               });
     }
@@ -125,15 +132,15 @@ public record HistoryCheck(
   private static HistoryCheck lost(ReplicaId origin, long left, boolean isGivenUp) {
     // A backup may end with another row than an event, which a history must not name.
     VersionVector known = isGivenUp ? VersionVector.empty() : at(origin, left);
-    return new HistoryCheck(known, List.of(), Map.of(origin, left), isGivenUp);
+    return new HistoryCheck(known, List.of(), Map.of(origin, left), isGivenUp, false);
   }
 
-  private static HistoryCheck known(VersionVector events) {
-    return new HistoryCheck(events, List.of(), Map.of(), false);
+  private static HistoryCheck known(VersionVector events, boolean mayHaveCutBatch) {
+    return new HistoryCheck(events, List.of(), Map.of(), false, mayHaveCutBatch);
   }
 
   private static HistoryCheck pending(TimedPositions stamp) {
-    return new HistoryCheck(VersionVector.empty(), List.of(stamp), Map.of(), false);
+    return new HistoryCheck(VersionVector.empty(), List.of(stamp), Map.of(), false, false);
   }
 
   public HistoryCheck and(HistoryCheck other) {
@@ -143,7 +150,8 @@ public record HistoryCheck(
         known.merge(other.known),
         Stream.concat(pending.stream(), other.pending.stream()).toList(),
         both,
-        isGivenUp || other.isGivenUp);
+        isGivenUp || other.isGivenUp,
+        mayHaveCutBatch || other.mayHaveCutBatch);
   }
 
   public boolean isLost() {

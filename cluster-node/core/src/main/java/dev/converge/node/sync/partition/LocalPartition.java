@@ -64,6 +64,8 @@ public final class LocalPartition implements HostedPartition {
    */
   private volatile VersionVector heldBefore;
 
+  private volatile boolean isJoining;
+
   /**
    * Attaches to a partition.
    *
@@ -79,6 +81,7 @@ public final class LocalPartition implements HostedPartition {
     this.records = new DeviceRecords(partition, worker);
     this.worker = worker;
     this.heldBefore = recent.upTo();
+    this.isJoining = log.held().isEmpty();
   }
 
   /** Returns a positive number that differs each time that the partition opens. */
@@ -246,7 +249,11 @@ public final class LocalPartition implements HostedPartition {
 
   @Override
   public boolean isJoining() {
-    return log.held().isEmpty() && replicas.refusesWrites() != null;
+    if (isJoining && replicas.refusesWrites() == null && recent.upTo().covers(log.held())) {
+      noteBatches();
+      isJoining = false;
+    }
+    return isJoining;
   }
 
   @Override

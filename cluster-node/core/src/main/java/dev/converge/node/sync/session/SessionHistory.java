@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionHistory {
   private VersionVector known = VersionVector.empty();
   private List<TimedPositions> pending = List.of();
+  private VersionVector checked = VersionVector.empty();
   private Frame.@Nullable Reset reset;
 
   /** Begins again with what a hello has named. */
@@ -26,7 +27,13 @@ public final class SessionHistory {
 
   public synchronized void checked(HistoryCheck check) {
     known = known.merge(check.known());
+    checked = check.known();
     pending = check.pending();
+  }
+
+  /** Returns the events that the device had at the last check, possibly from other nodes. */
+  public synchronized VersionVector lastChecked() {
+    return checked.merge(TimedPositions.rowsOf(pending));
   }
 
   public synchronized VersionVector known() {

@@ -156,9 +156,6 @@ class GatewayHistoriesTest {
     /** The tags of each batch, with their entities. */
     private final List<Map<String, EntityName>> batches = new ArrayList<>();
 
-    /** The phones that were loading from a gateway that lacked some of what they had. */
-    private final Set<String> misled = new HashSet<>();
-
     /** The entities that each phone had when it was last loaded, until it begins to load again. */
     private final Map<SimulatedPhone, List<EntityName>> loaded = new HashMap<>();
 
@@ -331,9 +328,6 @@ class GatewayHistoriesTest {
     /** Posts a message as the HTTP transports do. */
     private List<Frame> post(SimulatedPhone phone, String link, byte[] message, int repetitions) {
       int node = isBalanced ? requests++ % gateways.size() : links.getOrDefault(link, 0);
-      if (!phone.state().isLoaded() && lacksStatesOf(nodes.get(node), phone)) {
-        misled.add(phone.name);
-      }
       if (hasBatches && trouble > 0 && batches.size() < 60 && happens(0.2)) {
         applicationBatch(nodes.get(node)); // often between two pages
       }
@@ -362,16 +356,6 @@ class GatewayHistoriesTest {
       node.partitionOf("north/")
           .writeBatch(
               new TreeMap<>(Map.of(name + ".0", "tags|north/a", name + ".1", "tags|north/c")));
-    }
-
-    private static boolean lacksStatesOf(SimulatedHost node, SimulatedPhone phone) {
-      return phone
-              .state()
-              .entities()
-              .findKey(
-                  (name, known) ->
-                      !node.partitionOf(name.id()).vector().covers(known.seen().positions()))
-          != null;
     }
 
     private static Frame atOnce(Frame frame) {
@@ -480,7 +464,7 @@ class GatewayHistoriesTest {
      * that it cannot accept must not change that.
      */
     private void checkBatches(SimulatedPhone phone) {
-      if (batches.isEmpty() || misled.contains(phone.name)) {
+      if (batches.isEmpty()) {
         return;
       }
       if (phone.state().isLoaded()) {

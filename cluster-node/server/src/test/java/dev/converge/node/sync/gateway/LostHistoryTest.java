@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.VersionVector;
+import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.Digest;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Filter;
@@ -20,7 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Devices at a node whose files were put back, so that it gives log positions out again. */
 class LostHistoryTest {
@@ -150,6 +154,61 @@ class LostHistoryTest {
     assertThat(phone.hello(ALL)).isInstanceOf(Frame.Welcome.class);
     lagging.node.pull(nodes.get(0), Integer.MAX_VALUE);
     assertIsNeverReset();
+  }
+
+  /** Gives the device a batch that only node-1 has, and moves it to node-2; returns its cursor. */
+  private String moveWithBatchToLaggingGateway() {
+    phone.can = Set.of(Capabilities.HISTORY, Capabilities.PROBLEMS, Capabilities.BATCHES);
+    SimulatedGateway other = new SimulatedGateway(node("node-2"));
+    server.node.writeBatch(Map.of("first", "tags|a", "second", "tags|b"));
+    other.node.pull(server.node, Integer.MAX_VALUE);
+    server.node.writeBatch(Map.of("third", "tags|a", "fourth", "tags|b"));
+    phone.hello(ALL);
+    Frame.Changes loaded = phone.changes(null);
+    assertThat(loaded.lagging()).isFalse();
+    server = other;
+    phone.session = null;
+    phone.hello(ALL);
+    Frame.Changes lagging = phone.changes(loaded.from());
+    assertThat(lagging.lagging()).isTrue();
+    return lagging.from();
+  }
+
+  @Test
+  void aGatewayStopsLaggingWhenItHasTheEventsOfTheDevice() {
+    String from = moveWithBatchToLaggingGateway();
+    server.node.pull(nodes.get(0), Integer.MAX_VALUE);
+    assertThat(phone.changes(from).lagging()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeviceWithABatchThatIsCutOffReloadsOnceAlthoughItsCursorIsShorter(boolean reconnects) {
+    String from = moveWithBatchToLaggingGateway();
+    server.node.cutOffs.put(ReplicaId.of("node-1"), 2L);
+    if (reconnects) {
+      phone.session = null;
+      phone.hello(ALL);
+    }
+    assertThat(phone.ask(new Frame.Got(1, from, List.of(), 0)))
+        .isInstanceOfSatisfying(
+            Frame.Reset.class,
+            reset -> {
+              assertThat(reset.kept()).isNull();
+              phone.history = reset.history();
+            });
+    phone.hello(ALL);
+    assertThat(phone.changes(null).items()).hasSize(2);
+  }
+
+  @Test
+  void aLongPollDoesNotReplaceOnePartOfABatchThatIsCutOffMeanwhile() {
+    String from = moveWithBatchToLaggingGateway();
+    CompletableFuture<List<Frame>> poll = phone.send(new Frame.Got(2, from, List.of(), 30_000));
+    assertThat(poll).isNotDone();
+    server.node.cutOffs.put(ReplicaId.of("node-1"), 2L);
+    server.write("a");
+    assertThat(poll.join()).last().isInstanceOf(Frame.Reset.class);
   }
 
   @Test

@@ -34,9 +34,11 @@ public final class Batches {
   record Progress(boolean isWhole, long firstRequest, int blocked, long shown) {
     static final Progress NONE = new Progress(false, 0, 0, 0);
 
-    Progress stored(Frame.Changes changes, long nextRequest) {
+    /** A lagging gateway keeps batches whole, but cannot complete those that the device has. */
+    Progress stored(Frame.Changes changes, long nextRequest, DeviceState before) {
       if (!changes.more()) {
-        return new Progress(changes.ask() >= firstRequest, firstRequest, 0, shown);
+        boolean isComplete = !changes.lagging() || before.isLoaded();
+        return new Progress(isComplete && changes.ask() >= firstRequest, firstRequest, 0, shown);
       }
       return changes.items().isEmpty() ? this : new Progress(false, nextRequest, 0, shown);
     }

@@ -24,6 +24,7 @@ final class Divergence {
     step.facts = step.facts.history(reset.history()).withAccess(null);
     step.checkpoint = null;
     step.finalTo = 0;
+    step.batches = step.batches.showing();
     step.mustScrub |= reset.removed();
     step.reloadRanges(range -> true);
     step.entities.forEach((name, tracked) -> step.discard(name));

@@ -153,7 +153,9 @@ final class Downloads {
       Groups.compare(step, session.welcome().want(), sums);
     }
     step.batches =
-        isBlocked ? step.batches.blockedAgain() : step.batches.stored(changes, step.counter + 1);
+        isBlocked
+            ? step.batches.blockedAgain()
+            : step.batches.stored(changes, step.counter + 1, step.before);
     boolean mustRequestAgain =
         lacksBase
             || !step.connection.suspects().isEmpty()

@@ -42,6 +42,7 @@ public final class Patches {
         changes.finalTo(),
         changes.more(),
         changes.access(),
-        changes.sums());
+        changes.sums(),
+        changes.lagging());
   }
 }
