@@ -57,6 +57,9 @@ class BankTest {
   /** More than the retention. */
   private static final Duration AGE = Duration.ofMinutes(61);
 
+  /** A node does not compact for this long after a joiner or a backup has copied its journal. */
+  private static final Duration COMPACTION_PAUSE = Duration.ofMinutes(5);
+
   private static final String BUSY = "/v1/entities/counter/" + Books.BUSY.replace("/", "%2F");
 
   private final MultiNode group;
@@ -239,7 +242,8 @@ class BankTest {
     awaitMembers("after an hour");
     tellers.during(LOAD, () -> {});
     for (JsonHttp node : nodes) {
-      await("compaction", () -> assertThat(compactedEvents(node)).isGreaterThan(known / 2));
+      group.await(
+          "compaction", LIMIT.plus(COMPACTION_PAUSE), () -> compactedEvents(node) > known / 2);
     }
     assertThat(writers.get(1).queued()).isPositive();
     Instant until = Instant.now().plus(offset);
