@@ -169,6 +169,31 @@ class BatchOverHttpTest {
   }
 
   @Test
+  void aClaimCanBeReleasedInABatchButNotTaken() throws Exception {
+    String claim = "{'type':'claim','id':'room/9','body':{'command':'%s','owner':'bob'}}";
+    JsonNode refused =
+        problem(422, OPERATOR, batch(increment("room/paid"), claim.formatted("take")));
+    assertThat(refused.path("part").asInt()).isEqualTo(1);
+    assertThat(refused.path("detail").asText()).contains("take it first with write=final");
+    assertThat(count("room%2Fpaid")).isZero();
+
+    String release = batch(increment("room/paid"), claim.formatted("release"));
+    assertThat(node.send(OPERATOR, "POST", BATCH, release).statusCode()).isEqualTo(200);
+    assertThat(count("room%2Fpaid")).isOne();
+  }
+
+  @Test
+  void anErasureSaysThatItsIdWasNeverUsed() throws Exception {
+    node.send(OPERATOR, "POST", BATCH, batch(increment("gone/12")));
+    for (String id : List.of("1", "12")) {
+      String path = "/v1/entities/counter/gone%2F" + id + "/erase";
+      JsonNode erased = json(node.send(OPERATOR, "POST", path, "{'reason':'asked for'}"));
+      assertThat(erased.has("erased")).isTrue();
+      assertThat(erased.path("unused").asBoolean()).as(id).isEqualTo(id.equals("1"));
+    }
+  }
+
+  @Test
   void badBatchesAreRejectedWithTheRemedy() throws Exception {
     String many =
         IntStream.range(0, 101)
@@ -183,6 +208,9 @@ class BatchOverHttpTest {
       assertThat(problem(400, OPERATOR, batch(increment("bad/0"), part)).path("part").asInt())
           .isEqualTo(1);
     }
+    assertThat(
+            problem(400, OPERATOR, batch("{'key':1," + increment("bad/0").substring(1))).toString())
+        .contains("known fields: [body, id, ifMatch, ifNoneMatch, type]");
     problem(404, OPERATOR, batch(increment("bad/0"), patch("nothing", "bad/1", "")));
     if (Integer.getInteger("converge.partitions.count", 1) > 1) {
       assertThat(problem(400, OPERATOR, batch(increment("bad/0"), increment("worse/0"))).toString())

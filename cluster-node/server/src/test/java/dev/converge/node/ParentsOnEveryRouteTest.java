@@ -167,7 +167,7 @@ class ParentsOnEveryRouteTest {
     node.post(cy, ENTITIES + "task/o%2Ft", DELETE);
     Verdict late = device.write(device.patch("note", "o/late", "'task':'o/t'")).get(0);
     assertThat(late.rule()).isEqualTo("not-allowed");
-    assertThat(late.why()).contains("its parent must be an existing task");
+    assertThat(late.why()).contains("its parent, which must be an existing task");
     device.awaitKeys("task|o/t");
   }
 

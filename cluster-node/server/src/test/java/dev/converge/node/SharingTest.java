@@ -142,6 +142,16 @@ class SharingTest {
   }
 
   @Test
+  void anAddressThatNoUserCanHaveIsRefused() throws Exception {
+    node.put(ann, "board/case", "'owner':'ann'");
+    HttpResponse<String> refused =
+        node.patch(ann, "invitation/upper", "'board':'case','email':'Fay@Example.com'");
+    assertThat(refused.statusCode()).isEqualTo(422);
+    assertThat(refused.body()).contains("email:Fay@Example.com", "lower case");
+    assertThat(status(ann, "invitation/upper")).isEqualTo(404);
+  }
+
+  @Test
   void anExpiredInvitationIsRefusedByName() throws Exception {
     node.put(ann, "board/late", "'owner':'ann'");
     Instant expires = Instant.now().plusMillis(200);

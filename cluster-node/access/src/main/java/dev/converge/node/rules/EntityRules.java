@@ -93,6 +93,9 @@ record EntityRules(RuleBook book, String type, String id, Function<String, Conte
               && own().has(RuleKind.READERS)
               && book.link(type, id, next).readers() == null;
       own().requireGroups(id, old, next, changed, inherits);
+      if (!inherits) {
+        book.requireReachableAddresses(type, id, old, next);
+      }
     }
   }
 

@@ -27,6 +27,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -253,6 +254,22 @@ final class RuleBook {
     }
   }
 
+  /** Refuses new readers whose address no user can have, such as an invitation in upper case. */
+  void requireReachableAddresses(String type, String id, Content old, Content next) {
+    if (!reserved.hasEmail()) {
+      return;
+    }
+    for (String group : rulesOf(type).readers(id, next)) {
+      if (group.startsWith(ReservedGroups.EMAIL)
+          && !group.equals(group.toLowerCase(Locale.ROOT))
+          && !rulesOf(type).readers(id, old).contains(group)) {
+        String why =
+            "no user can be the reader '%s'; store the address in lower case".formatted(group);
+        throw new InvalidDocumentException(type, List.of(new Violation("", why)));
+      }
+    }
+  }
+
   /** Checks the outcome of a write against the schema. */
   void validate(String type, Content old, Content next, List<String> changed) {
     DocumentSchema schema = schemas.get(type);
@@ -270,10 +287,12 @@ final class RuleBook {
     Parent parent = parents.get(type);
     String hint = "";
     if (parent != null) {
-      hint = "; its parent must be an existing %s that you may read".formatted(parent.type());
+      hint =
+          "; it must name its parent, which must be an existing %s that you may read"
+              .formatted(parent.type());
       if (layout.isPartitioned() && !parent.isLike()) {
         hint +=
-            ", with the same partition key '%s', so start a child's id with its parent's key and '/'"
+            ", with the same partition key '%s' as the child, so start a child's id with its parent's key and '/'"
                 .formatted(layout.keyOf(id));
       }
     }

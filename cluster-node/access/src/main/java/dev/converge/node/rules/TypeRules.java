@@ -126,7 +126,7 @@ final class TypeRules {
       } catch (RuleException e) {
         failures.report(kind, id, e);
         throw new AccessDeniedException(
-            ("the rule %s of '%s' would fail after this write; set the fields that it uses, and"
+            ("the rule %s of '%s' would fail after this write; give the fields that it uses values of the right type, and"
                     + " name at most %d groups")
                 .formatted(kind.key(), type, MAX_GROUPS));
       }

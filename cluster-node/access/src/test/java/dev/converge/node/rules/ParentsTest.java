@@ -190,7 +190,7 @@ class ParentsTest {
           access.board.delete = "parent.a"             | its variables are id, old, user, now
           access.secret.readers = "[parent.a]"         | its variables are id, doc
           documents.board.sealed = [archived]          | uses the sealed field 'archived'
-          documents.board.on-parent-deleted = delete   | requires a document type as converge.access.board.parent
+          documents.board.on-parent-deleted = delete   | set converge.access.board.parent.type to a document type
           documents.card.on-parent-deleted = remove    | hide, delete
           """)
   void invalidSettingsAreReported(String setting, String message) {

@@ -208,7 +208,10 @@ public record AccessSettings(
     if (above == null || above.containsKey(LIKE)) {
       String relation = rules.containsKey(LIKE) ? "is like" : "has the parent type";
       return Optional.of(
-          "%s '%s', which has no readers of its own and no parent".formatted(relation, parent));
+          (above == null
+                  ? "%s '%s', which has no section in converge.access; correct the name, or add its rules"
+                  : "%s '%s', which has no readers of its own and no parent")
+              .formatted(relation, parent));
     }
     if (parent.equals(type) && !rules.containsKey(READERS)) {
       return Optional.of("is its own parent, and so needs readers for the entities at the top");
@@ -243,7 +246,8 @@ public record AccessSettings(
         if (parent == null || !declared.contains(parent)) {
           document.problem(
               ON_PARENT_DELETED,
-              "requires a document type as converge.access.%s.parent".formatted(type));
+              "needs a parent that can be deleted; set converge.access.%s.parent.type to a document type"
+                  .formatted(type));
         }
       }
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.converge.node.http.ApiSpec.Operation;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
+import dev.converge.node.json.Schemas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,9 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   }
 
   private static List<String> tags(Fields fields, String name) {
-    return fields.has(name) ? tags(fields.text(name), "the field '" + name + "'") : List.of();
+    return fields.offers(name, Schemas::text)
+        ? tags(fields.text(name), "the field '" + name + "'")
+        : List.of();
   }
 
   private static List<String> tags(Call call, String header) {

@@ -54,6 +54,7 @@ final class EraseCommand implements Callable<Integer> {
     String path = entity.path("erase") + (hasDescendants ? "?descendants=true" : "");
     PrintWriter out = spec.commandLine().getOut();
     long descendants = 0;
+    boolean isUnused = false;
     List<String> failures = new ArrayList<>();
     for (URI node : addresses.all()) {
       Response response;
@@ -61,6 +62,7 @@ final class EraseCommand implements Callable<Integer> {
         do {
           response =
               client.post(node, path, JsonNodeFactory.instance.objectNode().put("reason", reason));
+          isUnused |= response.body().path("unused").asBoolean();
           descendants += response.body().at("/descendants/erased").asLong();
         } while (response.isSuccess() && response.body().at("/descendants/more").asBoolean());
       } catch (IOException e) {
@@ -82,6 +84,12 @@ final class EraseCommand implements Callable<Integer> {
         out.println("Erased " + descendants + " descendants.");
       }
       out.flush();
+      if (isUnused) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println(
+            "Warning: the node had no events of this entity. Check the type and the id; if one of them is wrong, the intended entity still exists.");
+        err.flush();
+      }
       return 0;
     }
     throw new CommandFailedException(

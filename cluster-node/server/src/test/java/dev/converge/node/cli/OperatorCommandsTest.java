@@ -201,6 +201,10 @@ class OperatorCommandsTest {
     assertThat(run(line)).isZero();
     assertThat(out.toString().lines())
         .containsExactly("Erased at 2026-05-04T10:00:00Z by node-1: asked for");
+    assertThat(err.toString()).doesNotContain("no events");
+    one.answers.put(path, "{\"erased\":{},\"unused\":true}");
+    assertThat(run(line)).isZero();
+    assertThat(err.toString()).contains("the node had no events of this entity");
     one.status = 503;
     one.answers.put(path, "{\"detail\":\"later\"}");
     assertThat(run(line)).isEqualTo(1);

@@ -35,7 +35,8 @@ class NumbersAsTextTest {
   void routes() throws Exception {
     HostedTypes types = new HostedTypes(List.of(new CounterType()));
     new StoreRoutes(store, new RequestMemory(System::nanoTime)).addTo(router);
-    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.empty()).addTo(router);
+    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.empty(), Runnable::run)
+        .addTo(router);
     assertThat(add("").status()).isEqualTo(200);
     entities.state = new BigInteger(LARGE);
   }

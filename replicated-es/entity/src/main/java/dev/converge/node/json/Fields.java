@@ -123,6 +123,9 @@ public final class Fields {
     if (asked != null) {
       asked.asks(field, schema.get(), false);
     }
+    if (!has(field)) {
+      taken.add(field); // so that the error for an unknown field lists it
+    }
     return has(field);
   }
 

@@ -38,7 +38,8 @@ public final class EntityApi implements RouteGroup {
     RuleCheck rules = context.rules();
     HistoryExport export =
         new HistoryExport(id -> partitions.of(id).database()::entityRows, context.blocking());
-    new EntityRoutes(host, types, rules, Optional.of(export)).addTo(router, context.forwarding());
+    new EntityRoutes(host, types, rules, Optional.of(export), context.blocking())
+        .addTo(router, context.forwarding());
     new ListRoutes(host, ListHost.of(entities, indexes), types, rules, context.blocking())
         .addTo(router);
     Set<String> linked = context.access().publicTypes();

@@ -1,7 +1,5 @@
 package dev.converge.node.http.entity;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.converge.node.access.Families;
 import dev.converge.node.entity.HostedType;
 import dev.converge.node.http.Access;
 import dev.converge.node.http.Call;
@@ -16,22 +14,19 @@ import dev.converge.node.http.Router;
 import dev.converge.node.http.auth.ScopeCheck;
 import dev.converge.node.http.forwarding.Forwarding;
 import dev.converge.node.http.rules.RuleCheck;
-import dev.converge.node.json.BadInputException;
 import dev.converge.node.json.Fields;
 import dev.converge.node.json.Json;
 import dev.converge.pekko.EntityRef;
-import dev.converge.pekko.Erasure;
 import dev.converge.pekko.PartitionUnavailableException;
 import dev.converge.pekko.ReadLevel;
 import dev.converge.pekko.RepairReport;
-import dev.converge.pekko.RunOptions;
 import dev.converge.pekko.SessionToken;
 import dev.converge.pekko.threads.Failures;
-import dev.converge.pekko.wire.Keys;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 
@@ -49,6 +44,7 @@ public final class EntityRoutes {
   private final Optional<HistoryExport> export;
   private final EntityJson json;
   private final EntityWrites writes;
+  private final EraseRoute erasures;
 
   /**
    * Creates the routes.
@@ -56,12 +52,17 @@ public final class EntityRoutes {
    * @param export empty to omit the export route
    */
   public EntityRoutes(
-      EntityHost entities, HostedTypes types, RuleCheck rules, Optional<HistoryExport> export) {
+      EntityHost entities,
+      HostedTypes types,
+      RuleCheck rules,
+      Optional<HistoryExport> export,
+      Executor blocking) {
     this.entities = entities;
     this.hosted = entities.hostedHere();
     this.types = types;
     this.rules = rules;
     this.export = export;
+    this.erasures = new EraseRoute(hosted, types, rules, blocking);
     this.json = new EntityJson(entities.names());
     this.writes = new EntityWrites(hosted, types, rules, json);
   }
@@ -112,7 +113,7 @@ public final class EntityRoutes {
             "/v1/entities/{type}/{id}/erase",
             Access.OPERATE,
             host,
-            call -> erase(call, types.of(call)))
+            call -> erasures.erase(call, types.of(call)))
         .add(
             "POST",
             "/v1/entities/{type}",
@@ -270,85 +271,6 @@ public final class EntityRoutes {
                 + " damaged rows were not found on any reachable peer, so nothing was"
                 + " changed; start the unreachable peers and retry")
         .with("lost", Json.tree(report.lost()));
-  }
-
-  /** Erases an entity. It is idempotent: the first erasure wins. */
-  private CompletionStage<HttpResponse> erase(Call call, HostedType<?, ?, ?> type) {
-    call.onlyQuery("write", "timeout", "descendants");
-    RunOptions options = EntityLevels.write(call, types.levels(type));
-    String id = call.key("id");
-    boolean hasDescendants = FindParameters.flag(call, "descendants");
-    if (hasDescendants && !rules.rules().isParent(type.type().name())) {
-      throw Problem.badRequest(
-          "no type in converge.access has the parent type '%s'; omit descendants"
-              .formatted(type.type().name()));
-    }
-    Fields fields = call.fields();
-    String reason = fields.nonEmptyText("reason");
-    fields.end();
-    try {
-      Erasure.checkReason(reason);
-    } catch (IllegalArgumentException e) {
-      throw new BadInputException("field 'reason': " + e.getMessage(), "reason");
-    }
-    return hasDescendants
-        ? DescendantErasure.catchUp(hosted.get(type.type(), id), options)
-            .thenCompose(current -> erase(call, type, reason, options, true))
-        : erase(call, type, reason, options, false);
-  }
-
-  private CompletionStage<HttpResponse> erase(
-      Call call,
-      HostedType<?, ?, ?> type,
-      String reason,
-      RunOptions options,
-      boolean hasDescendants) {
-    String id = call.key("id");
-    return hosted
-        .erase(type.type(), id, reason, options)
-        .thenApply(
-            erasure -> {
-              ObjectNode node = Json.object().put("id", id).put("type", type.type().name());
-              String by = entities.names().nodeOf(erasure.dot().replica());
-              node.set("erased", Responses.erased(erasure, by));
-              return options.level().isFinal() ? node.put("final", true) : node;
-            })
-        .thenCompose(
-            node ->
-                hasDescendants
-                    ? CompletableFuture.supplyAsync(
-                        () -> eraseBelow(call, type.type().key(id), reason, options, node),
-                        rules.readers().blocking())
-                    : CompletableFuture.completedFuture(node))
-        .thenApply(node -> Responses.json(node))
-        .exceptionally(
-            error -> {
-              Problem problem = Problem.of(error);
-              throw problem.is(ProblemType.UNAVAILABLE) && hosted.isErased(type.type(), id)
-                  ? Problem.levelNotReached(String.valueOf(problem.getMessage()))
-                  : problem;
-            });
-  }
-
-  /** Adds the report on the descendants to the response. Blocks. */
-  private ObjectNode eraseBelow(
-      Call call, String key, String reason, RunOptions options, ObjectNode response) {
-    Families families = rules.readers().groups().familiesOf(Keys.idOf(key));
-    ObjectNode report =
-        new DescendantErasure(
-                hosted, types, rules.rules(), families, call.who().scopes(), key, reason, options)
-            .run();
-    if (!report.path("more").asBoolean() && !report.path("failed").isEmpty()) {
-      throw Problem.conflict(
-              ("%s is erased, but some of its descendants are not, such as %s: %s; remove the cause"
-                      + " and repeat the request")
-                  .formatted(
-                      Keys.shown(key),
-                      report.at("/failed/0/entity").asText(),
-                      report.at("/failed/0/detail").asText()))
-          .with("descendants", report);
-    }
-    return response.set("descendants", report);
   }
 
   private CompletionStage<HttpResponse> export(

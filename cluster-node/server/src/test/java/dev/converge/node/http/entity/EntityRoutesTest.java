@@ -68,7 +68,8 @@ class EntityRoutesTest {
     entities.state = BigInteger.TEN;
     HostedTypes types = new HostedTypes(List.of(new CounterType()));
     HistoryExport export = new HistoryExport(id -> this::rows, Runnable::run);
-    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.of(export)).addTo(router);
+    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.of(export), Runnable::run)
+        .addTo(router);
     new ListRoutes(entities, new FakeLists(), types, RuleCheck.NONE, Runnable::run).addTo(router);
   }
 
@@ -392,7 +393,7 @@ class EntityRoutesTest {
         .isEqualTo(
             "{\"id\":\"c\",\"type\":\"counter\",\"erased\":{\"time\":\"1500.2\","
                 + "\"at\":\"1970-01-01T00:00:01.500Z\",\"by\":\"node-2\","
-                + "\"reason\":\"asked for\"}}");
+                + "\"reason\":\"asked for\"},\"unused\":true}");
     assertThat(entities.lastOptions().level()).isEqualTo(WriteLevel.majority());
     for (String bad : List.of("{}", "{'reason':''}", "{'reason':'  '}", "{'reason':1}")) {
       assertThat(requests.call("POST", C + "/erase", bad).status()).as(bad).isEqualTo(400);
@@ -422,7 +423,8 @@ class EntityRoutesTest {
             entities,
             new HostedTypes(List.of(new CounterType()), Map.of("counter", levels)),
             RuleCheck.NONE,
-            Optional.empty())
+            Optional.empty(),
+            Runnable::run)
         .addTo(other);
     try (Requests asked = new Requests(other)) {
       asked.call("POST", C, INCREMENT);

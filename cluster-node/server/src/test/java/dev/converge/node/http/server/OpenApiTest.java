@@ -107,7 +107,8 @@ class OpenApiTest {
             StoreLimits.DEFAULT,
             ForkJoinPool.commonPool());
     new StoreRoutes(store, new RequestMemory(System::nanoTime)).addTo(router);
-    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.empty()).addTo(router);
+    new EntityRoutes(entities, types, RuleCheck.NONE, Optional.empty(), Runnable::run)
+        .addTo(router);
     new ListRoutes(entities, new FakeLists(), types, RuleCheck.NONE, Runnable::run).addTo(router);
     new ConflictRoutes(entities, types, RuleCheck.NONE).addTo(router);
     new HookRoutes(new OneFailingHook(), entities.names()).addTo(router);
