@@ -439,6 +439,22 @@ public final class ClockedCluster implements AutoCloseable {
         .allSatisfy(it -> assertThat(it.has("state")).as("%s", it).isTrue());
   }
 
+  /** Runs an all-or-nothing batch, given the command for each entity. */
+  Response writeTogether(int node, Map<String, JsonNode> commands) {
+    ObjectNode batch = Json.object();
+    commands.forEach(
+        (entity, command) -> {
+          String[] name = entity.split("/", 2);
+          batch
+              .withArray("commands")
+              .addObject()
+              .put("type", name[0])
+              .put("id", name[1])
+              .set("body", command);
+        });
+    return post(node, "/v1/batch", batch, "");
+  }
+
   public Response post(int node, String path, JsonNode body, String context) {
     // The millisecond keeps the total order of events equal to the order of the test's calls.
     clock.advance(Duration.ofMillis(1));

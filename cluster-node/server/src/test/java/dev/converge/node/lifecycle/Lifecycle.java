@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -98,8 +100,13 @@ final class Lifecycle implements AutoCloseable {
 
   /** Returns the numbers that show how much a run covered. */
   String summary() {
-    return "%d days, %d steps, %d acknowledged writes, %d held"
-        .formatted(day(), log.size(), oracle.everything().cardinality(), authors.held());
+    return "%d days, %d steps, %d acknowledged writes, %d held, %s"
+        .formatted(
+            day(),
+            log.size(),
+            oracle.everything().cardinality(),
+            authors.held(),
+            authors.batches());
   }
 
   void run() throws Exception {
@@ -202,6 +209,9 @@ final class Lifecycle implements AutoCloseable {
       write(anyNode(), entity, workload.addition(entity, 0), oracle.everything());
       cluster.replicate();
     }
+    // The first batch raises the format version, for which all nodes must be reachable.
+    batch(anyNode(), oracle.everything());
+    cluster.replicate();
     List.of("cart/a", "contract/a", "offer/a", "note/a", "counter/a", "ledger/a")
         .forEach(entity -> burst(anyNode(), entity));
     jobs.begin(BURST);
@@ -230,6 +240,8 @@ final class Lifecycle implements AutoCloseable {
       write(anyNode(), oracle.everything());
       cluster.replicate();
     }
+    batch(anyNode(), oracle.everything());
+    cluster.replicate();
   }
 
   private void burst(int node, String entity) {
@@ -313,6 +325,8 @@ final class Lifecycle implements AutoCloseable {
       write(alone, minority);
       write(other, majority);
     }
+    batch(alone, minority);
+    batch(other, majority);
     for (int i = 0; i < bursts; i++) {
       write(alone, "ledger/a", workload.addition("ledger/a", versions[alone]), minority);
       burst(other, "ledger/a", majority);
@@ -411,6 +425,15 @@ final class Lifecycle implements AutoCloseable {
   private void write(int node, String entity, JsonNode command, BitSet seen) {
     cluster.write(node, entity, command).expect(200);
     acknowledged(node, entity, command, seen);
+  }
+
+  private void batch(int node, BitSet seen) {
+    Map<String, JsonNode> commands = new LinkedHashMap<>();
+    for (String entity : workload.related(workload.writable(everyEntity(), seen))) {
+      commands.put(entity, workload.command(entity, versions[node]));
+    }
+    cluster.writeTogether(node, commands).expect(200);
+    commands.forEach((entity, command) -> acknowledged(node, entity, command, seen));
   }
 
   private void acknowledged(int node, String entity, JsonNode command, BitSet seen) {

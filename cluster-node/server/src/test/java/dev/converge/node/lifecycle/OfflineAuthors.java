@@ -40,6 +40,7 @@ final class OfflineAuthors {
   private final List<Absence> absences = new ArrayList<>();
   private int devices;
   private int held;
+  private int refusedBatches;
 
   OfflineAuthors(
       ClockedCluster cluster,
@@ -59,6 +60,10 @@ final class OfflineAuthors {
   /** Returns how many writes were held for the application. */
   int held() {
     return held;
+  }
+
+  String batches() {
+    return devices + " offline batches, " + refusedBatches + " refused";
   }
 
   /** Returns when the next author comes back, or {@link Long#MAX_VALUE}. */
@@ -97,11 +102,12 @@ final class OfflineAuthors {
         });
   }
 
-  /** A device syncs, goes offline, writes, and is switched off. */
+  /** A device syncs, goes offline, makes single writes and a batch, and is switched off. */
   void deviceLeaves(int node, Duration time) {
     String name = "device-" + ++devices;
     BitSet seen = oracle.everything();
     List<Made> made = new ArrayList<>();
+    List<Made> batch = new ArrayList<>();
     try (EdgeClient device = cluster.device(name, node)) {
       awaitCurrent(device);
       device.pause();
@@ -114,11 +120,19 @@ final class OfflineAuthors {
         }
         made.add(new Made(open(device, entity).write(command).number(), entity, command));
       }
+      device.batch(
+          writer -> {
+            for (String entity : workload.related(entities)) {
+              JsonNode command = workload.addition(entity, 0);
+              batch.add(new Made(open(writer, entity).write(command).number(), entity, command));
+            }
+          });
     }
-    leave(time, at -> deviceReturns(name, at, made, seen));
+    leave(time, at -> deviceReturns(name, at, made, batch, seen));
   }
 
-  private void deviceReturns(String name, int node, List<Made> made, BitSet seen) {
+  private void deviceReturns(
+      String name, int node, List<Made> made, List<Made> batch, BitSet seen) {
     clock.advance(Duration.ofMillis(1));
     try (EdgeClient device = cluster.device(name, node)) {
       List<Made> waiting = new ArrayList<>();
@@ -134,6 +148,7 @@ final class OfflineAuthors {
           acknowledgements.add(node, write.entity(), write.command(), seen);
         }
       }
+      boolean isBatchApplied = judge(device, node, batch, seen);
       awaitCurrent(device);
       for (Made write : waiting) {
         if (random.nextBoolean() || oracle.isDeleted(write.entity(), oracle.everything())) {
@@ -145,7 +160,45 @@ final class OfflineAuthors {
           awaitCurrent(device);
         }
       }
+      if (!isBatchApplied) {
+        repeatOrDrop(device, node, batch);
+      }
     }
+  }
+
+  /**
+   * Returns whether a batch was applied. Otherwise one part is at fault, and none has an effect.
+   */
+  private boolean judge(EdgeClient device, int node, List<Made> batch, BitSet seen) {
+    List<QueuedWrite> parts = batch.stream().map(part -> outcome(device, part)).toList();
+    if (parts.stream().noneMatch(part -> part.status().isLeft())) {
+      assertThat(batch).noneMatch(part -> oracle.isErased(part.entity()));
+      batch.forEach(part -> acknowledgements.add(node, part.entity(), part.command(), seen));
+      return true;
+    }
+    assertThat(parts).allMatch(part -> part.status() == Status.REFUSED);
+    List<QueuedWrite> culprits = parts.stream().filter(it -> !"batch".equals(it.rule())).toList();
+    assertThat(culprits).as("the parts at fault among %s", parts).isNotEmpty();
+    for (QueuedWrite culprit : culprits) {
+      String entity = culprit.type() + "/" + culprit.id();
+      assertThat(culprit.rule()).isEqualTo(oracle.isErased(entity) ? "erased" : "stale-context");
+      if (!oracle.isErased(entity)) {
+        noteHeld(entity, seen);
+      }
+    }
+    refusedBatches++;
+    return false;
+  }
+
+  private void repeatOrDrop(EdgeClient device, int node, List<Made> batch) {
+    List<String> entities = batch.stream().map(Made::entity).toList();
+    if (workload.writable(entities, oracle.everything()).equals(entities)) {
+      device.queue().again(batch.get(0).number());
+      assertThat(judge(device, node, batch, oracle.everything())).as("%s", batch).isTrue();
+    } else {
+      device.queue().drop(batch.get(0).number());
+    }
+    awaitCurrent(device);
   }
 
   private void noteHeld(String entity, BitSet seen) {

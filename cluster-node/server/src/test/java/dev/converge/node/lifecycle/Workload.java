@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
@@ -48,6 +49,15 @@ final class Workload {
     List<String> writable = new ArrayList<>(entities);
     writable.removeIf(entity -> oracle.isErased(entity) || oracle.isDeleted(entity, seen));
     return writable;
+  }
+
+  /** Returns up to three of the entities, with one id and so in one partition. */
+  List<String> related(List<String> entities) {
+    String id = pick(List.of("/a", "/b"));
+    List<String> related = new ArrayList<>(entities);
+    related.removeIf(entity -> !entity.endsWith(id));
+    Collections.shuffle(related, random);
+    return related.subList(0, Math.min(3, related.size()));
   }
 
   /** Returns a command of the given version of the application, maybe one that removes data. */
