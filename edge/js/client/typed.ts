@@ -33,9 +33,27 @@ export interface TypedQuery<N, F> extends Omit<Query, 'type' | 'where' | 'orderB
   orderBy?: SortKey<`fields.${Path<F>}`> | readonly SortKey<`fields.${Path<F>}`>[];
 }
 
+/** The state of a claim. A free claim has neither member. */
+export interface ClaimState {
+  owner?: string;
+  value?: string;
+}
+
+export type ClaimView = Frozen<View<ClaimState>>;
+
+/** A document type of the same name replaces the built-in type. */
+type ClaimName<Documents> = Exclude<'claim', keyof Documents>;
+
+export interface ClaimQuery<Documents> extends Omit<Query, 'type' | 'where' | 'orderBy'> {
+  type: ClaimName<Documents>;
+  where?: { [P in keyof ClaimState]?: Condition };
+  orderBy?: SortKey<keyof ClaimState> | readonly SortKey<keyof ClaimState>[];
+}
+
 /** A filter for a document type, or for a built-in type. */
 export type TypedFilter<Documents> =
   | (Filter & { type: 'counter' | 'cart' | 'value' | 'text' | 'list' })
+  | (Filter & { type: ClaimName<Documents> })
   | {
       [N in keyof Documents]: Omit<Filter, 'type' | 'where'> & {
         type: N;
@@ -87,11 +105,17 @@ export interface TypedClient<Documents>
   extends Omit<EdgeClient, 'batch' | 'document' | 'want' | 'leave' | QueryMethod> {
   document<N extends keyof Documents>(type: N, id: string): TypedDocument<Documents[N]>;
   batch(build: (batch: TypedBatch<Documents>) => unknown): Promise<Write>;
+  query(query: ClaimQuery<Documents>): readonly ClaimView[];
   query<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): readonly DocumentView<Documents[N]>[];
+  count(query: ClaimQuery<Documents>): number;
   count<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): number;
+  find(query: ClaimQuery<Documents>): Promise<ClaimView[]>;
   find<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): Promise<DocumentView<Documents[N]>[]>;
+  findCount(query: ClaimQuery<Documents>): Promise<number>;
   findCount<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): Promise<number>;
+  isComplete(query: ClaimQuery<Documents>): boolean;
   isComplete<N extends keyof Documents>(query: TypedQuery<N, Documents[N]>): boolean;
+  watch(query: ClaimQuery<Documents>, listener: (views: ClaimView[]) => void): () => void;
   watch<N extends keyof Documents>(
     query: TypedQuery<N, Documents[N]>,
     listener: (views: DocumentView<Documents[N]>[]) => void,

@@ -1,7 +1,7 @@
 /** @import { Entity } from '../client/entities.js' */
 /** @import { EdgeClient } from '../client/index.js' */
 /** @import { Json, Query, Row, Write } from '../client/types.js' */
-/** @import { DocumentOf, Presence, QueryOf, QueryResult, TypeName } from './types.js' */
+/** @import { ClaimsResult, DocumentOf, Presence, QueryOf, QueryOfClaims, QueryResult, TypeName } from './types.js' */
 import { useEffect, useMemo, useRef, useState } from 'react';
 import { useEdgeClient } from './provider.js';
 import { querySource } from './query-source.js';
@@ -22,10 +22,18 @@ function useByContent(value) {
 }
 
 /**
+ * Returns the claims that match a query.
+ * @overload
+ * @param {QueryOfClaims} query @returns {ClaimsResult}
+ */
+/**
  * Returns the result of a query over the local entities, including pending writes, and renders again when it changes.
  * Use `client.want` to choose which entities the device has. Without a query, the result is empty.
- * @template {TypeName} N @param {(QueryOf<N> & { type: N }) | undefined} query @returns {QueryResult<N>}
+ * @template {TypeName} N
+ * @overload
+ * @param {(QueryOf<N> & { type: N }) | undefined} query @returns {QueryResult<N>}
  */
+/** @param {object | undefined} query @returns {unknown} */
 export function useQuery(query) {
   const client = useEdgeClient();
   const stable = /** @type {Query | undefined} */ (useByContent(query));
@@ -35,7 +43,7 @@ export function useQuery(query) {
   useEffect(() => {
     shown.rows = result.rows;
   }, [shown, result]);
-  return /** @type {QueryResult<N>} */ (result);
+  return result;
 }
 
 /**

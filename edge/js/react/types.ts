@@ -1,6 +1,6 @@
 import type { SharedDocument } from '../client/entities.js';
 import type { EdgeClient } from '../client/index.js';
-import type { DocumentView, TypedClient, TypedDocument, TypedQuery } from '../client/typed.js';
+import type { ClaimQuery, ClaimView, DocumentView, TypedClient, TypedDocument, TypedQuery } from '../client/typed.js';
 import type { Code, CodedError, JsonObject, Peer, Query, Row } from '../client/types.js';
 
 /**
@@ -24,6 +24,7 @@ type FieldsOf<N> = Documents[N & keyof Documents];
 
 export type TypeName = IfTyped<keyof Documents & string, string>;
 export type QueryOf<N> = IfTyped<TypedQuery<N, FieldsOf<N>>, Query>;
+export type QueryOfClaims = IfTyped<ClaimQuery<Documents>, never>;
 export type DocumentOf<N> = IfTyped<
   [view: DocumentView<FieldsOf<N>>, handle: TypedDocument<FieldsOf<N>>],
   [view: Row<JsonObject>, handle: SharedDocument]
@@ -33,6 +34,10 @@ export interface QueryResult<N> {
   rows: readonly IfTyped<DocumentView<FieldsOf<N>>, Row>[];
   /** False while the first load of the query's subscription is unfinished, so that rows may be missing. */
   isComplete: boolean;
+}
+
+export interface ClaimsResult extends Omit<QueryResult<never>, 'rows'> {
+  rows: readonly ClaimView[];
 }
 
 export interface Presence {

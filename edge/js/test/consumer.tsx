@@ -30,6 +30,7 @@ function Details({ id }: { id: string }) {
   const { rows, isComplete } = useQuery({ type: 'job', where: { 'fields.due': { gt: 1 } }, orderBy: 'fields.due' });
   const due: number | undefined = rows[0]?.value.fields.due;
   const team: string | undefined = useQuery(id ? { type: 'member' } : undefined).rows[0]?.value.fields.team;
+  const owner: string | undefined = useQuery({ type: 'claim', prefix: 'address/' }).rows[0]?.value.owner;
   const photo = useFile(job, view.value.fields.photos?.[0]);
   const url: string = photo.status === 'ready' ? photo.url : '';
   const { peers } = usePresence(job, { field: 'title' });
@@ -46,7 +47,7 @@ function Details({ id }: { id: string }) {
   job.patch({ due: 'soon' });
 
   return (
-    <label title={[due, team, isComplete, peers[0]?.user, useStatus().phase, useQueue()[0]?.status].join()}>
+    <label title={[due, team, owner, isComplete, peers[0]?.user, useStatus().phase, useQueue()[0]?.status].join()}>
       <img src={url} alt="" />
       <input value={view.value.fields.title ?? ''} onChange={(event) => job.patch({ title: event.target.value })} />
     </label>

@@ -34,6 +34,13 @@ await job.patch({ title: 1 });
 // @ts-expect-error views are frozen
 job.view().value.fields.lines?.push({ id: 'x' });
 
+await client.want({ type: 'claim', prefix: 'address/' });
+export const owner: string | undefined = client.query({ type: 'claim', where: { value: 'b1' } })[0]?.value.owner;
+// @ts-expect-error a claim is no document
+client.query({ type: 'claim' })[0]?.value.fields;
+const insurer = await EdgeClient.open<{ claim: Job }>({ documents: ['claim'] });
+export const damage: string | undefined = insurer.query({ type: 'claim' })[0]?.value.fields.title;
+
 const untyped = await EdgeClient.open({ documents: ['job'] });
 export const handle: SharedDocument<Job> = untyped.document<Job>('job', 'a');
 export const views: View[] = untyped.query({ type: 'counter' });

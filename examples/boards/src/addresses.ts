@@ -1,4 +1,5 @@
 // The address `roadmap` is the claim `address/roadmap`, whose value is the id of a board.
+import type { ClaimState } from '@converge/edge';
 import { useQuery } from '@converge/edge/react';
 import { fetchToken, NODE_URL } from '../../web/demo';
 import type { Board } from './documents';
@@ -6,18 +7,11 @@ import type { Board } from './documents';
 const PREFIX = 'address/';
 const ADDRESS = /^[a-z0-9][a-z0-9-]{2,39}$/;
 
-interface Claim {
-  owner?: string;
-  value?: string;
-}
-
 export const claimOf = (address: string) => PREFIX + address;
 
 /** Returns a function that lists a board's addresses, also offline. */
 export function useAddresses() {
-  // The typed hooks know only documents.
-  const { rows } = useQuery({ type: 'claim', prefix: PREFIX } as never);
-  const claims = rows as readonly unknown[] as readonly { id: string; value: Claim }[];
+  const { rows: claims } = useQuery({ type: 'claim', prefix: PREFIX });
   // Anybody can claim an address for any board, so only the claims of its owner count.
   return (board: Board) =>
     claims
@@ -26,7 +20,7 @@ export function useAddresses() {
 }
 
 /** Makes a final write, which devices cannot queue. Returns the claim after it, or nothing if that is hidden. */
-async function writeFinal(address: string, command: Claim & { command: string; owner: string }) {
+async function writeFinal(address: string, command: ClaimState & { command: string; owner: string }) {
   let response: Response;
   try {
     response = await fetch(
@@ -43,7 +37,7 @@ async function writeFinal(address: string, command: Claim & { command: string; o
   if (response.status === 403) return undefined;
   // The write may still win. Repeating it is harmless, and tells the outcome.
   if (!response.ok) throw new Error(`The address is not confirmed yet (status ${response.status}). Try again.`);
-  return ((await response.json()) as { state?: Claim }).state;
+  return ((await response.json()) as { state?: ClaimState }).state;
 }
 
 /** Gives a board an address, or none if that is empty, and then frees its former ones. */

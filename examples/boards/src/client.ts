@@ -14,8 +14,7 @@ export async function openClient(user: string) {
     indexes: { card: [['fields.board', 'fields.rank']], comment: [['fields.card', 'fields.at']] },
   });
   for (const type of ['board', 'invitation', 'card', 'comment'] as const) await client.want({ type });
-  // The typed client knows only documents and its built-in types.
-  await client.want({ type: 'claim', prefix: 'address/' } as never);
+  await client.want({ type: 'claim', prefix: 'address/' });
   return client;
 }
 
