@@ -91,6 +91,18 @@ class BoardRulesTest {
   }
 
   @Test
+  void aLinkShowsAPublicBoardAndItsCardsButNoCommentsOrInvitations() {
+    assertThat(kit.isPublic("card", "c1")).isFalse();
+
+    kit.given("board", "b1", json("{'owner': 'ann', 'title': 'Plans', 'public': true}"));
+
+    assertThat(kit.isPublic("board", "b1")).isTrue();
+    assertThat(kit.isPublic("card", "c1")).isTrue();
+    assertThat(kit.isPublic("comment", "m1")).isFalse();
+    assertThat(kit.isPublic("invitation", "bob")).isFalse();
+  }
+
+  @Test
   void onlyTheOwnerChangesABoardAndCannotForceItOnAnother() {
     assertThat(writers("board", "new", board("eve"))).containsExactly("eve");
     assertThat(writers("board", "b1", "{'title': 'x', 'public': true}")).containsExactly("ann");

@@ -11,9 +11,11 @@ import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
 import dev.converge.node.config.LoadedConfig;
 import dev.converge.node.config.Problem;
+import dev.converge.node.config.PublicLinkSettings;
 import dev.converge.node.config.RuleSettings;
 import dev.converge.node.entity.Document.Status;
 import dev.converge.node.json.Json;
+import dev.converge.node.security.access.ReservedGroups;
 import dev.converge.node.security.access.User;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.wire.Keys;
@@ -42,6 +44,7 @@ import java.util.function.LongSupplier;
  */
 public final class RulesTestKit {
   private final RuleBook book;
+  private final Set<String> linkedTypes;
   private final Map<Name, Content> entities = new HashMap<>();
   private LongSupplier wallMillis = System::currentTimeMillis;
 
@@ -54,6 +57,7 @@ public final class RulesTestKit {
         new RuleBook(
             settings, config.node().documents(), () -> wallMillis.getAsLong(), problems::add);
     AccessSettings.requireNone(problems);
+    linkedTypes = PublicLinkSettings.of(config.raw()).types();
   }
 
   /**
@@ -89,9 +93,25 @@ public final class RulesTestKit {
     return this;
   }
 
-  /** Returns a user whose token lists these groups. Stored entities grant further ones. */
+  /**
+   * Returns a user whose token gives these groups. Stored entities grant further ones. As on a
+   * node, no user is in {@code public} while any type has public links.
+   */
   public Caller as(String user, String... groups) {
-    return new Caller(User.of(user, List.of(groups)));
+    List<String> own = new ArrayList<>(List.of(groups));
+    own.removeIf(group -> !linkedTypes.isEmpty() && group.equals(ReservedGroups.PUBLIC));
+    return new Caller(User.of(user, own));
+  }
+
+  /**
+   * Returns whether a caller without a token may read an entity through its public link. That is
+   * all that such a caller can do under access rules.
+   */
+  public boolean isPublic(String type, String id) {
+    Content content = stored(type, id);
+    return linkedTypes.contains(type)
+        && content.status() != Status.DELETED
+        && rulesOf(type, id).mayRead(new User("", Set.of(ReservedGroups.PUBLIC)), content);
   }
 
   /** Returns the schema's errors for a new document, each as {@code PATH: MESSAGE}. */

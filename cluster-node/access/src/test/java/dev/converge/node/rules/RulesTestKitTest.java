@@ -3,6 +3,7 @@ package dev.converge.node.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.InvalidConfigException;
 import java.time.Instant;
@@ -180,6 +181,43 @@ class RulesTestKitTest {
       assertThat(user.withClaims(claims).mayWrite("note", "n", note)).isEqualTo(level == 2);
     }
     assertThat(user.mayWrite("note", "n", note)).isFalse();
+  }
+
+  @Test
+  void aLinkReachesOnlyLivePublicEntitiesOfTheListedTypes() throws Exception {
+    Config rules =
+        ConfigFactory.parseString(
+            """
+            converge.documents { board {}, card {}, invitation {} }
+            converge.access {
+              board.readers = "doc.public ? ['public'] : ['user:ann']"
+              card.parent { type = board, id = "doc.board" }
+              invitation.parent { type = board, id = "doc.board" }
+            }
+            """);
+    Config links =
+        ConfigFactory.parseString("converge.security.public-links.types = [board, card]");
+    String open = json("{'public':true}");
+    RulesTestKit linked =
+        RulesTestKit.of(rules.withFallback(links))
+            .given("board", "b", open)
+            .given("card", "c", json("{'board':'b'}"))
+            .given("invitation", "i", json("{'board':'b'}"));
+    assertThat(linked.isPublic("board", "b")).isTrue();
+    assertThat(linked.isPublic("card", "c")).isTrue();
+    assertThat(linked.isPublic("invitation", "i")).isFalse();
+    assertThat(linked.isPublic("board", "missing")).isFalse();
+    assertThat(linked.as("eve", "public").mayRead("board", "b")).isFalse();
+    assertThatThrownBy(() -> linked.isPublic("boards", "b")).hasMessageContaining("'boards'");
+
+    assertThat(linked.given("board", "b", json("{'public':false}")).isPublic("card", "c"))
+        .isFalse();
+    assertThat(linked.givenDeleted("board", "b", open).isPublic("board", "b")).isFalse();
+    assertThat(linked.isPublic("card", "c")).isFalse();
+
+    RulesTestKit withoutLinks = RulesTestKit.of(rules).given("board", "b", open);
+    assertThat(withoutLinks.isPublic("board", "b")).isFalse();
+    assertThat(withoutLinks.as("eve", "public").mayRead("board", "b")).isTrue();
   }
 
   @Test
