@@ -71,19 +71,16 @@ final class Links {
   /** Returns the keys of a parent's live children of a type that inherit or name a group. */
   List<String> children(String key, String group, String typePrefix, String after, int limit)
       throws SQLException {
-    List<String> keys = new ArrayList<>();
-    sql.query(
+    return keys(
         "SELECT entity FROM link WHERE parent = ?1 AND entity > ?2 || ?3 AND entity <= ?2 || x'FF'"
             + " AND status = 'LIVE' AND (readers IS NULL OR instr(?4 || readers || ?4, ?4 || ?5 || ?4))"
             + " ORDER BY entity LIMIT ?6",
-        row -> keys.add(row.getString(1)),
         key,
         typePrefix,
         after,
         SEPARATOR,
         group,
         limit);
-    return keys;
   }
 
   /** Returns a page of the deleted documents, by key. */
@@ -99,31 +96,31 @@ final class Links {
 
   /** Returns a page of the parents with a key prefix that have children, but no link themselves. */
   List<String> absentParents(String prefix, String after, int limit) throws SQLException {
-    List<String> keys = new ArrayList<>();
-    sql.query(
+    return keys(
         "SELECT parent FROM link child WHERE parent >= max(?1, ?2) AND parent <> ?2"
             + " AND parent <= ?1 || x'FF' GROUP BY parent"
             + " HAVING NOT EXISTS (SELECT 1 FROM link WHERE entity = child.parent)"
             + " ORDER BY parent LIMIT ?3",
-        row -> keys.add(row.getString(1)),
         prefix,
         after,
         limit);
-    return keys;
   }
 
   /** Returns a page of the entities with a key prefix whose parents could never be read. */
   List<String> unknown(String prefix, String after, int limit) throws SQLException {
-    List<String> keys = new ArrayList<>();
-    sql.query(
+    return keys(
         "SELECT entity FROM unreadable WHERE entity >= max(?1, ?2) AND entity <> ?2"
             + " AND entity <= ?1 || x'FF'"
             + " AND NOT EXISTS (SELECT 1 FROM link WHERE link.entity = unreadable.entity)"
             + " ORDER BY entity LIMIT ?3",
-        row -> keys.add(row.getString(1)),
         prefix,
         after,
         limit);
+  }
+
+  private List<String> keys(String query, Object... values) throws SQLException {
+    List<String> keys = new ArrayList<>();
+    sql.query(query, row -> keys.add(row.getString(1)), values);
     return keys;
   }
 
