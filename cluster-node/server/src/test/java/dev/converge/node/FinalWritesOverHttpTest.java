@@ -1,8 +1,10 @@
 package dev.converge.node;
 
+import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.RuledNode.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.client.ClaimClient;
@@ -13,6 +15,8 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,14 +37,17 @@ class FinalWritesOverHttpTest {
         create = "true"
         update = "true"
       }
+      converge.access.member.create = "doc.user == user.id"
       """;
 
+  private Path folder;
   private RuledNode node;
   private String ada;
   private String bob;
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
+    this.folder = folder;
     node = new RuledNode(folder, CLAIMS);
     ada = node.member("ada", "all", "write");
     bob = node.member("bob", "all", "write");
@@ -93,6 +100,37 @@ class FinalWritesOverHttpTest {
     assertThat(hidden.path("stateOmitted").asBoolean()).isTrue();
     assertThat(hidden.path("final").asBoolean()).isTrue();
     assertThat(hidden.has("state") || hidden.has("decision")).isFalse();
+  }
+
+  /** Each write grants a group, which the locked index cannot record for the check after it. */
+  @Test
+  @SuppressWarnings("try")
+  void aWinnerIsNotToldThatTheOutcomeIsHiddenBecauseTheCheckFailed() throws Exception {
+    String joins = "{'command':'patch','fields':{'user':'ada','team':'all'}}";
+    String batch =
+        """
+        {'commands':[{'type':'claim','id':'won/c','body':{'command':'take','owner':'ada'}},
+                     {'type':'member','id':'won/m','body':%s}]}
+        """
+            .formatted(joins);
+    for (var write : Map.of("/v1/batch", batch, "/v1/entities/member/alone", joins).entrySet()) {
+      Callable<HttpResponse<String>> send =
+          () ->
+              node.send(
+                  ada, "POST", write.getKey() + FINAL, write.getValue(), "Idempotency-Key", "k");
+      node.get(ada, "/v1/entities/member"); // waits for the index
+      try (LockedDatabases locked = new LockedDatabases(folder, "groups.db")) {
+        HttpResponse<String> unchecked = send.call();
+        assertThat(unchecked.statusCode()).as(unchecked.body()).isEqualTo(503);
+        assertThat(json(unchecked).path("stands").asBoolean()).as(unchecked.body()).isTrue();
+        assertThat(unchecked.body()).contains("cannot be checked");
+      }
+
+      JsonNode repeated = json(await().atMost(LIMIT).until(send, it -> it.statusCode() != 503));
+
+      assertThat(repeated.findValuesAsText("decision")).containsOnly("applied");
+      assertThat(repeated.findValue("stateOmitted")).isNull();
+    }
   }
 
   @Test

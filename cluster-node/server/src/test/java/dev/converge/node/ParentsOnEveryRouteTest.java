@@ -7,14 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.converge.client.ConvergeClient;
+import dev.converge.client.EntityClient;
 import dev.converge.edge.protocol.Frame;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.node.json.Json;
 import dev.converge.node.security.access.Token;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,10 +58,12 @@ class ParentsOnEveryRouteTest {
       }
       """;
 
+  private Path folder;
   private RuledNode node;
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
+    this.folder = folder;
     node = new RuledNode(folder, SETTINGS);
   }
 
@@ -199,6 +207,58 @@ class ParentsOnEveryRouteTest {
     assertThat(batch(eli, "job b/j 'team':'others'", "note b/o 'task':'b/t'").statusCode())
         .isEqualTo(403);
     assertThat(status(eli, "note/b%2Fn")).isEqualTo(200);
+  }
+
+  @Test
+  void aSlowErasureOfDescendantsSaysThatMoreRemainAndTheClientContinuesIt() throws Exception {
+    node.put(OPERATOR, "job/e%2Fj", "'team':'erasing'");
+    List<String> tasks = IntStream.range(0, 4).mapToObj(i -> "task/e%2F" + i).toList();
+    for (String task : tasks) {
+      node.put(OPERATOR, task, "'job':'e/j'");
+    }
+    // Beforehand, so that the first write of the requests below is that of a descendant.
+    String erase = ENTITIES + "job/e%2Fj/erase";
+    node.post(OPERATOR, erase, "{'reason':'a test'}");
+    list(node.writer("eva"), ENTITIES + "task"); // waits for the index
+
+    JsonNode first =
+        whileTheJournalStalls(
+            () -> node.post(OPERATOR, erase + "?descendants=true", "{'reason':'a test'}"));
+
+    assertThat(first.path("descendants").toString())
+        .isEqualTo("{\"erased\":1,\"more\":true,\"failed\":[]}");
+    try (ConvergeClient client =
+        ConvergeClient.builder().nodes(List.of(URI.create(node.url()))).token(OPERATOR).build()) {
+      EntityClient jobs = client.entities("job");
+      assertThat(
+              whileTheJournalStalls(
+                  () -> jobs.eraseWithDescendants("e/j", "a test").toCompletableFuture().get()))
+          .isEqualTo(tasks.size() - 1);
+    }
+    for (String task : tasks) {
+      assertThat(status(OPERATOR, task)).as(task).isEqualTo(410);
+    }
+  }
+
+  /** Blocks an erasure's first write for longer than one request may continue erasing. */
+  @SuppressWarnings("try")
+  private <T> T whileTheJournalStalls(Callable<T> erasure) throws Exception {
+    FutureTask<T> request = new FutureTask<>(erasure);
+    try (LockedDatabases locked = new LockedDatabases(folder, "journal.db")) {
+      new Thread(request, "erasure").start();
+      await().atMost(LIMIT).until(ParentsOnEveryRouteTest::isErasingDescendants);
+      await().pollDelay(Duration.ofSeconds(2)).atMost(LIMIT).until(() -> !request.isDone());
+    }
+    return request.get();
+  }
+
+  private static boolean isErasingDescendants() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Stream::of)
+        .anyMatch(
+            it ->
+                it.getClassName().endsWith("DescendantErasure")
+                    && it.getMethodName().equals("erase"));
   }
 
   @Test

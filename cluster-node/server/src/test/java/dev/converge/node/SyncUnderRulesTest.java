@@ -169,6 +169,34 @@ class SyncUnderRulesTest {
     PagedTransfer.run(device("tia"), device("tom"), "paged/", "tia");
   }
 
+  /** A device may reject marked states, and its old cursor would then hide the new groups. */
+  @Test
+  void aResponseWithNewGroupsMarksNoStatesAsTogether() throws Exception {
+    invite("uma", "uma");
+    invite("ugo", "uma");
+    RuledDevice writer = device("ugo");
+    RuledDevice reader = device("uma").withBatches();
+    for (boolean hasNewGroups : List.of(false, true)) {
+      reader.sync();
+      writer.sync();
+      String fields = "'team':'uma','title':'" + hasNewGroups + "'";
+      writer.write(
+          RuledDevice.batch(
+              writer.patch("job", "uma/a", fields), writer.patch("job", "uma/b", fields)));
+      if (hasNewGroups) {
+        invite("uma", "uma-second");
+      }
+      reader.heard.clear();
+
+      reader.awaitKeys("job|uma/a", "job|uma/b");
+
+      assertThat(reader.groups.contains("team:uma-second")).isEqualTo(hasNewGroups);
+      assertThat(items(reader.heard))
+          .extracting(EntityState::together)
+          .containsExactly(!hasNewGroups, !hasNewGroups);
+    }
+  }
+
   @Test
   void anEarlierStateIsNotSentToAUserWhoCouldNotReadIt() throws Exception {
     invite("zoe", "zoe");

@@ -6,10 +6,12 @@ import dev.converge.edge.protocol.BatchPart;
 import dev.converge.edge.protocol.Capabilities;
 import dev.converge.edge.protocol.EntityState;
 import dev.converge.edge.protocol.Frame;
+import dev.converge.edge.protocol.Limits;
 import dev.converge.edge.protocol.Verdict;
 import dev.converge.edge.protocol.WriteItem;
 import dev.converge.node.json.Json;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -104,6 +106,29 @@ class BatchesTest extends DrivenDevice {
 
     assertThat(List.of(seen("a"), seen("b"))).containsExactly(PLACE, LATER);
     assertThat(state.isLoaded()).isFalse();
+  }
+
+  @Test
+  void under_access_rules_a_batch_that_waits_for_an_upgrade_holds_up_only_its_entities() {
+    queueBatch("a", "b");
+    write("b", Priority.NORMAL, 0);
+    write("c", Priority.NORMAL, 0);
+    hello();
+
+    // Without the capability "grants", every write keeps its order with all others.
+    hear(
+        new Frame.Welcome(
+            1,
+            "node-1",
+            "s",
+            time,
+            Map.of("note", new Frame.Versions(1, 1)),
+            List.of(),
+            Limits.DEFAULT,
+            1L << 40,
+            Set.of(Capabilities.GROUPS)));
+
+    assertThat(batch()).containsExactly(4L);
   }
 
   @Test
