@@ -107,12 +107,7 @@ class FinalWritesOverHttpTest {
   @SuppressWarnings("try")
   void aWinnerIsNotToldThatTheOutcomeIsHiddenBecauseTheCheckFailed() throws Exception {
     String joins = "{'command':'patch','fields':{'user':'ada','team':'all'}}";
-    String batch =
-        """
-        {'commands':[{'type':'claim','id':'won/c','body':{'command':'take','owner':'ada'}},
-                     {'type':'member','id':'won/m','body':%s}]}
-        """
-            .formatted(joins);
+    String batch = "{'commands':[{'type':'member','id':'part','body':" + joins + "}]}";
     for (var write : Map.of("/v1/batch", batch, "/v1/entities/member/alone", joins).entrySet()) {
       Callable<HttpResponse<String>> send =
           () ->
