@@ -1,0 +1,164 @@
+package dev.converge.node.replicator;
+
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.node.replicator.Replicator.Changed;
+import dev.converge.node.replicator.Replicator.Command;
+import dev.converge.node.replicator.Replicator.Delete;
+import dev.converge.node.replicator.Replicator.Deleted;
+import dev.converge.node.replicator.Replicator.Get;
+import dev.converge.node.replicator.Replicator.Subscribe;
+import dev.converge.node.replicator.Replicator.SubscribeResponse;
+import dev.converge.node.replicator.Replicator.Unsubscribe;
+import dev.converge.node.replicator.Replicator.Update;
+import dev.converge.node.store.DistributedData;
+import dev.converge.node.store.Key;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/** The replicator's actor: passes requests to the store, and owns the subscriptions. */
+final class ReplicatorActor {
+  private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
+
+  private final ActorContext<Command> context;
+  private final DistributedData store;
+  private final StoreRequests requests;
+  private final Map<ActorRef<?>, Map<Key<?>, Follower<?>>> subscribers = new HashMap<>();
+
+  /** A signal to replace a subscription that the store has ended, as after a partition's outage. */
+  record Renew(Follower<?> follower) implements Command {}
+
+  private ReplicatorActor(ActorContext<Command> context, DistributedData store) {
+    this.context = context;
+    this.store = store;
+    this.requests = new StoreRequests(store);
+  }
+
+  static Behavior<Command> create(DistributedData store) {
+    return Behaviors.setup(
+        context -> {
+          ReplicatorActor actor = new ReplicatorActor(context, store);
+          return Behaviors.receive(
+              (same, command) -> {
+                actor.onCommand(command);
+                return Behaviors.same();
+              },
+              (same, signal) -> {
+                if (signal instanceof Terminated stopped) {
+                  close(actor.subscribers.remove(stopped.getRef()));
+                } else if (signal instanceof PostStop) {
+                  actor.subscribers.values().forEach(ReplicatorActor::close);
+                }
+                return Behaviors.same();
+              });
+        });
+  }
+
+  private static void close(@Nullable Map<Key<?>, Follower<?>> followers) {
+    if (followers != null) {
+      followers.values().forEach(Follower::close);
+    }
+  }
+
+  private void onCommand(Command command) {
+    if (command instanceof Update<?> update) {
+      requests.update(update);
+    } else if (command instanceof Get<?> get) {
+      requests.get(get);
+    } else if (command instanceof Delete<?> delete) {
+      requests.delete(delete);
+    } else if (command instanceof Subscribe<?> subscribe) {
+      subscribe(subscribe);
+    } else if (command instanceof Unsubscribe<?> unsubscribe) {
+      unsubscribe(unsubscribe.subscriber(), unsubscribe.key());
+    } else if (command instanceof Renew renew && !renew.follower().isClosed) {
+      renew.follower().open();
+    }
+  }
+
+  private <V extends CausalCrdt<V>> void subscribe(Subscribe<V> request) {
+    unsubscribe(request.subscriber(), request.key());
+    Follower<V> follower = new Follower<>(request.key(), request.subscriber());
+    subscribers
+        .computeIfAbsent(request.subscriber(), first -> new HashMap<>())
+        .put(request.key(), follower);
+    context.watch(request.subscriber());
+    follower.open();
+  }
+
+  private void unsubscribe(ActorRef<?> subscriber, Key<?> key) {
+    Map<Key<?>, Follower<?>> followers = subscribers.get(subscriber);
+    Follower<?> follower = followers == null ? null : followers.remove(key);
+    if (followers != null && follower != null) {
+      follower.close();
+      if (followers.isEmpty()) {
+        subscribers.remove(subscriber);
+        context.unwatch(subscriber);
+      }
+    }
+  }
+
+  /** One subscriber's subscription to one key. */
+  final class Follower<V extends CausalCrdt<V>> {
+    private final Key<V> key;
+    private final ActorRef<SubscribeResponse<V>> subscriber;
+    private DistributedData.@Nullable Subscription subscription;
+    private volatile boolean isClosed;
+
+    /** Whether the subscriber's last message had a value. Written by the store's listener. */
+    private volatile boolean hasValue;
+
+    private Follower(Key<V> key, ActorRef<SubscribeResponse<V>> subscriber) {
+      this.key = key;
+      this.subscriber = subscriber;
+    }
+
+    private void open() {
+      ActorRef<Command> self = context.getSelf();
+      var system = context.getSystem();
+      subscription = store.subscribe(key.name(), this::onChange);
+      subscription
+          .ended()
+          .whenComplete(
+              (ended, error) -> {
+                if (!isClosed) {
+                  system
+                      .scheduler()
+                      .scheduleOnce(
+                          RENEWAL_DELAY,
+                          () -> self.tell(new Renew(this)),
+                          system.executionContext());
+                }
+              });
+    }
+
+    private void onChange(DistributedData.Change change) {
+      Optional<V> value =
+          change
+              .entry()
+              .filter(entry -> entry.type().equals(key.type().name()))
+              .flatMap(entry -> entry.get(key.type()));
+      if (value.isPresent()) {
+        subscriber.tell(new Changed<>(key, value.get()));
+      } else if (hasValue) {
+        subscriber.tell(new Deleted<>(key));
+      }
+      hasValue = value.isPresent();
+    }
+
+    private void close() {
+      isClosed = true;
+      if (subscription != null) {
+        subscription.close();
+      }
+    }
+  }
+}
