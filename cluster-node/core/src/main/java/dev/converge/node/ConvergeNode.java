@@ -14,11 +14,14 @@ import dev.converge.node.index.Indexes;
 import dev.converge.node.lifecycle.OptionalLibrary;
 import dev.converge.node.lifecycle.RunningNode;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.node.replicator.Replicator;
 import dev.converge.node.store.DistributedData;
 import dev.converge.node.store.StoreException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.IncompatibleDataException;
+import dev.converge.pekko.javadsl.ReplicatedEntityRef;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.journal.JournalException;
 import dev.converge.pekko.membership.Replicas;
 import dev.converge.pekko.requests.NodeRequests;
@@ -34,7 +37,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +68,9 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
 
   /** The steps of a graceful shutdown; null until the node has started. */
   private volatile @Nullable Drain drain;
+
+  /** Guarded by this. */
+  private @Nullable ActorRef<Replicator.Command> replicator;
 
   private ConvergeNode(NodeWiring wiring, RunState run) {
     this.name = wiring.setup().name();
@@ -227,6 +235,14 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
     return wiring.replication().entities();
   }
 
+  /**
+   * Returns a reference with which actors {@code tell} and {@code ask} an entity; see {@link
+   * ReplicatedEventSourcing#entityRefFor}.
+   */
+  public <C> ReplicatedEntityRef<C> entityRefFor(EntityType<C, ?, ?> type, String id) {
+    return ReplicatedEventSourcing.entityRefFor(system(), entities(), type, id);
+  }
+
   /** Returns the secondary indexes that {@code converge.indexes} declares. */
   public Indexes indexes() {
     return wiring.services().indexes();
@@ -252,6 +268,16 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
   /** Returns the key-value store of CRDTs. */
   public DistributedData store() {
     return wiring.services().store().data();
+  }
+
+  /** Returns the store's actor, which the first call starts in the node's {@link #system}. */
+  public synchronized ActorRef<Replicator.Command> replicator() {
+    if (replicator == null) {
+      replicator =
+          system()
+              .systemActorOf(Replicator.behavior(store()), "converge-replicator", Props.empty());
+    }
+    return replicator;
   }
 
   /** Returns this node's current view of the cluster. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.converge.pekko.codec.Cbor;
 import dev.converge.pekko.codec.CborStates;
 import dev.converge.pekko.wire.TypeGraph;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -21,6 +22,10 @@ public final class TypeCodecs<C, S> {
   static final class CborEventCodec<E> extends Cbor<E> implements EventCodec<E> {
     CborEventCodec(JavaType type) {
       super(type);
+    }
+
+    CborEventCodec(JavaType type, TypeGraph graph) {
+      super(type, graph);
     }
   }
 
@@ -47,8 +52,8 @@ public final class TypeCodecs<C, S> {
   private static <C> EventCodec<C> derivedCommands(EntityType<C, ?, ?> type) {
     try {
       JavaType commands = argument(type, EntityClasses::commands);
-      new TypeGraph(Cbor.MAPPER, commands).requireReadable("They");
-      return new CborEventCodec<>(commands);
+      return new CborEventCodec<>(
+          commands, TypeGraph.ofCommands(Cbor.MAPPER, commands).requireReadable("They"));
     } catch (IllegalArgumentException e) {
       throw cannotTravel(type, "commands", "withCommands", e);
     }
@@ -96,6 +101,11 @@ public final class TypeCodecs<C, S> {
 
   public EventCodec<C> commands() {
     return commands;
+  }
+
+  /** Returns the message types of the commands' actor references; none for a custom codec. */
+  public List<JavaType> replies() {
+    return commands instanceof CborEventCodec<C> cbor ? cbor.replies() : List.of();
   }
 
   /** Returns the codec that reads the output of {@link #encode}. */

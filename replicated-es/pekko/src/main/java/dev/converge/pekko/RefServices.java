@@ -13,8 +13,10 @@ import dev.converge.crdt.clock.VersionVector;
 import dev.converge.engine.fold.Folded;
 import dev.converge.engine.fold.HistoryPage;
 import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.CommandQueues;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.EntityVersion;
+import dev.converge.pekko.remote.ReplyRelay;
 import dev.converge.pekko.remote.Service;
 import dev.converge.pekko.remote.TypeWire;
 import dev.converge.pekko.remote.Wire;
@@ -77,6 +79,10 @@ final class RefServices<C, E, S> {
   final Service<Request<Committed<S>>, EntityRef.Outcome<E, S>> outcome;
   final Service<Request<Empty>, List<OpenConflict<E>>> conflicts;
   final Service<Request<EntityVersion>, Optional<EntityAnswer<S>>> change;
+  final Service<Request<ReplyRelay.Group<C>>, List<ReplyRelay.Result>> tell;
+
+  /** The commands that wait for their turn to be sent with {@link #tell}. */
+  final CommandQueues<C> queues;
 
   private final PartitionCalls calls;
 
@@ -162,6 +168,14 @@ final class RefServices<C, E, S> {
             type -> EntityVersion.WIRE,
             type -> type.answers().optional(),
             this::changeAfter);
+    tell =
+        serve(
+            "entity-tell/1",
+            ONCE,
+            type -> type.relay().groups(),
+            type -> ReplyRelay.RESULTS,
+            (ref, it) -> it.relay().run(ref, it.commands(), calls.executor()));
+    queues = new CommandQueues<>(calls.executor());
   }
 
   private <B, R> Service<Request<B>, R> serve(

@@ -16,11 +16,14 @@ import dev.converge.pekko.RefServices.VersionFinal;
 import dev.converge.pekko.entity.RoutedRef;
 import dev.converge.pekko.entity.command.CommandGuard;
 import dev.converge.pekko.entity.command.Guardable;
+import dev.converge.pekko.entity.command.OrderedRef;
 import dev.converge.pekko.region.Region.Delivery;
+import dev.converge.pekko.remote.CommandQueues.Queued;
 import dev.converge.pekko.remote.Empty;
 import dev.converge.pekko.remote.EntityVersion;
 import dev.converge.pekko.remote.Service;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,7 +35,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A worker's reference to an entity at any host of its region; see {@link RefServices}. */
-final class RegionRef<C, E, S> implements Guardable<C, E, S> {
+final class RegionRef<C, E, S> implements Guardable<C, E, S>, OrderedRef<C> {
   private final RegionEntities all;
   private final PartitionRoute route;
   private final EntityType<C, E, S> type;
@@ -90,6 +93,30 @@ final class RegionRef<C, E, S> implements Guardable<C, E, S> {
     return route.write(
         here -> here.get(type, id).run(command, options),
         () -> write(services.run, new Run<>(command, options), options).thenApply(Attempt::answer));
+  }
+
+  @Override
+  public CompletionStage<?> runInOrder(C command) {
+    return services.queues.add(key, command, this::runGroup);
+  }
+
+  private CompletionStage<Void> runGroup(List<Queued<C>> group) {
+    return route.write(
+        here -> {
+          EntityRef<C, E, S> ref = here.get(type, id);
+          List<CompletableFuture<?>> ended = new ArrayList<>();
+          for (Queued<C> queued : group) {
+            ref.run(queued.command()).whenComplete((answer, error) -> queued.end(error));
+            ended.add(queued.done().exceptionally(error -> false));
+          }
+          return CompletableFuture.allOf(ended.toArray(CompletableFuture<?>[]::new));
+        },
+        () ->
+            route
+                .calls()
+                .<C, E, S>wire(type.name())
+                .relay()
+                .send(group, encoded -> call(services.tell, null, encoded)));
   }
 
   /**

@@ -10,6 +10,8 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.node.region.Tallies.Add;
 import dev.converge.node.region.Tallies.Command;
 import dev.converge.node.region.Tallies.State;
+import dev.converge.node.replicator.Keys;
+import dev.converge.node.replicator.Replicator;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Entities;
 import dev.converge.pekko.EntityAnswer;
@@ -30,25 +32,36 @@ import dev.converge.pekko.batch.Batch;
 import dev.converge.pekko.batch.BatchRefusedException;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
+import dev.converge.pekko.javadsl.ReplicatedEntityRef;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Java API of a worker, for entities that another worker hosts. */
 @Tag("integration")
@@ -60,7 +73,7 @@ class RegionEntitiesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    region = new TestRegion(directory, "eu", 4).building(node -> node.host(TYPE));
+    region = new TestRegion(directory, "eu", 4).building(node -> node.host(TYPE).host(Till.TYPE));
     region.start(1, 2);
   }
 
@@ -106,6 +119,72 @@ class RegionEntitiesTest {
     assertThat(at(1).peek(TYPE, ref.id())).contains(new State(5));
     assertThat(get(at(1).repair(TYPE, ref.id())).checked()).isEqualTo(2);
     assertThat(at(1).clock().now()).isGreaterThan(second.time());
+  }
+
+  /** Returns an actor of the first worker's system, which has no remoting. */
+  private static <T> ActorRef<T> collecting(Queue<? super T> messages, String name) {
+    return region
+        .node(1)
+        .system()
+        .systemActorOf(
+            Behaviors.<T>receiveMessage(
+                message -> {
+                  messages.add(message);
+                  return Behaviors.same();
+                }),
+            name,
+            Props.empty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anActorGetsItsRepliesInOrderFromAnyHost(int host) {
+    ReplicatedEntityRef<Till.Command> till =
+        region.node(1).entityRefFor(Till.TYPE, region.idAt(host, "till-" + host));
+    Queue<StatusReply<Till.Receipt>> replies = new ConcurrentLinkedQueue<>();
+    ActorRef<StatusReply<Till.Receipt>> payer = collecting(replies, "payer-" + host);
+    List<Object> expected = new ArrayList<>();
+    for (long amount = 1; amount <= 500; amount++) {
+      till.tell(new Till.Pay(amount, payer));
+      expected.add(new Till.Receipt(amount * (amount + 1) / 2));
+    }
+    till.tell(new Till.Pay(0, payer));
+    expected.add(StatusReply.ErrorMessage.class);
+    Queue<Done> started = new ConcurrentLinkedQueue<>();
+    ActorRef<Done> observer = collecting(started, "observer-" + host);
+
+    assertThat(get(till.<List<Long>>ask(replyTo -> new Till.Count(observer, replyTo), LIMIT)))
+        .containsExactly(125_250L);
+    assertThatThrownBy(() -> get(till.<Done>ask(Till.Rob::new, LIMIT)))
+        .hasCauseExactlyInstanceOf(CommandRefusedException.class);
+    await().atMost(LIMIT).until(() -> replies.size() == 501 && started.size() == 1);
+    assertThat(replies)
+        .map(it -> it.isSuccess() ? (Object) it.getValue() : it.getError().getClass())
+        .isEqualTo(expected);
+    Till.Pay unanswered = new Till.Pay(0, ReplicatedEventSourcing.noReply());
+    assertThatThrownBy(
+            () -> get(at(1).get(Till.TYPE, till.persistenceId().entityId()).run(unanswered)))
+        .hasRootCauseMessage("not positive");
+  }
+
+  @Test
+  void aReplicatorsReadSeesItsEarlierUpdatesAtAnyHost() {
+    Queue<Object> responses = new ConcurrentLinkedQueue<>();
+    ActorRef<Object> replyTo = collecting(responses, "reader");
+    ActorRef<Replicator.Command> replicator = region.node(1).replicator();
+    for (int i = 0; i < 20; i++) {
+      var key = Keys.pnCounter("own-" + i);
+      replicator.tell(
+          new Replicator.Update<>(
+              key,
+              Replicator.writeLocal(),
+              replyTo.narrow(),
+              (counter, writer) -> counter.increment(writer.replica(), 1)));
+      replicator.tell(new Replicator.Get<>(key, Replicator.readLocal(), replyTo.narrow()));
+    }
+
+    await().atMost(LIMIT).until(() -> responses.size() == 40);
+    assertThat(responses).filteredOn(Replicator.GetSuccess.class::isInstance).hasSize(20);
   }
 
   @Test

@@ -72,7 +72,7 @@ final class DerivedCommands<C> {
   DerivedCommands(String entityType, JavaType root, Predicate<Class<?>> isInternal) {
     this.entityType = entityType;
     ObjectMapper plain =
-        new TypeGraph(STRICT, root)
+        TypeGraph.ofCommands(STRICT, root)
             .requireReadable("The commands of '" + entityType + "'")
             .mapper();
     Map<String, JavaType> all = new TreeMap<>();
@@ -113,7 +113,7 @@ final class DerivedCommands<C> {
                 + " has a component named 'command', which is reserved for the command name"
                 + " in HTTP requests: rename it with @JsonProperty");
       }
-      if (property.hasConstructorParameter()) {
+      if (DerivedSchemas.isField(property)) {
         fields.add(
             new Field(
                 property.getName(), DerivedSchemas.isOptional(property), schemas.of(property)));

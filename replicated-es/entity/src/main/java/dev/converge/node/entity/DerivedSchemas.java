@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.converge.node.json.Json;
 import dev.converge.node.json.Schemas;
+import dev.converge.pekko.wire.ReplyRefs;
 import dev.converge.pekko.wire.TypeGraph;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -71,6 +72,11 @@ final class DerivedSchemas {
     this.mapper = mapper;
     this.isHidden = isHidden;
     this.enclosing = enclosing;
+  }
+
+  /** Returns whether a property appears in the JSON that clients send. */
+  static boolean isField(BeanPropertyDefinition property) {
+    return property.hasConstructorParameter() && !ReplyRefs.isRef(property.getRawPrimaryType());
   }
 
   static boolean isOptional(BeanPropertyDefinition property) {
@@ -143,7 +149,7 @@ final class DerivedSchemas {
   private ObjectNode object(BeanDescription bean) {
     ObjectNode schema = Json.object().put("type", "object");
     for (BeanPropertyDefinition property : bean.findProperties()) {
-      if (property.hasConstructorParameter()) {
+      if (isField(property)) {
         add(schema, property.getName(), of(property), !isOptional(property));
       }
     }

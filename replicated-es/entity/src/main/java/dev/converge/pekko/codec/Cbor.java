@@ -23,6 +23,7 @@ import dev.converge.pekko.wire.WireException;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,11 +53,21 @@ public abstract class Cbor<E> {
   private final ObjectWriter writer;
 
   public Cbor(JavaType type) {
+    this(type, new TypeGraph(MAPPER, type));
+  }
+
+  /** Creates the codec of a type whose classes were walked with {@link #MAPPER}. */
+  public Cbor(JavaType type, TypeGraph graph) {
     this.type = type;
-    this.graph = new TypeGraph(MAPPER, type);
+    this.graph = graph;
     this.mapper = graph.mapper();
     this.reader = mapper.readerFor(type).withHandler(new SkippedProperties());
     this.writer = mapper.writerFor(type);
+  }
+
+  /** See {@link TypeGraph#replies}. */
+  public List<JavaType> replies() {
+    return graph.replies();
   }
 
   public String fingerprint() {

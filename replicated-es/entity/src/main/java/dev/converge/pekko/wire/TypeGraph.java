@@ -48,6 +48,8 @@ public final class TypeGraph {
   private final List<String> computed = new ArrayList<>();
   private final Map<JavaType, BeanDescription> keys = new HashMap<>();
   private final Set<String> shape = new TreeSet<>();
+  private final Set<JavaType> refs = new LinkedHashSet<>();
+  private final boolean isCommand;
   private boolean needsModules;
   private boolean declaresInsertionOrder;
   private boolean hasUnorderedKeys;
@@ -61,7 +63,19 @@ public final class TypeGraph {
 
   /** Walks {@code root} as {@code base} would read it. */
   public TypeGraph(ObjectMapper base, JavaType root) {
+    this(base, root, false);
+  }
+
+  /**
+   * Walks the classes of commands, which alone may have {@linkplain ReplyRefs actor references}.
+   */
+  public static TypeGraph ofCommands(ObjectMapper base, JavaType root) {
+    return new TypeGraph(base, root, true);
+  }
+
+  private TypeGraph(ObjectMapper base, JavaType root, boolean isCommand) {
     this.base = base;
+    this.isCommand = isCommand;
     try {
       visit(root);
     } catch (IllegalArgumentException conflictingAnnotations) {
@@ -74,7 +88,7 @@ public final class TypeGraph {
    * such types never change.
    */
   public ObjectMapper mapper() {
-    if (subtypes.isEmpty() && !needsModules && keys.isEmpty()) {
+    if (subtypes.isEmpty() && !needsModules && keys.isEmpty() && refs.isEmpty()) {
       return base;
     }
     ObjectMapper mapper = base.copy();
@@ -85,6 +99,9 @@ public final class TypeGraph {
       keys.values().forEach(key -> MapKeys.addTo(module, key));
       mapper.registerModule(module);
     }
+    if (!refs.isEmpty()) {
+      ReplyRefs.addTo(mapper, refs.iterator().next().getRawClass());
+    }
     if (needsModules) {
       mapper
           .registerModules(new JavaTimeModule(), new Jdk8Module())
@@ -94,6 +111,11 @@ public final class TypeGraph {
           .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     }
     return mapper;
+  }
+
+  /** Returns the message types of the commands' actor references. */
+  public List<JavaType> replies() {
+    return listOf(refs.stream().map(ref -> ref.containedTypeOrUnknown(0)));
   }
 
   /** Returns whether a map has keys of a user's class without a natural order. */
@@ -218,7 +240,11 @@ public final class TypeGraph {
     Class<?> type = bean.getBeanClass();
     JsonTypeInfo info = bean.getClassInfo().getAnnotation(JsonTypeInfo.class);
     JsonSubTypes listed = bean.getClassInfo().getAnnotation(JsonSubTypes.class);
-    if (info != null
+    if (ReplyRefs.isRef(type)) {
+      problems.add(
+          "An ActorRef cannot be stored: use it only as a component of a command, and outside"
+              + " collections");
+    } else if (info != null
         && (info.use() == JsonTypeInfo.Id.CLASS || info.use() == JsonTypeInfo.Id.MINIMAL_CLASS)) {
       problems.add(
           type.getName() + " would load classes named in its input: use JsonTypeInfo.Id.NAME");
@@ -285,7 +311,9 @@ public final class TypeGraph {
       components.add(property.getName());
       hasCreator |= property.hasConstructorParameter();
       Annotated member = property.getPrimaryMember();
-      if (property.couldDeserialize()) {
+      if (isCommand && ReplyRefs.isRef(property.getRawPrimaryType())) {
+        refs.add(property.getPrimaryType());
+      } else if (property.couldDeserialize()) {
         if (!hasOwnForm(member) && !member.hasAnnotation(JsonTypeInfo.class)) {
           visit(property.getPrimaryType());
         }

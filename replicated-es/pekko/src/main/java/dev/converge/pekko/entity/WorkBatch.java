@@ -6,6 +6,7 @@ import dev.converge.pekko.Choice;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.CommandTooLateException;
 import dev.converge.pekko.EarlierRequestMissingException;
+import dev.converge.pekko.EntityAnswer;
 import dev.converge.pekko.EntityErasedException;
 import dev.converge.pekko.EntityUnavailableException;
 import dev.converge.pekko.Erasure;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -193,9 +195,15 @@ final class WorkBatch<C, E, S> {
       followed.put(decided.events().get(decided.events().size() - 1), span);
     }
     responses.add(
-        () ->
-            ((CompletableFuture) write.response())
-                .complete(EntityResponses.afterCommit(live, decided, write.request())));
+        () -> {
+          EntityAnswer<S> answer = EntityResponses.afterCommit(live, decided, write.request());
+          // Before the response, which takes the replies to another worker.
+          Consumer<S> sideEffects = decided.sideEffects();
+          if (sideEffects != null && answer.lost() == null) {
+            sideEffects.accept(answer.state());
+          }
+          ((CompletableFuture) write.response()).complete(answer);
+        });
   }
 
   private void fail(EntityMsg.Write write, RuntimeException failure) {

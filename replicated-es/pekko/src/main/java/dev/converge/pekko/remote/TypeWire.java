@@ -44,6 +44,7 @@ public final class TypeWire<C, E, S> {
   private final TypeCodecs<C, S> codecs;
   private final Wire<E> payloads;
   private final Wire<EntityAnswer<S>> answers;
+  private final ReplyRelay<C> relay;
 
   private TypeWire(EntityType<C, E, S> type) {
     this.type = type;
@@ -55,6 +56,7 @@ public final class TypeWire<C, E, S> {
             states().at("state"),
             Wire.NATURAL.at("parked"),
             STRING.nullableAt("lost"));
+    this.relay = new ReplyRelay<>(type.name(), commands(), codecs.replies());
   }
 
   /** Like {@link Wire#of}, for a record with type parameters. */
@@ -66,7 +68,7 @@ public final class TypeWire<C, E, S> {
   /**
    * Returns the formats of a type.
    *
-   * @throws IllegalArgumentException if its commands or states cannot travel
+   * @throws IllegalArgumentException if its commands, replies or states cannot travel
    */
   public static <C, E, S> TypeWire<C, E, S> of(EntityType<C, E, S> type) {
     return new TypeWire<>(type);
@@ -107,6 +109,10 @@ public final class TypeWire<C, E, S> {
         "a command of entity type '%s' has the property %s, which its host does not know; upgrade all workers"
             .formatted(type.name(), property),
         null);
+  }
+
+  public ReplyRelay<C> relay() {
+    return relay;
   }
 
   public Wire<Choice<C>> choices() {

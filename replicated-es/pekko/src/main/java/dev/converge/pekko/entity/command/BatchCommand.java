@@ -60,6 +60,7 @@ public final class BatchCommand<S, E> {
                 EventRecovery.prepare(live, former, name, seen, notLater),
                 null,
                 null,
+                null,
                 null),
         true);
   }

@@ -37,7 +37,7 @@ public final class BatchDecider {
     for (current = 0; current < parts.size(); current++) {
       List<Dot> earlier = parts.get(current).earlier.get();
       duplicates += earlier.isEmpty() ? 0 : 1;
-      prepared.add(new PreparedCommand.Unchanged<>(earlier));
+      prepared.add(new PreparedCommand.Unchanged<>(earlier, null));
     }
     // A part that changed nothing has left no trace, so one duplicate speaks for the whole batch.
     for (current = 0; duplicates == 0 && current < parts.size(); current++) {
@@ -110,6 +110,11 @@ public final class BatchDecider {
         : EventCreator.apply(
             part.live,
             new PreparedCommand.Persist<>(
-                it.request(), marked, it.author(), it.seen(), it.resolvedCheck()));
+                it.request(),
+                marked,
+                it.author(),
+                it.seen(),
+                it.resolvedCheck(),
+                it.sideEffects()));
   }
 }

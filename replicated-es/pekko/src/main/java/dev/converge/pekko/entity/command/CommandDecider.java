@@ -7,7 +7,6 @@ import dev.converge.engine.event.OriginId;
 import dev.converge.engine.fold.FoldRules;
 import dev.converge.engine.fold.UserCodeException;
 import dev.converge.pekko.Choice;
-import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandRefusedException;
 import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityUnavailableException;
@@ -18,6 +17,7 @@ import dev.converge.pekko.replication.ReplicaState;
 import dev.converge.pekko.wire.ConfiguredEntity;
 import dev.converge.pekko.wire.DeltaEntity;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,7 @@ public final class CommandDecider<C, E, S> {
       List<Dot> earlier = name == null ? List.of() : RequestChecks.duplicated(live, name, request);
       return earlier.isEmpty()
           ? decideNew(command, onConflict, name, request)
-          : new PreparedCommand.Unchanged<>(earlier);
+          : new PreparedCommand.Unchanged<>(earlier, null);
     } catch (RuntimeException e) {
       live.requireExact();
       throw e;
@@ -105,14 +105,16 @@ public final class CommandDecider<C, E, S> {
             : new AuthorView<>(live.memory(), request.seen(), request.own(), request.floor());
     AuthorView.Context context =
         author == null ? AuthorView.Context.ALL : staleContexts.contextOf(command, author, request);
+    RequestAuthor<S> by = null;
     Effect<E> effect;
     try {
       if (author != null && context.isStale()) {
-        effect = staleContexts.decide(command, author, request);
+        by = staleContexts.authorOf(request);
+        effect = staleContexts.decide(command, author, by);
       } else if (onConflict != null) {
         effect = onConflict.apply(live.state());
       } else {
-        CommandAuthor<S> by = authorOf(request, author, context.seen(), check);
+        by = authorOf(request, author, context.seen(), check);
         effect = live.entity().onCommand(live.state(), command, by);
       }
     } catch (IllegalArgumentException e) {
@@ -132,13 +134,14 @@ public final class CommandDecider<C, E, S> {
     if (check != null) {
       AccessChecks.checkEffect(live, check, events);
     }
+    Consumer<S> sideEffects = by == null ? null : by.sideEffects();
     return events == null
-        ? new PreparedCommand.Unchanged<>(List.of())
+        ? new PreparedCommand.Unchanged<>(List.of(), sideEffects)
         : new PreparedCommand.Persist<>(
-            request, events, author, context.seen(), stored == null ? null : check);
+            request, events, author, context.seen(), stored == null ? null : check, sideEffects);
   }
 
-  private CommandAuthor<S> authorOf(
+  private RequestAuthor<S> authorOf(
       CommandRequest request,
       @Nullable AuthorView<S, E> author,
       @Nullable CausalContext seen,

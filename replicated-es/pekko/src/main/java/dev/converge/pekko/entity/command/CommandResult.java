@@ -4,6 +4,8 @@ import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.wire.EventRecord;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command that was applied to an entity's memory.
@@ -12,6 +14,11 @@ import java.util.List;
  * @param version the events in that state
  * @param written the events that the command wrote, or those of the request that it duplicates
  * @param events the events to store
+ * @param sideEffects see {@link SideEffects}
  */
 public record CommandResult<S>(
-    S state, VersionVector version, List<Dot> written, List<EventRecord> events) {}
+    S state,
+    VersionVector version,
+    List<Dot> written,
+    List<EventRecord> events,
+    @Nullable Consumer<S> sideEffects) {}

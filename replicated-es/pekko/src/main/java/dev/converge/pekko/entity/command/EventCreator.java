@@ -39,7 +39,8 @@ public final class EventCreator {
   static <S, E> CommandResult<S> apply(LiveEntity<?, E, S> live, PreparedCommand<S, E> command) {
     try {
       return command instanceof PreparedCommand.Unchanged<S, E> unchanged
-          ? new CommandResult<>(live.state(), live.version(), unchanged.written(), List.of())
+          ? new CommandResult<>(
+              live.state(), live.version(), unchanged.written(), List.of(), unchanged.sideEffects())
           : persist(live, (PreparedCommand.Persist<S, E>) command);
     } catch (RuntimeException e) {
       live.requireExact();
@@ -69,7 +70,7 @@ public final class EventCreator {
     if (command.resolvedCheck() != null) {
       AccessChecks.checkResolved(live, command.resolvedCheck(), state);
     }
-    return new CommandResult<>(state, live.version(), written, records);
+    return new CommandResult<>(state, live.version(), written, records, command.sideEffects());
   }
 
   /** Refuses a write that has lost only because its author had not loaded the entity. */

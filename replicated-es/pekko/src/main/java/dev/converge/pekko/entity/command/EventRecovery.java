@@ -71,7 +71,8 @@ public final class EventRecovery {
    */
   static <S> CommandResult<S> result(
       LiveEntity<?, ?, S> live, List<Dot> written, List<EventRecord> records) {
-    return new CommandResult<>(live.kind().model().emptyState(), live.version(), written, records);
+    return new CommandResult<>(
+        live.kind().model().emptyState(), live.version(), written, records, null);
   }
 
   private static <E> E decoded(Schema<E> schema, EventRecord former) {

@@ -3,6 +3,7 @@ package dev.converge.pekko.entity.command;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,8 @@ sealed interface PreparedCommand<S, E> {
    *
    * @param written the events of the request that it duplicates, if any
    */
-  record Unchanged<S, E>(List<Dot> written) implements PreparedCommand<S, E> {}
+  record Unchanged<S, E>(List<Dot> written, @Nullable Consumer<S> sideEffects)
+      implements PreparedCommand<S, E> {}
 
   /**
    * A command with new events.
@@ -29,6 +31,7 @@ sealed interface PreparedCommand<S, E> {
       PreparedEvents<E> events,
       @Nullable AuthorView<S, E> author,
       @Nullable CausalContext seen,
-      CommandGuard.@Nullable Check<S> resolvedCheck)
+      CommandGuard.@Nullable Check<S> resolvedCheck,
+      @Nullable Consumer<S> sideEffects)
       implements PreparedCommand<S, E> {}
 }

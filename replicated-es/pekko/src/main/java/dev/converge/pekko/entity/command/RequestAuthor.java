@@ -3,10 +3,13 @@ package dev.converge.pekko.entity.command;
 import dev.converge.pekko.CommandAuthor;
 import dev.converge.pekko.CommandUser;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The author of a request, as the command handler sees it. Subclasses supply the seen state. */
-abstract class RequestAuthor<S> implements CommandAuthor<S> {
+abstract class RequestAuthor<S> implements CommandAuthor<S>, SideEffects<S> {
   private final CommandRequest request;
+  private @Nullable Consumer<S> sideEffects;
 
   RequestAuthor(CommandRequest request) {
     this.request = request;
@@ -20,5 +23,14 @@ abstract class RequestAuthor<S> implements CommandAuthor<S> {
   @Override
   public Optional<CommandUser> user() {
     return request.user();
+  }
+
+  @Override
+  public void afterCommit(Consumer<S> action) {
+    sideEffects = action;
+  }
+
+  @Nullable Consumer<S> sideEffects() {
+    return sideEffects;
   }
 }

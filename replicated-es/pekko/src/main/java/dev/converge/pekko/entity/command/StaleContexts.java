@@ -48,7 +48,7 @@ final class StaleContexts<C, E, S> {
    *
    * @throws StaleContextException if the outcome depends on what the author had seen
    */
-  Effect<E> decide(@Nullable C command, AuthorView<S, E> author, CommandRequest request) {
+  Effect<E> decide(@Nullable C command, AuthorView<S, E> author, CommandAuthor<S> withoutState) {
     if (command == null) {
       throw stale();
     }
@@ -59,13 +59,6 @@ final class StaleContexts<C, E, S> {
               live.state(), command, event -> author.saw(event).orElseThrow(this::stale))
           .orElseThrow(this::stale);
     }
-    CommandAuthor<S> withoutState =
-        new RequestAuthor<>(request) {
-          @Override
-          public S state() {
-            throw stale();
-          }
-        };
     Effect<E> effect = live.entity().onCommand(live.state(), command, withoutState);
     if (effect instanceof Effect.Persist<E> persist
         && ContextProbe.matters(
@@ -73,6 +66,16 @@ final class StaleContexts<C, E, S> {
       throw stale();
     }
     return effect;
+  }
+
+  /** Returns the author of a stale command, whose state is no longer known. */
+  RequestAuthor<S> authorOf(CommandRequest request) {
+    return new RequestAuthor<>(request) {
+      @Override
+      public S state() {
+        throw stale();
+      }
+    };
   }
 
   private StaleContextException stale() {

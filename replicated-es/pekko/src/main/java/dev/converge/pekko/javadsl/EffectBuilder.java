@@ -1,0 +1,106 @@
+package dev.converge.pekko.javadsl;
+
+import dev.converge.engine.fold.UserCode;
+import dev.converge.pekko.wire.ReplyRefs;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.japi.function.Procedure;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An effect to which side effects can be added. They run in order, on the node that executed the
+ * command, once its events are committed to that node's journal. They run at most once: not for a
+ * command that fails or is a duplicate, and never when events are replayed, replicated or folded
+ * again. They must not block. An exception is logged, and the remaining ones still run. Immutable.
+ *
+ * @param <E> the event type
+ * @param <S> the state type
+ */
+public final class EffectBuilder<E, S> implements Effect<E, S> {
+  private static final Logger LOG = LoggerFactory.getLogger(EffectBuilder.class);
+
+  private final dev.converge.pekko.Effect<E> outcome;
+  private final List<Procedure<S>> sideEffects;
+
+  /** The reply to a caller who has no {@code ActorRef}, or null. */
+  private final @Nullable Function<S, ?> unsentReply;
+
+  EffectBuilder(dev.converge.pekko.Effect<E> outcome) {
+    this(outcome, List.of(), null);
+  }
+
+  private EffectBuilder(
+      dev.converge.pekko.Effect<E> outcome,
+      List<Procedure<S>> sideEffects,
+      @Nullable Function<S, ?> unsentReply) {
+    this.outcome = outcome;
+    this.sideEffects = sideEffects;
+    this.unsentReply = unsentReply;
+  }
+
+  /** Adds a side effect that gets the state after the command. */
+  @SuppressWarnings("unchecked") // as in Pekko, the handler knows the class of the new state
+  public <N extends S> EffectBuilder<E, S> thenRun(Procedure<N> callback) {
+    List<Procedure<S>> more = new ArrayList<>(sideEffects.size() + 1);
+    more.addAll(sideEffects);
+    more.add((Procedure<S>) callback);
+    return new EffectBuilder<>(outcome, more, unsentReply);
+  }
+
+  /** Adds a side effect. */
+  public EffectBuilder<E, S> thenRun(org.apache.pekko.japi.function.Effect callback) {
+    return this.<S>thenRun(state -> callback.apply());
+  }
+
+  /**
+   * Replies after the side effects.
+   *
+   * @param message a pure function of the state after the command
+   */
+  public <R> ReplyEffect<E, S> thenReply(ActorRef<R> replyTo, Function<S, R> message) {
+    return new ReplyEffect<>(
+        ReplyRefs.isNone(replyTo)
+            ? new EffectBuilder<>(outcome, sideEffects, message)
+            : this.<S>thenRun(state -> replyTo.tell(message.apply(state))));
+  }
+
+  /** Declares that the command has no reply. */
+  public ReplyEffect<E, S> thenNoReply() {
+    return new ReplyEffect<>(this);
+  }
+
+  /**
+   * Returns what to store for a command that was handled in {@code state}. An error that nobody
+   * would receive becomes a refusal, so that the caller is not told of a success.
+   */
+  dev.converge.pekko.Effect<E> outcome(S state) {
+    if (unsentReply != null && outcome instanceof dev.converge.pekko.Effect.None) {
+      Object reply;
+      try {
+        reply = unsentReply.apply(state);
+      } catch (Exception e) {
+        throw UserCode.failure("the reply to a command", e);
+      }
+      if (reply instanceof StatusReply<?> status && status.isError()) {
+        return dev.converge.pekko.Effect.refuse(String.valueOf(status.getError().getMessage()));
+      }
+    }
+    return outcome;
+  }
+
+  void runSideEffects(S state, PersistenceId of) {
+    for (Procedure<S> sideEffect : sideEffects) {
+      try {
+        sideEffect.apply(state);
+      } catch (Throwable e) {
+        UserCode.rethrowIfFatal(e);
+        LOG.error("a side effect of {} failed; its command remains committed", of.id(), e);
+      }
+    }
+  }
+}

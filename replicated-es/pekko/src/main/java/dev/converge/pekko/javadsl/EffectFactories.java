@@ -1,0 +1,58 @@
+package dev.converge.pekko.javadsl;
+
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The effects that a command handler can return.
+ *
+ * @param <E> the event type
+ * @param <S> the state type
+ */
+public final class EffectFactories<E, S> {
+  EffectFactories() {}
+
+  /** Persists one event. */
+  public EffectBuilder<E, S> persist(E event) {
+    return new EffectBuilder<>(dev.converge.pekko.Effect.persist(event));
+  }
+
+  /** Persists events atomically. An empty list is the same as {@link #none}. */
+  public EffectBuilder<E, S> persist(List<E> events) {
+    return events.isEmpty()
+        ? none()
+        : new EffectBuilder<>(dev.converge.pekko.Effect.persist(events));
+  }
+
+  /** Persists nothing. */
+  public EffectBuilder<E, S> none() {
+    return new EffectBuilder<>(dev.converge.pekko.Effect.none());
+  }
+
+  /**
+   * Persists nothing, and replies. For a caller that has no {@code ActorRef}, such as an HTTP
+   * client or a device, a {@code StatusReply.error} rejects the command.
+   */
+  public <R> ReplyEffect<E, S> reply(ActorRef<R> replyTo, R message) {
+    return none().thenReply(replyTo, state -> message);
+  }
+
+  /** Persists nothing, and does not reply. */
+  public ReplyEffect<E, S> noReply() {
+    return none().thenNoReply();
+  }
+
+  /**
+   * Rejects the command for every kind of caller. An actor gets a {@link
+   * dev.converge.pekko.CommandRefusedException} as the command's {@linkplain CommandFailed
+   * failure}.
+   */
+  public ReplyEffect<E, S> refuse(String reason) {
+    return new EffectBuilder<E, S>(dev.converge.pekko.Effect.refuse(reason)).thenNoReply();
+  }
+
+  /** Rejects a command that is not valid in the current state. */
+  public EffectBuilder<E, S> unhandled() {
+    return refuse("the command is not supported in the entity's current state").steps;
+  }
+}

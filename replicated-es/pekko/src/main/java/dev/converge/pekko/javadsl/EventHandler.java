@@ -1,0 +1,16 @@
+package dev.converge.pekko.javadsl;
+
+import dev.converge.engine.fold.EventContext;
+
+/**
+ * The function that applies an event. It must be pure and must not modify the state, because it
+ * runs again when an earlier event arrives late.
+ *
+ * @param <S> the state type
+ * @param <E> the event type
+ */
+@FunctionalInterface
+public interface EventHandler<S, E> {
+  /** Returns the state after an event; {@code context} has its origin and time. */
+  S apply(S state, E event, EventContext context);
+}

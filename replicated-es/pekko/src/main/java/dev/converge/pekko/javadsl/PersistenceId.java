@@ -1,0 +1,21 @@
+package dev.converge.pekko.javadsl;
+
+import dev.converge.pekko.wire.Keys;
+
+/**
+ * The identity of an entity. Unlike in Pekko, it is the same on all replicas.
+ *
+ * @param entityTypeHint the name of the entity type
+ * @param entityId the entity's id within its type
+ */
+public record PersistenceId(String entityTypeHint, String entityId) {
+  /** Returns the persistence id of an entity. */
+  public static PersistenceId of(String entityTypeHint, String entityId) {
+    return new PersistenceId(entityTypeHint, entityId);
+  }
+
+  /** Returns the entity's key in the journal: {@code type|id}. */
+  public String id() {
+    return Keys.key(entityTypeHint, entityId);
+  }
+}
