@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
@@ -30,5 +31,10 @@ public final class ClusterOption {
    */
   public ExampleCluster open(PrintWriter out) throws StartupException, InterruptedException {
     return ExampleCluster.open(urls, out);
+  }
+
+  /** Works like {@link #open}, but returns empty if the caller must start a temporary cluster. */
+  public Optional<ExampleCluster> findRunning(PrintWriter out) throws StartupException {
+    return ExampleCluster.findRunning(urls, out);
   }
 }

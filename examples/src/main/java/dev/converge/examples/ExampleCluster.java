@@ -53,25 +53,31 @@ public final class ExampleCluster implements AutoCloseable {
 
   static ExampleCluster open(List<URI> urls, PrintWriter out)
       throws StartupException, InterruptedException {
+    Optional<ExampleCluster> running = findRunning(urls, out);
+    return running.isPresent() ? running.get() : startOwn();
+  }
+
+  static Optional<ExampleCluster> findRunning(List<URI> urls, PrintWriter out)
+      throws StartupException {
     if (!urls.isEmpty()) {
       for (URI url : urls) {
         if (!isReady(url)) {
           throw new StartupException("No node is ready at " + url + ". Check the --url option.");
         }
       }
-      return running(urls);
+      return Optional.of(running(urls));
     }
     long ready = LOCAL.stream().filter(ExampleCluster::isReady).count();
     if (ready == LOCAL.size()) {
       say(out, "Using the running local cluster.");
-      return running(LOCAL);
+      return Optional.of(running(LOCAL));
     }
     if (ready > 0) {
       throw new StartupException(
           "Only " + ready + " of the local cluster's 3 nodes are ready. Retry shortly.");
     }
     say(out, "No local cluster is running. Starting a temporary cluster.");
-    return startOwn();
+    return Optional.empty();
   }
 
   /** Starts a temporary three-node cluster for an example that injects faults. */

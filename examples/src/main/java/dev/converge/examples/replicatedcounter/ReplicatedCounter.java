@@ -6,10 +6,12 @@ import dev.converge.examples.NodesInJvm;
 import dev.converge.node.ConvergeNode;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.lifecycle.StartupException;
+import dev.converge.pekko.javadsl.ReplicatedEntityRef;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,7 +53,7 @@ public final class ReplicatedCounter implements ExampleMain {
     say(out, "2. A network partition isolates node-3 from node-1 and node-2.");
     third.faults().cut(Set.of("node-1", "node-2"));
     say(out, "   node-1 adds 5; local value: " + add(first, 5));
-    say(out, "   node-3 resets the counter; local value: " + run(third, new Tally.Reset(0)));
+    say(out, "   node-3 resets the counter; local value: " + reset(third));
     say(out, "   node-3 adds 2; local value: " + add(third, 2));
 
     say(out, "3. The partition heals, and the conflict is resolved automatically:");
@@ -72,16 +74,25 @@ public final class ReplicatedCounter implements ExampleMain {
     return good && same;
   }
 
+  private static ReplicatedEntityRef<Tally.Command> tally(ConvergeNode node) {
+    return node.entityRefFor(Tally.TYPE, ID);
+  }
+
   private static long add(ConvergeNode node, long by) {
-    return run(node, new Tally.Added(by));
+    return join(tally(node).askWithStatus(replyTo -> new Tally.Add(by, replyTo), LIMIT));
   }
 
-  private static long run(ConvergeNode node, Tally.Event command) {
-    return node.entities().get(Tally.TYPE, ID).run(command).toCompletableFuture().join().state();
+  private static long reset(ConvergeNode node) {
+    return join(tally(node).ask(replyTo -> new Tally.ResetTo(0, replyTo), LIMIT));
   }
 
+  /** Returns -1 while the node is still joining, and so accepts no commands. */
   private static long value(ConvergeNode node) {
-    return node.entities().get(Tally.TYPE, ID).get().toCompletableFuture().join().state();
+    return join(tally(node).ask(Tally.GetValue::new, LIMIT).exceptionally(joining -> -1L));
+  }
+
+  private static long join(CompletionStage<Long> reply) {
+    return reply.toCompletableFuture().join();
   }
 
   /** Waits until every node returns {@code value}, and prints each node's value. */

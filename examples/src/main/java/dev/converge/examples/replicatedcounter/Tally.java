@@ -3,26 +3,44 @@ package dev.converge.examples.replicatedcounter;
 import dev.converge.engine.conflict.Conflict;
 import dev.converge.engine.conflict.ConflictResolver;
 import dev.converge.engine.conflict.Decision;
-import dev.converge.engine.fold.EventContext;
-import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
-import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.javadsl.CommandHandler;
+import dev.converge.pekko.javadsl.Effect;
+import dev.converge.pekko.javadsl.EventHandler;
+import dev.converge.pekko.javadsl.PersistenceId;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.pattern.StatusReply;
 
 /**
- * A resettable counter. Additions commute with each other but not with a reset, so the type needs a
- * conflict rule: additions that are concurrent with a reset are applied on top of it.
+ * A resettable counter, as a replicated event-sourced actor. Additions commute with each other but
+ * not with a reset, so the type needs a conflict rule: additions that are concurrent with a reset
+ * are applied on top of it.
  */
-final class Tally extends ReplicatedEntity<Tally.Event, Tally.Event, Long> {
-  static final EntityType<Event, Event, Long> TYPE =
-      EntityType.of("tally", Tally::new).withStates();
+final class Tally extends ReplicatedEventSourcedBehavior<Tally.Command, Tally.Event, Long> {
+  static final EntityType<Command, Event, Long> TYPE =
+      ReplicatedEventSourcing.entityType("tally", Tally::new).withStates();
 
-  /** A change to the counter, used as both the command and the event. */
+  /** A command, whose reply is the value on the node that has handled it. */
+  sealed interface Command {}
+
+  record Add(long by, ActorRef<StatusReply<Long>> replyTo) implements Command {}
+
+  record ResetTo(long to, ActorRef<Long> replyTo) implements Command {}
+
+  record GetValue(ActorRef<Long> replyTo) implements Command {}
+
   sealed interface Event {}
 
   record Added(long by) implements Event {}
 
   record Reset(long to) implements Event {}
+
+  private Tally(PersistenceId id) {
+    super(id);
+  }
 
   @Override
   public Long emptyState() {
@@ -30,16 +48,34 @@ final class Tally extends ReplicatedEntity<Tally.Event, Tally.Event, Long> {
   }
 
   @Override
-  public Effect<Event> onCommand(Long state, Event command) {
-    if (command instanceof Added added && added.by() <= 0) {
-      return Effect.refuse("the amount must be positive, but was " + added.by());
+  public CommandHandler<Command, Event, Long> commandHandler() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Add.class, this::onAdd)
+        .onCommand(
+            ResetTo.class,
+            reset ->
+                Effect().persist(new Reset(reset.to())).thenReply(reset.replyTo(), value -> value))
+        .onCommand(GetValue.class, (value, get) -> Effect().reply(get.replyTo(), value))
+        .build();
+  }
+
+  private Effect<Event, Long> onAdd(Add add) {
+    if (add.by() <= 0) {
+      return Effect()
+          .reply(
+              add.replyTo(), StatusReply.error("the amount must be positive, but was " + add.by()));
     }
-    return Effect.persist(command);
+    return Effect().persist(new Added(add.by())).thenReply(add.replyTo(), StatusReply::success);
   }
 
   @Override
-  public Long onEvent(Long state, Event event, EventContext context) {
-    return event instanceof Added added ? state + added.by() : ((Reset) event).to();
+  public EventHandler<Long, Event> eventHandler() {
+    return newEventHandlerBuilder()
+        .forAnyState()
+        .onEvent(Added.class, (value, added) -> value + added.by())
+        .onEvent(Reset.class, reset -> reset.to())
+        .build();
   }
 
   @Override

@@ -1,6 +1,6 @@
 /**
- * A custom entity type written with the Java API: a counter with a non-commutative reset operation,
- * replicated across three nodes in one JVM.
+ * A replicated event-sourced actor: a counter with a non-commutative reset operation, replicated
+ * across three nodes in one JVM.
  */
 @NullMarked
 package dev.converge.examples.replicatedcounter;

@@ -3,19 +3,24 @@ package dev.converge.examples.shoppingcart;
 import dev.converge.examples.Await;
 import dev.converge.examples.ClusterOption;
 import dev.converge.examples.ExampleCluster;
+import dev.converge.examples.NodesInJvm;
 import dev.converge.node.cli.ExampleMain;
 import dev.converge.node.lifecycle.StartupException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Shows how an observed-remove set (OR-Set) resolves a concurrent add and remove. */
+/**
+ * Shows how an observed-remove set (OR-Set) resolves a concurrent add and remove. On its own nodes,
+ * it uses a {@link CartActor}; a running cluster is in other processes, and is reached over HTTP.
+ */
 @Command(
     name = "shopping-cart-orset",
     description = "Add and remove the same item in an OR-Set cart during a network partition.",
@@ -34,17 +39,28 @@ public final class ShoppingCartOrset implements ExampleMain {
   @Override
   public Integer call() throws StartupException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    try (ExampleCluster open = cluster.open(out)) {
-      if (open.clients().size() < 3) {
+    String key = "example-cart-" + Long.toString(System.currentTimeMillis(), 36);
+    try (ExampleCluster running = cluster.findRunning(out).orElse(null)) {
+      if (running == null) {
+        return tellOnOwnNodes(key, out);
+      }
+      if (running.clients().size() < 3) {
         throw new StartupException("This example requires three nodes. Specify --url three times.");
       }
-      String key = "example-cart-" + Long.toString(System.currentTimeMillis(), 36);
-      List<SharedSet> nodes =
-          open.clients().subList(0, 3).stream().map(node -> new SharedSet(node, key)).toList();
-      return new Story(nodes, Duration.ofSeconds(timeout), out).tell() ? 0 : 1;
+      return tell(running.clients().stream().limit(3).map(node -> new HttpSet(node, key)), out);
     } catch (CompletionException e) {
       throw new StartupException("The example failed: " + e.getCause(), e);
     }
+  }
+
+  int tellOnOwnNodes(String key, PrintWriter out) throws StartupException, InterruptedException {
+    try (NodesInJvm own = NodesInJvm.start(3, List.of())) {
+      return tell(own.nodes().stream().map(node -> new ActorSet(node, key)), out);
+    }
+  }
+
+  private int tell(Stream<SharedSet> nodes, PrintWriter out) throws InterruptedException {
+    return new Story(nodes.toList(), Duration.ofSeconds(timeout), out).tell() ? 0 : 1;
   }
 
   /** The steps of the scenario and the expected state after each. */

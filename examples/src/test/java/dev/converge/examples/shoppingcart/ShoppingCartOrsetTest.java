@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.converge.examples.FakeCluster;
 import dev.converge.examples.FakeCluster.Fault;
 import dev.converge.examples.Run;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +26,17 @@ class ShoppingCartOrsetTest {
               "     node-1 holds [coffee, eggs, milk]",
               "     node-2 holds [coffee, eggs, milk]",
               "     node-3 holds [coffee, eggs, milk]");
+    }
+  }
+
+  @Test
+  void itsActorsOnItsOwnNodesTellTheSameStory() throws Exception {
+    StringWriter told = new StringWriter();
+
+    assertThat(new ShoppingCartOrset().tellOnOwnNodes("cart", new PrintWriter(told))).isZero();
+    try (FakeCluster cluster = new FakeCluster(Fault.NONE)) {
+      assertThat(told.toString().lines())
+          .isEqualTo(Run.of(new ShoppingCartOrset(), cluster.options()).lines());
     }
   }
 

@@ -35,7 +35,8 @@ public final class ConvergeTestNode implements TestNode {
     Path file = context.dataFolder().resolveSibling(context.name() + ".conf");
     Files.writeString(file, hocon(context, said));
     LoadedConfig loaded = ConfigLoader.load(file);
-    RestartingNode started = RestartingNode.start(loaded.node(), loaded.raw(), context.clock());
+    RestartingNode started =
+        ConvergeNode.builder(loaded).clock(context.clock()).host(ActorLoad.NOTES).startRestarting();
     node = started;
     supervise(started);
   }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.converge.multinode.MultiNode;
+import dev.converge.node.replicator.Replicator.UpdateSuccess;
+import dev.converge.node.store.Element;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -138,6 +141,56 @@ class ConvergenceTest extends Scenario {
   private void cutAll() {
     nodes.cut(1, 2, 3);
     nodes.cut(2, 3);
+  }
+
+  @Test
+  void anActorWhoseHandlerDoesNotCommuteConvergesAfterASplit() {
+    cutAll();
+    group.runOnAll(
+        node -> {
+          ActorLoad.ask(node, replyTo -> new ActorLoad.Append(node.name() + " first", replyTo));
+          assertThat(
+                  ActorLoad.ask(
+                      node, replyTo -> new ActorLoad.Append(node.name() + " second", replyTo)))
+              .containsExactly(node.name() + " first", node.name() + " second");
+        });
+    nodes.heal();
+    nodes.await(
+        "all nodes have the same six notes",
+        () -> {
+          Set<List<String>> states = new HashSet<>();
+          for (String name : group.names()) {
+            states.add(
+                group.callOn(
+                    name, node -> new ArrayList<>(ActorLoad.ask(node, ActorLoad.Read::new))));
+          }
+          return states.size() == 1 && Set.copyOf(states.iterator().next()).size() == 6;
+        });
+  }
+
+  @Test
+  void updatesThroughTheReplicatorConvergeAfterASplit() {
+    data(1, "replicated", Map.of("type", "orset", "op", "add", "element", "old"));
+    awaitValue("before the split", "replicated", set -> set.size() == 1, all);
+    cutAll();
+    group.runOnAll(
+        node ->
+            assertThat(
+                    List.of(
+                        ActorLoad.update(
+                            node, "replicated", (set, writer) -> set.remove(Element.of("old"))),
+                        ActorLoad.update(
+                            node,
+                            "replicated",
+                            (set, writer) -> set.add(writer.replica(), Element.of(node.name())))))
+                .hasOnlyElementsOfType(UpdateSuccess.class));
+    assertThat(value(3, "replicated").toString()).isEqualTo("[\"node-3\"]");
+    nodes.heal();
+    awaitValue(
+        "healed",
+        "replicated",
+        set -> set.toString().equals("[\"node-1\",\"node-2\",\"node-3\"]"),
+        all);
   }
 
   private static Map<String, ?> patch(String field, Object value) {
