@@ -8,11 +8,13 @@ import dev.converge.pekko.NodeClock;
 import dev.converge.pekko.NodeParts;
 import dev.converge.pekko.ReplicaHome;
 import dev.converge.pekko.Replication;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcing;
 import dev.converge.pekko.journal.JournalDatabase;
 import dev.converge.pekko.requests.LinkRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +30,7 @@ final class ConvergeSide implements EntitySide {
 
   private final ReportDatabases databases;
   private final Arrivals arrivals;
+  private final boolean usesActors;
   private final List<Node> nodes = new ArrayList<>();
   private MemoryLinks links;
 
@@ -36,9 +39,11 @@ final class ConvergeSide implements EntitySide {
       Replication replication,
       ActorSystem<Void> system,
       Entities entities,
-      EntityType<Ticks.Tick, Ticks.Tick, Ticks.Count> type) {}
+      EntityType<Ticks.Tick, Ticks.Tick, Ticks.Count> type,
+      EntityType<Ticks.Ask, Ticks.Tick, Ticks.Count> actorType) {}
 
-  ConvergeSide(ReportDatabases databases, Arrivals arrivals) {
+  ConvergeSide(ReportDatabases databases, Arrivals arrivals, boolean usesActors) {
+    this.usesActors = usesActors;
     this.databases = databases;
     this.arrivals = arrivals;
     this.links = new MemoryLinks(NAMES);
@@ -68,6 +73,7 @@ final class ConvergeSide implements EntitySide {
             .withFallback(ConfigFactory.load());
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, config);
     EntityType<Ticks.Tick, Ticks.Tick, Ticks.Count> type = Ticks.type(arrivals, replica);
+    EntityType<Ticks.Ask, Ticks.Tick, Ticks.Count> actorType = Ticks.actorType(arrivals, replica);
     NodeClock clock = new NodeClock(System::currentTimeMillis);
     Set<String> peers = new TreeSet<>(NAMES);
     peers.remove(name);
@@ -79,7 +85,7 @@ final class ConvergeSide implements EntitySide {
             database,
             NodeParts.on(
                 database, replication.replicas(), new LinkRequests(replication.link()), clock),
-            List.of(type),
+            List.of(type, actorType),
             new Entities.Settings(
                 Duration.ofHours(1),
                 Duration.ofMinutes(5),
@@ -87,24 +93,35 @@ final class ConvergeSide implements EntitySide {
                 1_000,
                 Duration.ofSeconds(10)));
     replication.start(entities.side());
-    return new Node(home, replication, system, entities, type);
+    return new Node(home, replication, system, entities, type, actorType);
   }
 
   @Override
   public String name() {
-    return "Converge";
+    return usesActors ? "Converge, actors" : "Converge";
   }
 
   @Override
   public CompletionStage<?> write(int replica, String id, long number) {
     Node node = nodes.get(replica);
-    return node.entities().get(node.type(), id).run(new Ticks.Tick(number));
+    Ticks.Tick tick = new Ticks.Tick(number);
+    return usesActors
+        ? ask(node, id, Optional.of(tick))
+        : node.entities().get(node.type(), id).run(tick);
+  }
+
+  private static CompletionStage<Long> ask(Node node, String id, Optional<Ticks.Tick> tick) {
+    return ReplicatedEventSourcing.entityRefFor(
+            node.system(), node.entities(), node.actorType(), id)
+        .ask(replyTo -> new Ticks.Ask(tick, replyTo), Duration.ofMinutes(5));
   }
 
   @Override
   public CompletionStage<?> wake(int replica, String id) {
     Node node = nodes.get(replica);
-    return node.entities().get(node.type(), id).get();
+    return usesActors
+        ? ask(node, id, Optional.empty())
+        : node.entities().get(node.type(), id).get();
   }
 
   @Override

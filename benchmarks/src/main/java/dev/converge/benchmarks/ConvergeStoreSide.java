@@ -3,9 +3,12 @@ package dev.converge.benchmarks;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.crdt.CausalPNCounter;
 import dev.converge.crdt.ORSet;
+import dev.converge.crdt.causal.CausalCrdt;
+import dev.converge.node.replicator.Replicator;
 import dev.converge.node.store.Consistency;
 import dev.converge.node.store.Element;
 import dev.converge.node.store.Key;
+import dev.converge.node.store.Mutation;
 import dev.converge.node.store.ReplicatedStore;
 import dev.converge.node.store.StoreDatabase;
 import dev.converge.node.store.StoreLimits;
@@ -18,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,11 +30,16 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** Converge's store, in memory or with a database for each node. */
 final class ConvergeStoreSide implements StoreSide {
   private final boolean isDurable;
   private final int nodes;
+  private final boolean usesActors;
+  private final List<ActorRef<Replicator.Command>> replicators = new ArrayList<>();
   private final ActorSystem system =
       ActorSystem.create(
           "stores",
@@ -44,6 +53,12 @@ final class ConvergeStoreSide implements StoreSide {
    * @param nodes how many there will be
    */
   ConvergeStoreSide(boolean isDurable, int nodes) {
+    this(isDurable, nodes, false);
+  }
+
+  /** Creates a side whose updates go through a replicator if {@code usesActors}. */
+  ConvergeStoreSide(boolean isDurable, int nodes, boolean usesActors) {
+    this.usesActors = usesActors;
     this.isDurable = isDurable;
     this.nodes = nodes;
   }
@@ -72,6 +87,9 @@ final class ConvergeStoreSide implements StoreSide {
     String name = "n" + (stores.size() + 1);
     ReplicatedStore store = store(name, nodes, isDurable);
     stores.add(store);
+    if (usesActors) {
+      replicators.add(Adapter.spawnAnonymous(system, Replicator.behavior(store)));
+    }
     PeerConnections own =
         PeerConnections.start(system, name, ConnectionSettings.at("127.0.0.1", Secret.NONE));
     store.connect(own.channel(0), Set::of);
@@ -86,12 +104,28 @@ final class ConvergeStoreSide implements StoreSide {
 
   @Override
   public CompletionStage<?> increment(int node, String key) {
-    return stores
-        .get(node)
-        .update(
-            Key.of(key, StoreType.PNCOUNTER),
-            (counter, writer) -> counter.increment(writer.replica(), 1),
-            Consistency.LOCAL);
+    return update(
+        node,
+        Key.of(key, StoreType.PNCOUNTER),
+        (counter, writer) -> counter.increment(writer.replica(), 1));
+  }
+
+  private <V extends CausalCrdt<V>> CompletionStage<?> update(
+      int node, Key<V> key, Mutation<V> mutation) {
+    if (!usesActors) {
+      return stores.get(node).update(key, mutation, Consistency.LOCAL);
+    }
+    return AskPattern.<Replicator.Command, Replicator.UpdateResponse<V>>ask(
+            replicators.get(node),
+            replyTo -> new Replicator.Update<>(key, Replicator.writeLocal(), replyTo, mutation),
+            Duration.ofMinutes(1),
+            Adapter.toTyped(system.scheduler()))
+        .thenAccept(
+            response -> {
+              if (!(response instanceof Replicator.UpdateSuccess)) {
+                throw new IllegalStateException(response.toString());
+              }
+            });
   }
 
   @Override
@@ -108,12 +142,10 @@ final class ConvergeStoreSide implements StoreSide {
 
   @Override
   public CompletionStage<?> add(int node, String key, String element) {
-    return stores
-        .get(node)
-        .update(
-            Key.of(key, StoreType.ORSET),
-            (set, writer) -> set.add(writer.replica(), Element.of(element)),
-            Consistency.LOCAL);
+    return update(
+        node,
+        Key.of(key, StoreType.ORSET),
+        (set, writer) -> set.add(writer.replica(), Element.of(element)));
   }
 
   @Override

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * handler with nothing to do. Prints a table.
  *
  * <p>Arguments, all optional: {@code rows=hot,many,convergence,idle,recovery}, {@code
- * sides=converge,pekko,tuned}, {@code events=20000}, {@code idle=10000}, {@code pekkoIdle=1000},
- * {@code seconds=30}, {@code folder=} for the databases (a temporary one), {@code
+ * sides=converge,actors,pekko,tuned}, {@code events=20000}, {@code idle=10000}, {@code
+ * pekkoIdle=1000}, {@code seconds=30}, {@code folder=} for the databases (a temporary one), {@code
  * postgresql=jdbc:postgresql://host:port/} with {@code user=} and {@code password=} for a server
  * instead of files. In files Converge uses SQLite, or H2 with {@code embedded=h2}; Pekko uses H2.
  */
@@ -29,7 +29,8 @@ public final class EntityReport {
 
   private EntityReport(String[] args) throws IOException {
     Map<String, EntitySide.Factory> all = new LinkedHashMap<>();
-    all.put("converge", ConvergeSide::new);
+    all.put("converge", (opened, arrivals) -> new ConvergeSide(opened, arrivals, false));
+    all.put("actors", (opened, arrivals) -> new ConvergeSide(opened, arrivals, true));
     all.put("pekko", (opened, arrivals) -> new PekkoSide(opened, arrivals, PekkoSide.DEFAULT));
     all.put("tuned", (opened, arrivals) -> new PekkoSide(opened, arrivals, PekkoSide.TUNED));
     this.report = new SideBySide<>(args, all);
@@ -79,7 +80,7 @@ public final class EntityReport {
           }
           if (rows.contains("idle")) {
             int idle =
-                name.equals("converge")
+                isConverge(name)
                     ? report.number("idle", 10_000)
                     : report.number("pekkoIdle", 1_000);
             report.row(
@@ -97,11 +98,15 @@ public final class EntityReport {
     report.print();
   }
 
+  private static boolean isConverge(String side) {
+    return side.equals("converge") || side.equals("actors");
+  }
+
   /** Opens the databases of a side; Pekko's plugin does not support SQLite. */
   private ReportDatabases open(String side) throws Exception {
     String server = report.option("postgresql");
     String name = "report_" + opened.incrementAndGet();
-    boolean isH2 = !side.equals("converge") || report.option("embedded", "sqlite").equals("h2");
+    boolean isH2 = !isConverge(side) || report.option("embedded", "sqlite").equals("h2");
     return server == null
         ? ReportDatabases.embedded(
             folder.resolve(name), isH2 ? DatabaseAddress::h2 : DatabaseAddress::sqlite)

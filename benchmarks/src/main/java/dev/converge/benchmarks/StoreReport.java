@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
  * table.
  *
  * <p>Arguments, all optional: {@code rows=latency,counter,few,keys,elements,join,set,churn,heap},
- * {@code sides=converge,durable,pekko,tuned,hazelcast}, {@code updates=1000000}, {@code
- * latencies=500}, {@code joinKeys=100000}, {@code set=100000}, {@code churn=1000000}, {@code
- * heapKeys=500000} and {@code heap=2g}. The row {@code heap} runs three processes with so much
- * heap, of Converge alone: a heap that is shared says little.
+ * {@code sides=converge,durable,actors,durable-actors,pekko,tuned,hazelcast}, {@code
+ * updates=1000000}, {@code latencies=500}, {@code joinKeys=100000}, {@code set=100000}, {@code
+ * churn=1000000}, {@code heapKeys=500000} and {@code heap=2g}. The row {@code heap} runs three
+ * processes with so much heap, of Converge alone: a heap that is shared says little.
  */
 public final class StoreReport {
   private final SideBySide<StoreSide.Factory> report;
@@ -26,6 +26,8 @@ public final class StoreReport {
     Map<String, StoreSide.Factory> all = new LinkedHashMap<>();
     all.put("converge", () -> new ConvergeStoreSide(false, 3));
     all.put("durable", () -> new ConvergeStoreSide(true, 3));
+    all.put("actors", () -> new ConvergeStoreSide(false, 3, true));
+    all.put("durable-actors", () -> new ConvergeStoreSide(true, 3, true));
     all.put("pekko", () -> new PekkoStoreSide(PekkoStoreSide.DEFAULT));
     all.put("tuned", () -> new PekkoStoreSide(PekkoStoreSide.TUNED));
     all.put("hazelcast", HazelcastStoreSide::new);

@@ -5,8 +5,14 @@ import dev.converge.pekko.Effect;
 import dev.converge.pekko.EntityType;
 import dev.converge.pekko.EventCodec;
 import dev.converge.pekko.ReplicatedEntity;
+import dev.converge.pekko.javadsl.CommandHandler;
+import dev.converge.pekko.javadsl.EventHandler;
+import dev.converge.pekko.javadsl.PersistenceId;
+import dev.converge.pekko.javadsl.ReplicatedEventSourcedBehavior;
 import dev.converge.pekko.wire.WireException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
@@ -66,6 +72,56 @@ final class Ticks {
     public Count onEvent(Count state, Tick event, EventContext context) {
       arrivals.at(replica, event.number());
       return state.with(event);
+    }
+  }
+
+  /** The command of the actor API; without a tick, it only reads. */
+  record Ask(Optional<Tick> tick, ActorRef<Long> replyTo) {}
+
+  /** Returns the same entity for the actor API. */
+  static EntityType<Ask, Tick, Count> actorType(Arrivals arrivals, int replica) {
+    return new EntityType<>(
+        "tick-actor",
+        new Codec(),
+        id -> new Actor(PersistenceId.of("tick-actor", id), arrivals, replica));
+  }
+
+  private static final class Actor extends ReplicatedEventSourcedBehavior<Ask, Tick, Count> {
+    private final Arrivals arrivals;
+    private final int replica;
+
+    Actor(PersistenceId id, Arrivals arrivals, int replica) {
+      super(id);
+      this.arrivals = arrivals;
+      this.replica = replica;
+    }
+
+    @Override
+    public Count emptyState() {
+      return Count.NONE;
+    }
+
+    @Override
+    protected CommandHandler<Ask, Tick, Count> commandHandler() {
+      return newCommandHandlerBuilder()
+          .forAnyState()
+          .onAnyCommand(
+              ask ->
+                  ask.tick()
+                      .map(Effect()::persist)
+                      .orElseGet(Effect()::none)
+                      .thenReply(ask.replyTo(), Count::events));
+    }
+
+    @Override
+    protected EventHandler<Count, Tick> eventHandler() {
+      return newEventHandlerBuilder()
+          .forAnyState()
+          .onAnyEvent(
+              (state, tick) -> {
+                arrivals.at(replica, tick.number());
+                return state.with(tick);
+              });
     }
   }
 
