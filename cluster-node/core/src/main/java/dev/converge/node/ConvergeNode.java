@@ -339,7 +339,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
               config.name(),
               new NodeRequests(wiring.storage().partitions()),
               wiring.services().store()::nodes,
-              ActorSettings.ofProgram(config, settings),
+              ActorSettings.ofProgram(config, settings).withFallback(wiring.storage().clusterJournal()),
               program,
               wiring.lifetime().ended());
       parts.add("actors", actors::close);

@@ -55,7 +55,7 @@ record NodeWiring(
     StorageWiring storage =
         setup.region().isPresent()
             ? StorageWiring.ofWorker(setup, network, layout, telemetry.api(), lifetime)
-            : StorageWiring.ofNode(setup, layout, telemetry.api(), lifetime);
+            : StorageWiring.ofNode(setup, network, layout, telemetry.api(), lifetime);
     TypeWiring types = TypeWiring.start(setup, storage.documents(), storage.partitions(), lifetime);
     ReplicationWiring replication =
         ReplicationWiring.start(setup, network, storage, types, lifetime);

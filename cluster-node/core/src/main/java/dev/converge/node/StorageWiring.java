@@ -1,5 +1,7 @@
 package dev.converge.node;
 
+import dev.converge.node.config.DatabaseConfig;
+import dev.converge.pekko.journal.DatabaseAddress;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.converge.node.config.NetworkConfig;
@@ -40,6 +42,8 @@ import org.slf4j.LoggerFactory;
  * The journals of a node's partitions, and the threads and the actor system that use them. No
  * partition is open yet.
  *
+ * @param clusterJournal the persistence settings for the Pekko cluster of a plain node; empty unless
+ *     all nodes share a journal
  * @param worker present if the node is a worker of a region
  */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
@@ -49,12 +53,13 @@ record StorageWiring(
     DocumentSettings documents,
     LocalPartitions partitions,
     ActorSystem<Void> system,
+    Config clusterJournal,
     Optional<WorkerWiring> worker) {
   private static final Logger LOG = LoggerFactory.getLogger(ConvergeNode.class);
 
   /** Opens the journals of a node that hosts all its partitions. */
   static StorageWiring ofNode(
-      NodeSetup setup, PartitionLayout layout, OpenTelemetry telemetry, Lifetime lifetime)
+      NodeSetup setup, NetworkConfig network, PartitionLayout layout, OpenTelemetry telemetry, Lifetime lifetime)
       throws StartupException {
     StoredLayout.require(setup.config(), layout);
     SharedResources shared = startShared(setup, layout, Optional.empty(), telemetry, lifetime);
@@ -64,8 +69,9 @@ record StorageWiring(
         new LocalPartitions(
             setup.name(), layout, journals::open, lifetime.over(), lifetime.ended());
     lifetime.add("database", partitions::close);
-    ActorSystem<Void> system =
-        startSystem(setup, Entities.config(partitions.openJournals().get(0)));
+    Config own = Entities.config(partitions.openJournals().get(0));
+    Config journal = network.usesJdbcJournal() ? jdbcJournal(setup.config(), network) : own;
+    ActorSystem<Void> system = startSystem(setup, journal);
     if (layout.isPartitioned()) {
       RootJournal root =
           new RootJournal(setup, shared.journals(), lifetime.over(), lifetime.ended());
@@ -79,7 +85,18 @@ record StorageWiring(
         journals.documents(),
         partitions,
         system,
+        // In a node's own database, an actor that moves to another node would lose its events.
+        network.actorsDatabase().isPresent() ? journal : ConfigFactory.empty(),
         Optional.empty());
+  }
+
+  private static Config jdbcJournal(NodeConfig config, NetworkConfig network) throws StartupException {
+    DatabaseConfig database = network.actorsDatabase().orElse(config.database());
+    if (database.kind() != DatabaseConfig.Kind.POSTGRESQL) {
+      throw new StartupException("converge.actors.journal " + NetworkConfig.JDBC_NEEDS);
+    }
+    return RegionProvider.load("converge.actors.journal = jdbc")
+        .actorJournal(DatabaseAddress.postgresql(database.url(), database.user(), database.password()));
   }
 
   /** Prepares a worker, which opens a journal when the region assigns its partition. */
@@ -90,7 +107,7 @@ record StorageWiring(
       OpenTelemetry telemetry,
       Lifetime lifetime)
       throws StartupException {
-    RegionProvider provider = RegionProvider.load();
+    RegionProvider provider = RegionProvider.load("converge.region");
     Config remoting = ActorSettings.ofWorker(setup.config(), network, setup.raw());
     LeaseWiring leasing = LeaseWiring.start(setup, layout, lifetime);
     Config journal = provider.actorJournal(RegionDatabases.first(setup.config()));
@@ -113,6 +130,7 @@ record StorageWiring(
         journals.documents(),
         partitions,
         system,
+        ConfigFactory.empty(),
         Optional.of(worker));
   }
 

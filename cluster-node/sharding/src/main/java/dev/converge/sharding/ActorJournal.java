@@ -18,7 +18,8 @@ import java.util.Map;
 
 /**
  * The journal of applications' own persistent actors: {@code pekko-persistence-jdbc}, in the schema
- * {@code NAME_actors} of the first database. Unlike a partition's, any worker can write to it.
+ * {@code NAME_actors} of the first database. Unlike a partition's, any worker can write to it. A
+ * plain node uses it with {@code converge.actors.journal = jdbc}.
  */
 final class ActorJournal {
   private static final String SCRIPT = "schema/postgres/postgres-create-schema.sql";
@@ -103,6 +104,6 @@ final class ActorJournal {
     settings.put(
         "pekko.cluster.configuration-compatibility-check.sensitive-config-paths.converge-region",
         List.of("pekko-persistence-jdbc"));
-    return ConfigFactory.parseMap(settings, "the region's journal of persistent actors");
+    return ConfigFactory.parseMap(settings, "the JDBC journal of persistent actors");
   }
 }

@@ -274,6 +274,7 @@ public final class ConfigLoader {
     DatabaseConfig database =
         StorageKeys.database(converge.section("database"), RegionSettings.firstDatabase(raw));
     Optional<RegionSettings> region = RegionSettings.read(converge, name, database);
+    network.checkJournal(actors, database, region.isPresent());
     Section partitions = converge.section("partitions");
     PartitionLayout layout = PartitionSettings.read(partitions);
     TimerSettings.read(converge.section("timers"));

@@ -1,5 +1,6 @@
 package dev.converge.node.config;
 
+import java.util.Optional;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigResolveOptions;
 import java.time.Duration;
@@ -7,17 +8,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The ports and timeouts of {@code converge.link} and {@code converge.actors}. Immutable.
+ * The settings of {@code converge.link} and {@code converge.actors}. Immutable.
  *
  * <p>For Converge's own modules; not part of the API.
  */
 public final class NetworkConfig {
+  /** The requirement of {@code converge.actors.journal = jdbc}. */
+  public static final String JDBC_NEEDS =
+      "can be jdbc only with converge.database.kind = postgresql, or with converge.actors.database";
+
   private final int linkPort;
   private final int linkBindPort;
   private final Duration silenceTimeout;
   private final boolean startsActors;
   private final String actorsHost;
   private final int actorsPort;
+  private final Journal journal;
+  private final Optional<DatabaseConfig> actorsDatabase;
+
+  private enum Journal {
+    NODE,
+    JDBC
+  }
 
   NetworkConfig(Section link, Section actors) {
     linkPort = link.number("port", 0, 65_535, "must be a port, or 0 for none");
@@ -36,6 +48,29 @@ public final class NetworkConfig {
             "must be the address that other nodes connect to, or empty",
             "");
     actorsPort = actors.number("port", 0, 65_535, "must be a port, or 0 for any free port");
+    journal = actors.choice("journal", Journal.values());
+    actorsDatabase = database(actors.section("database"));
+    if (actorsDatabase.isPresent() && journal != Journal.JDBC) {
+      actors.problem("database", "applies only to converge.actors.journal = jdbc");
+    }
+  }
+
+  private static Optional<DatabaseConfig> database(Section section) {
+    if (!section.has("url") && !section.has("user") && !section.has("password")) {
+      section.finish();
+      return Optional.empty();
+    }
+    String url = section.text("url", StorageKeys::isPostgresqlUrl, "must be a JDBC URL such as jdbc:postgresql://host:5432/name", "");
+    return Optional.of(StorageKeys.server(section, url, DatabaseConfig.Durability.POWER));
+  }
+
+  /** Reports a journal that the node's database cannot provide. */
+  void checkJournal(Section actors, DatabaseConfig own, boolean isWorker) {
+    if (isWorker && actorsDatabase.isPresent()) {
+      actors.problem("database", "does not apply to a worker, which uses its region's first database");
+    } else if (usesJdbcJournal() && actorsDatabase.isEmpty() && own.kind() != DatabaseConfig.Kind.POSTGRESQL) {
+      actors.problem("journal", JDBC_NEEDS);
+    }
   }
 
   /**
@@ -85,5 +120,15 @@ public final class NetworkConfig {
   /** Returns the port of that Pekko cluster's member; 0 for any free port. */
   public int actorsPort() {
     return actorsPort;
+  }
+
+  /** Returns whether persistent actors on a plain node use {@code pekko-persistence-jdbc}. */
+  public boolean usesJdbcJournal() {
+    return journal == Journal.JDBC;
+  }
+
+  /** Returns the database of that journal if all nodes share one. */
+  public Optional<DatabaseConfig> actorsDatabase() {
+    return actorsDatabase;
   }
 }

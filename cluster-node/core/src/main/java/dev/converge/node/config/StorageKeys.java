@@ -172,6 +172,11 @@ final class StorageKeys {
                 "must be a JDBC URL such as jdbc:postgresql://host:5432/name, of a database"
                     + " that only this node uses",
                 "");
+    return server(section, url, durability);
+  }
+
+  /** Reads the credentials for a PostgreSQL server, which end its section. */
+  static DatabaseConfig server(Section section, String url, Durability durability) {
     String user =
         section.text("user", text -> !text.isBlank(), "must be the name of a database user", "");
     String password =
@@ -179,6 +184,6 @@ final class StorageKeys {
             ? section.text("password", text -> true, "must be a string", "")
             : "";
     section.finish();
-    return new DatabaseConfig(kind, url, user, password, durability);
+    return new DatabaseConfig(Kind.POSTGRESQL, url, user, password, durability);
   }
 }

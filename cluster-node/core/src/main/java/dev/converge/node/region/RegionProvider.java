@@ -23,15 +23,16 @@ public interface RegionProvider {
   /**
    * Returns the provider on the class path.
    *
+   * @param feature the setting that needs it
    * @throws StartupException if there is none
    */
-  static RegionProvider load() throws StartupException {
+  static RegionProvider load(String feature) throws StartupException {
     return ServiceLoader.load(RegionProvider.class, RegionProvider.class.getClassLoader())
         .findFirst()
         .orElseThrow(
             () ->
                 new StartupException(
-                    OptionalLibrary.message("converge.region", "dev.converge:converge-sharding")));
+                    OptionalLibrary.message(feature, "dev.converge:converge-sharding")));
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.row.Serialized;
+import scala.jdk.javaapi.OptionConverters;
 import dev.converge.pekko.journal.history.StoredSnapshot;
 import dev.converge.pekko.journal.row.Snapshot;
 import dev.converge.pekko.journal.write.Job;
@@ -82,15 +84,18 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
   }
 
   private SelectedSnapshot selected(Snapshot snapshot) {
-    Object state =
-        snapshot.isOfEntity()
-            ? new StoredSnapshot(snapshot.payload(), snapshot.position())
-            : serialization
-                .deserialize(snapshot.payload(), snapshot.serializer(), snapshot.manifest())
-                .get();
+    SnapshotMetadata metadata =
+        SnapshotMetadata.apply(snapshot.persistenceId(), snapshot.position(), snapshot.created());
+    if (snapshot.isOfEntity()) {
+      return SelectedSnapshot.create(
+          metadata, new StoredSnapshot(snapshot.payload(), snapshot.position()));
+    }
+    Serialized.Content content =
+        new Serialized(snapshot.serializer(), snapshot.manifest(), snapshot.payload())
+            .content(serialization);
     return SelectedSnapshot.create(
-        SnapshotMetadata.apply(snapshot.persistenceId(), snapshot.position(), snapshot.created()),
-        state);
+        content.metadata() == null ? metadata : metadata.withMetadata(content.metadata()),
+        content.value());
   }
 
   @Override
@@ -113,14 +118,12 @@ public final class ReplicaSnapshotStore extends SnapshotStore {
       return Snapshot.ofEntity(
           metadata.persistenceId(), stored.position(), metadata.timestamp(), stored.bytes());
     }
-    Serializer serializer = serialization.findSerializerFor(state);
+    Serialized stored = Serialized.of(serialization, state, OptionConverters.toJava(metadata.metadata()).orElse(null));
     return new Snapshot(
         metadata.persistenceId(),
         metadata.sequenceNr(),
         metadata.timestamp(),
-        serializer.identifier(),
-        Serializers.manifestFor(serializer, state),
-        serialization.serialize(state).get());
+        stored.serializer(), stored.manifest(), stored.bytes());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.converge.pekko.journal;
 
+import dev.converge.pekko.journal.row.Serialized;
+import scala.jdk.javaapi.OptionConverters;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.pekko.journal.row.Row;
 import dev.converge.pekko.wire.ConvergeSerializer;
@@ -28,23 +30,20 @@ final class RowCodec {
   /**
    * Returns the row of a message.
    *
-   * @throws RuntimeException if the event cannot be serialised, or carries metadata
+   * @throws RuntimeException if the event or its metadata cannot be serialized
    */
   public Row row(PersistentRepr message) {
     Object payload = message.payload();
-    if (message.metadata().isDefined()) {
-      throw new IllegalArgumentException(
-          "this journal does not store event metadata; use another journal for Pekko"
-              + " Replicated Event Sourcing");
-    }
+    Object metadata = OptionConverters.toJava(message.metadata()).orElse(null);
     if (payload instanceof LoggedEvent event) {
+      if (metadata != null) {
+        throw new IllegalArgumentException("the event of a replicated entity cannot have metadata");
+      }
       return row(
           message, event, ConvergeSerializer.IDENTIFIER, ConvergeSerializer.EVENT, event.encoded());
     }
-    Serializer serializer = serialization.findSerializerFor(payload);
-    String manifest = Serializers.manifestFor(serializer, payload);
-    byte[] bytes = serialization.serialize(payload).get();
-    return row(message, null, serializer.identifier(), manifest, bytes);
+    Serialized stored = Serialized.of(serialization, payload, metadata);
+    return row(message, null, stored.serializer(), stored.manifest(), stored.bytes());
   }
 
   private static Row row(
@@ -77,10 +76,10 @@ final class RowCodec {
     if (plain == null) {
       return replicated(row);
     }
-    Object payload =
-        serialization.deserialize(row.payload(), plain.serializer(), plain.manifest()).get();
-    return PersistentRepr.apply(
-            payload,
+    Serialized.Content content =
+        new Serialized(plain.serializer(), plain.manifest(), row.payload()).content(serialization);
+    PersistentRepr message = PersistentRepr.apply(
+            content.value(),
             row.position(),
             row.key(),
             plain.adapterManifest(),
@@ -88,6 +87,7 @@ final class RowCodec {
             ActorRef.noSender(),
             plain.writer())
         .withTimestamp(plain.timestamp());
+    return content.metadata() == null ? message : message.withMetadata(content.metadata());
   }
 
   /**

@@ -59,4 +59,9 @@ public class ReplicaLogJournalTckTest extends JavaJournalSpec {
   public CapabilityFlag supportsRejectingNonSerializableObjects() {
     return CapabilityFlag.on();
   }
+
+  @Override
+  public CapabilityFlag supportsMetadata() {
+    return CapabilityFlag.on();
+  }
 }

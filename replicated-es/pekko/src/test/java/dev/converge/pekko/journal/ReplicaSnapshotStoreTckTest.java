@@ -1,5 +1,6 @@
 package dev.converge.pekko.journal;
 
+import org.apache.pekko.persistence.CapabilityFlag;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -52,5 +53,10 @@ public class ReplicaSnapshotStoreTckTest extends JavaSnapshotStoreSpec {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Override
+  public CapabilityFlag supportsMetadata() {
+    return CapabilityFlag.on();
   }
 }
