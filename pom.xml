@@ -182,6 +182,17 @@
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
+        <version>${pekko-projection.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-projection-jdbc_${scala.binary}</artifactId>
         <version>${pekko-projection.version}</version>
       </dependency>

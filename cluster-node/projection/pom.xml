@@ -10,7 +10,7 @@
   </parent>
   <artifactId>converge-projection</artifactId>
   <name>Converge: projection</name>
-  <description>Builds read models from the feed with Apache Pekko Projections.</description>
+  <description>Builds read models from the feed with Apache Pekko Projections and Persistence Query.</description>
   <dependencies>
     <dependency>
       <groupId>dev.converge</groupId>
@@ -50,6 +50,11 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>

@@ -1,5 +1,6 @@
 package dev.converge.node;
 
+import dev.converge.node.actors.EntitiesBinding;
 import com.typesafe.config.Config;
 import dev.converge.node.actors.ActorCluster;
 import dev.converge.node.cluster.ClusterView;
@@ -181,6 +182,7 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
       RunState run = new RunState();
       NodeWiring wiring = NodeWiring.start(setup, run, new Lifetime(parts));
       ConvergeNode node = new ConvergeNode(wiring, run);
+      node.bind(node.system());
       node.drain = wiring.serve(run, node::leave);
       if (wiring.storage().worker().isPresent()) {
         wiring.joinRegion(wiring.storage().worker().get(), node);
@@ -340,12 +342,20 @@ public final class ConvergeNode implements RunningNode, AutoCloseable {
               new NodeRequests(wiring.storage().partitions()),
               wiring.services().store()::nodes,
               ActorSettings.ofProgram(config, settings).withFallback(wiring.storage().clusterJournal()),
-              program,
+              system -> {
+                bind(system);
+                program.accept(system);
+              },
               wiring.lifetime().ended());
       parts.add("actors", actors::close);
       wiring.services().cluster().showActors(actors::members);
       return actors;
     }
+  }
+
+  /** Lets the read journal of an actor system find this node. */
+  void bind(ActorSystem<Void> system) {
+    EntitiesBinding.of(system).bind(entities(), terminated);
   }
 
   /** Begins a graceful shutdown, which is deferred until the node has started. Returns at once. */

@@ -308,6 +308,15 @@ public final class Entities {
     return here == placement ? this : new Entities(types.values(), named -> here);
   }
 
+  /**
+   * Returns the hosted types by name, in ascending order.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public Map<String, EntityType<?, ?, ?>> hostedTypes() {
+    return Collections.unmodifiableMap(types);
+  }
+
   /** Returns the display names of replicas. */
   public ReplicaNames names() {
     return placement.names();

@@ -156,11 +156,7 @@ final class FeedPageBuilder {
     } else if (rows.accepts(one.row())) {
       truncated = true;
     } else {
-      String why =
-          "the history of "
-              + one.entity()
-              + " was compacted, so the outcome of this event is unknown; read the"
-              + " entity's state";
+      String why = compacted(one.entity());
       reportOrFail(one, why, new FeedGoneException(why));
     }
   }
@@ -171,6 +167,12 @@ final class FeedPageBuilder {
         || error instanceof UserCodeException
         || error instanceof IncompatibleDataException
         || error.getCause() instanceof UserCodeException;
+  }
+
+  static String compacted(EntityKey entity) {
+    return "the history of "
+        + entity
+        + " was compacted, so the outcome of this event is unknown; read the entity's state";
   }
 
   static String needsUpgrade(EntityKey entity) {

@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
@@ -32,6 +33,9 @@ interface FeedSource {
 
   /** Runs a task with the replicas that this feed covers, in the order of their partitions. */
   <T> CompletionStage<T> withReplicas(Function<List<FeedReplica>, CompletionStage<T>> task);
+
+  /** Returns the present finality of the partitions that this feed covers. */
+  CompletionStage<List<? extends LowestFinalTime.Member>> progress();
 
   CompletionStage<Void> moved();
 

@@ -1,5 +1,9 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.feed.LowestFinalTime;
+import dev.converge.pekko.feed.MergedRows;
+import java.util.function.Consumer;
+import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.FeedPageBuilder.Failed;
@@ -384,5 +388,88 @@ public final class FinalFeed {
    */
   public CompletionStage<Void> moved() {
     return source.moved();
+  }
+
+  /**
+   * Returns the operations that the read journal needs in addition.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public Control control() {
+    return new Control(source);
+  }
+
+  /**
+   * Finality and compaction, for a reader that wants only some entities. Nothing blocks.
+   *
+   * <p>For Converge's own modules; not part of the API.
+   */
+  public static final class Control {
+    private static final int KEYS = 200;
+
+    private final FeedSource source;
+
+    private Control(FeedSource source) {
+      this.source = source;
+    }
+
+    /** Returns whether compaction, and not the entity's code, has made an event unreadable. */
+    public static boolean isCompacted(Unreadable event) {
+      return event.reason().equals(FeedPageBuilder.compacted(event.entity()));
+    }
+
+    /** Returns the start, as a cursor of bounded size that accepts the loss of no event. */
+    public FeedCursor start() {
+      return MergedRows.strictStart(source.scope());
+    }
+
+    /** Returns a time at or after all events that are stored now. */
+    public CompletionStage<HybridTimestamp> newest() {
+      return source.progress().thenApply(LowestFinalTime::newest);
+    }
+
+    /** Returns whether a time is final, and otherwise requests that. The request may be lost. */
+    public CompletionStage<Boolean> makeFinal(HybridTimestamp time) {
+      return source
+          .progress()
+          .thenApply(
+              all -> {
+                var late = all.stream().filter(one -> one.finalTime().compareTo(time) < 0).toList();
+                late.forEach(one -> one.requestFinality(time));
+                return late.isEmpty();
+              });
+    }
+
+    /**
+     * Fails with a {@link dev.converge.pekko.feed.FeedGoneException} if compaction has removed an
+     * event of the wanted entities that is later than a final time. Reads each from the journal.
+     */
+    public CompletionStage<Void> requireEventsAfter(HybridTimestamp time, String type, Predicate<EntityKey> wanted) {
+      return source.withReplicas(
+          all -> {
+            CompletionStage<Void> done = CompletableFuture.allOf();
+            for (FeedReplica replica : all) {
+              Consumer<String> check =
+                  key -> {
+                    if (wanted.test(new EntityKey(type, Keys.idOf(key)))) {
+                      replica.stateAt(key, time);
+                    }
+                  };
+              done = done.thenCompose(before -> eachKey(replica, Keys.key(type, ""), "", check));
+            }
+            return done;
+          });
+    }
+
+    private static CompletionStage<Void> eachKey(FeedReplica replica, String prefix, String after, Consumer<String> action) {
+      return CompletableFuture.supplyAsync(
+              () -> {
+                List<String> keys = replica.keys(prefix, after, KEYS);
+                keys.forEach(action);
+                return keys;
+              },
+              replica.blocking())
+          .thenCompose(keys -> keys.size() < KEYS ? CompletableFuture.allOf() : eachKey(replica, prefix, keys.get(KEYS - 1), action));
+    }
   }
 }

@@ -101,6 +101,11 @@ final class MergedFeed implements FeedSource {
   }
 
   @Override
+  public CompletionStage<List<? extends LowestFinalTime.Member>> progress() {
+    return members.withAll(CompletableFuture::completedFuture);
+  }
+
+  @Override
   public CompletionStage<Void> moved() {
     return finalTime.moved();
   }

@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
@@ -48,6 +49,11 @@ final class PartitionFeed implements FeedSource {
   @Override
   public <T> CompletionStage<T> withReplicas(Function<List<FeedReplica>, CompletionStage<T>> task) {
     return members.<T>withOne(number, member -> task.apply(List.of(member.feed())));
+  }
+
+  @Override
+  public CompletionStage<List<? extends LowestFinalTime.Member>> progress() {
+    return members.withOne(number, member -> CompletableFuture.completedFuture(List.of(member)));
   }
 
   @Override

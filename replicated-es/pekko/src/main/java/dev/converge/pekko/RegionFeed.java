@@ -154,6 +154,11 @@ final class RegionFeed implements FeedSource {
   }
 
   @Override
+  public CompletionStage<List<? extends LowestFinalTime.Member>> progress() {
+    return all(RegionReplica::refresh).thenApply(known -> replicas);
+  }
+
+  @Override
   public CompletionStage<Void> moved() {
     CompletionStage<Void> moved = following(finalTime.moved());
     // The status may already show rows that wait for finality, and then no poll reports them.

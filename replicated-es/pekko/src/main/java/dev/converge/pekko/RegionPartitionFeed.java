@@ -1,5 +1,7 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.feed.LowestFinalTime;
+import java.util.concurrent.CompletableFuture;
 import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.pekko.feed.FeedCursor;
 import dev.converge.pekko.feed.FeedScope;
@@ -50,6 +52,11 @@ final class RegionPartitionFeed implements FeedSource {
   @Override
   public <T> CompletionStage<T> withReplicas(Function<List<FeedReplica>, CompletionStage<T>> task) {
     return task.apply(List.of(replica));
+  }
+
+  @Override
+  public CompletionStage<List<? extends LowestFinalTime.Member>> progress() {
+    return replica.refresh().thenApply(known -> List.of(replica));
   }
 
   @Override

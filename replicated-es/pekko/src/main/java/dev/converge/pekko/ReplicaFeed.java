@@ -1,5 +1,6 @@
 package dev.converge.pekko;
 
+import dev.converge.pekko.feed.LowestFinalTime;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.ReplicaId;
@@ -29,7 +30,7 @@ import java.util.function.Function;
 
 /** The feed of one replica: its final rows, and the outcomes of their events. Thread-safe. */
 @SuppressWarnings("deprecation") // the wiring is deprecated for applications only
-final class ReplicaFeed implements FeedSource, FeedReplica {
+final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTime.Member {
   private final NodeParts parts;
   private final Map<String, EntityType<?, ?, ?>> types;
   private final EntityRuntime hosting;
@@ -73,6 +74,21 @@ final class ReplicaFeed implements FeedSource, FeedReplica {
     if (before.getNumberOfDependents() > 0) {
       executor.execute(() -> before.complete(null));
     }
+  }
+
+  @Override
+  public CompletionStage<List<? extends LowestFinalTime.Member>> progress() {
+    return CompletableFuture.completedFuture(List.of(this));
+  }
+
+  @Override
+  public HybridTimestamp newest() {
+    return parts.clock().now();
+  }
+
+  @Override
+  public void requestFinality(HybridTimestamp time) {
+    parts.replicas().requestFinality();
   }
 
   @Override

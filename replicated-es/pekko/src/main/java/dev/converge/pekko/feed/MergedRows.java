@@ -1,5 +1,6 @@
 package dev.converge.pekko.feed;
 
+import dev.converge.crdt.clock.ReplicaId;
 import dev.converge.crdt.clock.HybridTimestamp;
 import dev.converge.crdt.clock.VersionVector;
 import dev.converge.pekko.feed.EventIndex.Log;
@@ -33,6 +34,12 @@ public final class MergedRows {
   public record View(
       List<EventIndex> indexes, HybridTimestamp finalTime, boolean isCurrent, boolean hasFloor) {}
 
+  /** An entry of a cursor for one read; see {@link #recounting}. */
+  private static final ReplicaId RECOUNT = ReplicaId.of("...re");
+
+  private static final long IF_HIGHER = 1;
+  private static final long ALWAYS = 2;
+
   private final FeedScope scope;
   private final long pageBytes;
 
@@ -49,6 +56,25 @@ public final class MergedRows {
   /** Returns whether a cursor comes from this class, and not from {@link FinalRows}. */
   public static boolean hasIssued(FeedCursor cursor) {
     return MergedCursor.hasCount(cursor);
+  }
+
+  /** Returns the cursor before all events, which accepts the loss of none. */
+  public static FeedCursor strictStart(FeedScope scope) {
+    FeedPlace start = MergedCursor.endOf(HybridTimestamp.ZERO.next());
+    return new MergedCursor(start, HybridTimestamp.ZERO, 0).encode(scope);
+  }
+
+  /**
+   * Returns a cursor whose read ignores the events that compaction has removed so far, for a reader
+   * that checks by other means whether it needed them. The cursors of that page count these events
+   * as read. Until they have passed them, a node that has compacted other events rejects them.
+   *
+   * @param isProvisional whether the cursor comes from such a page, so that a count that is too high
+   *     is no sign of a restore
+   */
+  public static FeedCursor recounting(FeedCursor cursor, boolean isProvisional) {
+    return new FeedCursor(
+        cursor.last(), cursor.whole().with(RECOUNT, isProvisional ? ALWAYS : IF_HIGHER));
   }
 
   /**
@@ -107,7 +133,7 @@ public final class MergedRows {
       View view, FeedCursor from, boolean truncated, ToLongFunction<FeedPlace> countUpTo) {
     MergedCursor cursor = MergedCursor.of(from);
     if (cursor.isCounted()) {
-      check(view, countUpTo, cursor);
+      cursor = check(view, countUpTo, cursor, from.whole().get(RECOUNT));
     } else if (from.last() == null && !truncated && !view.hasFloor()) {
       cursor = new MergedCursor(cursor.last(), HybridTimestamp.ZERO, 0);
     } else if (view.isCurrent() || !truncated) {
@@ -180,11 +206,14 @@ public final class MergedRows {
     return finalTime.equals(HybridTimestamp.ZERO) || finalTime.compareTo(position.time()) < 0;
   }
 
-  private static void check(View view, ToLongFunction<FeedPlace> countUpTo, MergedCursor cursor) {
+  private static MergedCursor check(View view, ToLongFunction<FeedPlace> countUpTo, MergedCursor cursor, long recount) {
     if (isBehind(view.finalTime(), cursor.anchor())) {
-      return; // all that is final here is accepted
+      return cursor; // all that is final here is accepted
     }
     long count = countUpTo.applyAsLong(cursor.anchor());
+    if (recount == ALWAYS || (recount == IF_HIGHER && count > cursor.count())) {
+      return new MergedCursor(cursor.last(), cursor.accepted(), count);
+    }
     if (count > cursor.count()) {
       throw FinalRows.compacted();
     }
@@ -193,6 +222,7 @@ public final class MergedRows {
           "this cursor follows events that the cluster does not have, as after a restore from a"
               + " backup; rebuild the read model from 'states'");
     }
+    return cursor;
   }
 
   private static List<Log> logs(View view) {

@@ -1,0 +1,164 @@
+package dev.converge.projection.query;
+
+import dev.converge.crdt.clock.HybridTimestamp;
+import dev.converge.pekko.Entities;
+import dev.converge.pekko.EntityKey;
+import dev.converge.pekko.EntityType;
+import dev.converge.pekko.FinalFeed;
+import dev.converge.pekko.FinalFeed.Result;
+import dev.converge.pekko.feed.FeedCursor;
+import dev.converge.pekko.feed.FeedGoneException;
+import dev.converge.pekko.feed.MergedRows;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.converge.pekko.threads.Failures;
+import org.apache.pekko.persistence.query.typed.EventEnvelope;
+
+/**
+ * The final events of some entities of one type, from the feed.
+ *
+ * <p>The feed rejects a cursor after which any event is compacted. Pekko stores an offset only with
+ * an event, so that is the fate of every rarely written slice, and of every new reader of an old
+ * journal. This class then checks the entities of its slices, and fails only if they have lost an
+ * event that it has not emitted.
+ */
+final class SliceEvents<E> implements Pager<EventEnvelope<E>> {
+  private static final Logger LOG = LoggerFactory.getLogger(ConvergeReadJournal.class);
+  private static final int PAGE = 500;
+
+  /** The time after which a request for finality is repeated. */
+  private static final long RETRY_MILLIS = 1_000;
+
+  private final FinalFeed feed;
+  private final FinalFeed.Control control;
+  private final SlicePages<E> pages;
+  private final boolean skipsCompacted;
+
+  private FeedOffset offset;
+
+  /** Whether the offset's count may come from a node that has compacted other events. */
+  private boolean isUnchecked;
+
+  /** Offsets before this time may precede compacted events that their count includes. */
+  private HybridTimestamp provisionalUntil = HybridTimestamp.ZERO;
+
+  /** The time of the newest event when a current query began. */
+  private @Nullable HybridTimestamp end;
+
+  private CompletionStage<?> more = CompletableFuture.allOf();
+  private @Nullable String blocked;
+  private boolean isDone;
+
+  /** Prepares a query that begins after {@code from}, or at the start if that is null. */
+  SliceEvents(FinalFeed feed, SlicePages<E> pages, @Nullable FeedOffset from, boolean isLive, boolean skipsCompacted) {
+    this.feed = feed;
+    this.control = feed.control();
+    this.pages = pages;
+    this.skipsCompacted = skipsCompacted;
+    this.offset = from == null ? new FeedOffset(control.start(), false, true) : from;
+    this.isUnchecked = offset.isProvisional();
+    if (!isLive) {
+      more = control.newest().thenAccept(time -> end = time);
+    }
+  }
+
+  @Override
+  public boolean isDone() {
+    return isDone;
+  }
+
+  @Override
+  public CompletionStage<List<EventEnvelope<E>>> next() {
+    return more.thenCompose(
+        ready -> {
+          // Both before the read, so that no notification and no event is missed.
+          CompletionStage<Void> moved = feed.moved();
+          CompletionStage<Boolean> isEndFinal = end == null ? CompletableFuture.completedFuture(false) : control.makeFinal(end);
+          return isEndFinal.thenCompose(isLast -> read().thenCompose(page -> emit(page, isLast, moved)));
+        });
+  }
+
+  private CompletionStage<Result> read() {
+    if (isUnchecked) {
+      return readPastCompaction();
+    }
+    return feed.read(offset.cursor(), PAGE, pages::wants)
+        .exceptionallyCompose(
+            error -> Failures.cause(error) instanceof FeedGoneException ? readPastCompaction() : CompletableFuture.failedFuture(error));
+  }
+
+  /** Checks after the read, so that a later compaction changes the count again. */
+  private CompletionStage<Result> readPastCompaction() {
+    FeedCursor from = MergedRows.recounting(offset.cursor(), offset.isProvisional());
+    return feed.read(from, PAGE, pages::wants)
+        .thenCompose(
+            read -> {
+              if (read.page().next().equals(from)) {
+                // This node is behind the offset, or blocked at it, so nothing was counted.
+                var empty = new FinalFeed.Page(List.of(), offset.cursor(), true, false);
+                return CompletableFuture.completedFuture(new Result(empty, List.of(), read.blocked()));
+              }
+              return requireEvents()
+                  .thenCompose(intact -> control.newest())
+                  .thenApply(
+                      newest -> {
+                        isUnchecked = false;
+                        provisionalUntil = newest;
+                        return read;
+                      });
+            });
+  }
+
+  private CompletionStage<Void> requireEvents() {
+    if (skipsCompacted) {
+      if (provisionalUntil.equals(HybridTimestamp.ZERO)) {
+        LOG.warn("the query of {} may skip events that compaction has removed", pages);
+      }
+      return CompletableFuture.allOf();
+    }
+    return control
+        .requireEventsAfter(offset.completeUpTo(), pages.type(), pages::wants)
+        .exceptionallyCompose(
+            error -> CompletableFuture.failedFuture(Failures.cause(error) instanceof FeedGoneException gone ? pages.compacted(gone) : error));
+  }
+
+  private CompletionStage<List<EventEnvelope<E>>> emit(Result read, boolean isLast, CompletionStage<Void> moved) {
+    FinalFeed.Page page = read.page();
+    if (read.blocked() != null && !read.blocked().equals(blocked)) {
+      LOG.warn("the query of {} is waiting: {}", pages, read.blocked());
+    }
+    blocked = read.blocked();
+    boolean isAll = page.atEnd() && blocked == null;
+    if (!page.next().equals(offset.cursor())) {
+      offset = offsetAt(page.next(), isAll);
+    }
+    HybridTimestamp reached = FeedOffset.timeOf(page.next());
+    isDone = (isLast && isAll) || (end != null && reached.compareTo(end) > 0);
+    more = !page.atEnd() ? CompletableFuture.allOf() : end == null ? moved : orRetry(moved);
+    return pages
+        .convert(read, end, this::offsetAt)
+        .thenApply(
+            converted -> {
+              if (converted.failure() != null) {
+                // The events before the failure are emitted first.
+                isDone = false;
+                more = CompletableFuture.failedFuture(converted.failure());
+              }
+              return converted.envelopes();
+            });
+  }
+
+  private FeedOffset offsetAt(FeedCursor cursor, boolean endsTime) {
+    return new FeedOffset(cursor, FeedOffset.timeOf(cursor).compareTo(provisionalUntil) < 0, endsTime);
+  }
+
+  private static CompletionStage<Boolean> orRetry(CompletionStage<Void> moved) {
+    return moved.thenApply(done -> true).toCompletableFuture().completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+  }
+}
