@@ -239,6 +239,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Writes the journals that ReplicatedMigrationTest migrates. -->
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.converge</groupId>
       <artifactId>converge-sharding</artifactId>
       <scope>test</scope>

@@ -1,5 +1,8 @@
 package dev.converge.node.storage;
 
+import java.util.function.Function;
+import dev.converge.pekko.migration.JdbcOldEvents;
+import dev.converge.pekko.migration.ReplicatedMigration;
 import dev.converge.node.config.NodeConfig;
 import dev.converge.node.config.RegionSettings;
 import dev.converge.node.lifecycle.StartupException;
@@ -53,7 +56,8 @@ public final class OfflineMigration {
       throws StartupException, InterruptedException {
     try (OfflineAccess access = OfflineAccess.begin(node);
         OfflineJournals journals = open(node, region, layout, access)) {
-      MigrationTarget<E> target = target(journals, layout, type);
+      Function<String, JournalTarget<E, ?>> targets = targets(journals, layout, type);
+      MigrationTarget<E> target = (id, events) -> targets.apply(id).append(id, events);
       return new Migration<>(from, mapping(adapter, prefix), target, PATIENCE)
           .all(
               prefix,
@@ -76,6 +80,23 @@ public final class OfflineMigration {
     }
   }
 
+  /** Works like {@link #run} for the journals of all replicas of Replicated Event Sourcing. */
+  public static <E, S> Migration.Report runReplicated(
+      NodeConfig node,
+      Optional<RegionSettings> region,
+      PartitionLayout layout,
+      List<JdbcOldEvents> from,
+      EntityType<?, E, S> type,
+      MigrationAdapter<E> adapter,
+      String prefix,
+      Consumer<Migration.Report> progress)
+      throws StartupException, InterruptedException {
+    try (OfflineAccess access = OfflineAccess.begin(node);
+        OfflineJournals journals = open(node, region, layout, access)) {
+      return new ReplicatedMigration<>(from, mapping(adapter, prefix), targets(journals, layout, type), PATIENCE).all(prefix, progress);
+    }
+  }
+
   private static OfflineJournals open(
       NodeConfig node,
       Optional<RegionSettings> region,
@@ -94,14 +115,14 @@ public final class OfflineMigration {
     return OfflineJournals.open(node, layout, NodeStorage::open);
   }
 
-  private static <E, S> MigrationTarget<E> target(
+  private static <E, S> Function<String, JournalTarget<E, ?>> targets(
       OfflineJournals journals, PartitionLayout layout, EntityType<?, E, S> type) {
     NodeClock clock = new NodeClock(System::currentTimeMillis);
     List<JournalTarget<E, S>> targets = new ArrayList<>();
     for (JournalDatabase journal : journals.databases()) {
       targets.add(new JournalTarget<>(journal, type, clock));
     }
-    return (id, events) -> targets.get(layout.partitionOf(id)).append(id, events);
+    return id -> targets.get(layout.partitionOf(id));
   }
 
   private static <E> Migration.Mapping<E> mapping(MigrationAdapter<E> adapter, String prefix) {

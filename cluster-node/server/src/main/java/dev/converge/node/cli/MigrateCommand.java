@@ -1,5 +1,10 @@
 package dev.converge.node.cli;
 
+import java.util.ArrayList;
+import java.util.Optional;
+import dev.converge.pekko.partition.PartitionLayout;
+import dev.converge.pekko.migration.ReplicatedMigration;
+import picocli.CommandLine.ParameterException;
 import dev.converge.node.cli.common.CommandFailedException;
 import dev.converge.node.config.ConfigLoader;
 import dev.converge.node.config.InvalidConfigException;
@@ -37,9 +42,9 @@ import picocli.CommandLine.Spec;
     name = "migrate",
     description = {
       "Import a pekko-persistence-jdbc journal.",
-      "Imports the events of non-replicated persistent entities into a stopped node's"
-          + " database, as the initial history of replicated entities. The source journal is"
-          + " only read. The import is idempotent: run it again after an interruption."
+      "Imports the events of persistent entities into a stopped node's database, as the initial"
+          + " history of replicated entities. The source journals are only read. The import is"
+          + " idempotent: run it again after an interruption."
     },
     mixinStandardHelpOptions = true)
 final class MigrateCommand implements Callable<Integer> {
@@ -51,8 +56,14 @@ final class MigrateCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "JDBC-URL",
       required = true,
-      description = "Source database, such as jdbc:postgresql://host/app or jdbc:h2:file:/path.")
-  private String from = "";
+      description = "Source database, such as jdbc:postgresql://host/app or jdbc:h2:file:/path. With --replicated, repeat it for the database of each replica.")
+  private List<String> from = new ArrayList<>();
+
+  @Option(
+      names = "--replicated",
+      description =
+          "Read the journals of Pekko Replicated Event Sourcing. Each event is imported once, from the journal of its origin, and concurrent events stay concurrent.")
+  private boolean isReplicated;
 
   @Option(names = "--user", paramLabel = "NAME", description = "User name for the source database.")
   private String user = "";
@@ -68,8 +79,8 @@ final class MigrateCommand implements Callable<Integer> {
   @Option(
       names = "--table",
       paramLabel = "NAME",
-      description = "Source journal table. Default: ${DEFAULT-VALUE}.")
-  private String table = "event_journal";
+      description = "Source journal table. Give it once, or once for each --from. Default: event_journal.")
+  private List<String> tables = new ArrayList<>();
 
   @Option(
       names = "--type",
@@ -101,6 +112,12 @@ final class MigrateCommand implements Callable<Integer> {
           InvalidConfigException,
           StartupException,
           InterruptedException {
+    if (from.size() > 1 && !isReplicated) {
+      throw new ParameterException(spec.commandLine(), "Several --from need --replicated.");
+    }
+    if (tables.size() > 1 && tables.size() != from.size()) {
+      throw new ParameterException(spec.commandLine(), "Give --table once, or once for each --from.");
+    }
     LoadedConfig loaded = ConfigLoader.load(config);
     NodeConfig node = loaded.node();
     Migration.Report report = migrate(loaded, hosted(node));
@@ -145,21 +162,28 @@ final class MigrateCommand implements Callable<Integer> {
 
   private <C, E, S> Migration.Report migrate(LoadedConfig loaded, HostedType<C, E, S> hosted)
       throws CommandFailedException, StartupException, InterruptedException {
+    List<ReadOnlyDataSource> sources = from.stream().map(url -> new ReadOnlyDataSource(url, user, password)).toList();
     try {
-      JdbcOldEvents old =
-          new JdbcOldEvents(
-              new ReadOnlyDataSource(from, user, password), OldPayload.reader(), table);
-      return OfflineMigration.run(
-          loaded.node(),
-          RegionSettings.from(loaded.raw(), loaded.node()),
-          PartitionSettings.from(loaded.raw()),
-          old,
-          hosted.type(),
-          adapter(hosted),
-          prefix(),
-          this::show);
+      List<JdbcOldEvents> old = new ArrayList<>();
+      for (int i = 0; i < sources.size(); i++) {
+        String table = tables.isEmpty() ? "event_journal" : tables.get(i % tables.size());
+        old.add(new JdbcOldEvents(sources.get(i), OldPayload.reader(), table));
+      }
+      NodeConfig node = loaded.node();
+      Optional<RegionSettings> region = RegionSettings.from(loaded.raw(), node);
+      PartitionLayout layout = PartitionSettings.from(loaded.raw());
+      if (isReplicated) {
+        return OfflineMigration.runReplicated(node, region, layout, old, hosted.type(), adapter(hosted), prefix(), this::show);
+      }
+      if (ReplicatedMigration.isReplicated(old.get(0), prefix())) {
+        spec.commandLine().getErr().println("Warning: this is a journal of Replicated Event Sourcing. Without --replicated, each replica becomes an entity of its own, and no events are concurrent.");
+        spec.commandLine().getErr().flush();
+      }
+      return OfflineMigration.run(node, region, layout, old.get(0), hosted.type(), adapter(hosted), prefix(), this::show);
     } catch (MigrationException | JournalException | IllegalArgumentException e) {
       throw new CommandFailedException("Migration incomplete: " + e.getMessage());
+    } finally {
+      sources.forEach(ReadOnlyDataSource::close);
     }
   }
 

@@ -1,5 +1,9 @@
 package dev.converge.node.cli;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
 import dev.converge.pekko.journal.DatabaseAddress;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -11,13 +15,22 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data source without a pool, for reading a database.
- *
- * @param url the JDBC URL
- * @param user the user name; empty if the database needs none
- * @param password may be empty
+ * A data source for reading a database on one thread. It keeps one connection until it is closed,
+ * because a migration runs several queries for each entity.
  */
-record ReadOnlyDataSource(String url, String user, String password) implements DataSource {
+final class ReadOnlyDataSource implements DataSource, AutoCloseable {
+  private final String url;
+  private final String user;
+  private final String password;
+  private @Nullable Connection open;
+
+  /** Creates the source; {@code user} is empty if the database needs none. */
+  ReadOnlyDataSource(String url, String user, String password) {
+    this.url = url;
+    this.user = user;
+    this.password = password;
+  }
+
   /** Omits the password, and the options of the URL, which may hold one. */
   @Override
   public String toString() {
@@ -26,12 +39,31 @@ record ReadOnlyDataSource(String url, String user, String password) implements D
 
   @Override
   public Connection getConnection() throws SQLException {
-    Connection connection =
-        user.isEmpty()
-            ? DriverManager.getConnection(url)
-            : DriverManager.getConnection(url, user, password);
-    connection.setReadOnly(true);
-    return connection;
+    if (open == null) {
+      open = user.isEmpty() ? DriverManager.getConnection(url) : getConnection(user, password);
+      open.setReadOnly(true);
+    }
+    Connection kept = open;
+    InvocationHandler allButClose =
+        (proxy, method, arguments) -> {
+          try {
+            return method.getName().equals("close") ? null : method.invoke(kept, arguments);
+          } catch (InvocationTargetException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+          }
+        };
+    return (Connection) Proxy.newProxyInstance(Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, allButClose);
+  }
+
+  @Override
+  public void close() {
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (SQLException e) {
+      // Nothing was written.
+    }
   }
 
   @Override

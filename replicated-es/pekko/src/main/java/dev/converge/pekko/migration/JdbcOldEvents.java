@@ -1,5 +1,6 @@
 package dev.converge.pekko.migration;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -23,9 +24,10 @@ public final class JdbcOldEvents implements OldEvents {
           + " AND \"persistence_id\" > ? AND LEFT(\"persistence_id\", ?) = ? ORDER BY 1 LIMIT ?";
   private static final String EVENTS =
       "SELECT \"sequence_number\", \"write_timestamp\", \"event_ser_id\","
-          + " \"event_ser_manifest\", \"event_payload\" FROM %s WHERE \"persistence_id\" = ?"
+          + " \"event_ser_manifest\", \"event_payload\"%s FROM %s WHERE \"persistence_id\" = ?"
           + " AND \"sequence_number\" > ? AND \"deleted\" = FALSE"
           + " ORDER BY \"sequence_number\" LIMIT ?";
+  private static final String METADATA = ", \"meta_ser_id\", \"meta_ser_manifest\", \"meta_payload\"";
 
   private final DataSource source;
   private final PayloadReader payloads;
@@ -102,33 +104,66 @@ public final class JdbcOldEvents implements OldEvents {
 
   @Override
   public List<OldEvent> events(String persistenceId, long after, int limit) {
+    return rows("", persistenceId, after, limit, row -> event(persistenceId, row));
+  }
+
+  /** Returns a page of the rows that a replica has of a replicated entity. */
+  List<ReplicatedRow> replicated(String persistenceId, String replica, long after, int limit) {
+    return rows(
+        METADATA,
+        persistenceId,
+        after,
+        limit,
+        row -> {
+          ReplicatedRow.Metadata metadata = metadata(persistenceId, row);
+          OldEvent own = metadata.origin().equals(replica) ? event(persistenceId, row) : null;
+          return new ReplicatedRow(row.getLong(1), metadata.version(), own);
+        });
+  }
+
+  private static ReplicatedRow.Metadata metadata(String persistenceId, ResultSet row) throws SQLException {
+    byte[] bytes = row.getBytes(8);
+    if (bytes == null || !ReplicatedRow.Metadata.isAt(row.getInt(6), row.getString(7))) {
+      throw new MigrationException(
+          "event %d of %s has no metadata of Replicated Event Sourcing; migrate it as an ordinary entity".formatted(row.getLong(1), persistenceId),
+          null);
+    }
+    try {
+      return ReplicatedRow.Metadata.parse(bytes);
+    } catch (IOException e) {
+      throw new MigrationException(
+          "the metadata of event %d of %s is damaged: %s; restore the old journal".formatted(row.getLong(1), persistenceId, e.getMessage()),
+          e);
+    }
+  }
+
+  private interface RowReader<T> {
+    T read(ResultSet row) throws SQLException;
+  }
+
+  private <T> List<T> rows(String moreColumns, String persistenceId, long after, int limit, RowReader<T> reader) {
     try (Connection connection = source.getConnection();
-        PreparedStatement query = connection.prepareStatement(EVENTS.formatted(table))) {
+        PreparedStatement query = connection.prepareStatement(EVENTS.formatted(moreColumns, table))) {
       query.setString(1, persistenceId);
       query.setLong(2, after);
       query.setInt(3, limit);
       try (ResultSet rows = query.executeQuery()) {
-        List<OldEvent> events = new ArrayList<>();
+        List<T> page = new ArrayList<>();
         while (rows.next()) {
-          long sequence = rows.getLong(1);
-          events.add(
-              new OldEvent(
-                  persistenceId,
-                  sequence,
-                  rows.getLong(2),
-                  event(
-                      persistenceId,
-                      sequence,
-                      rows.getInt(3),
-                      rows.getString(4),
-                      rows.getBytes(5))));
+          page.add(reader.read(rows));
         }
-        return events;
+        return page;
       }
     } catch (SQLException e) {
       throw new MigrationException(
           "cannot read the old events of " + persistenceId + ": " + e.getMessage(), e);
     }
+  }
+
+  private OldEvent event(String persistenceId, ResultSet row) throws SQLException {
+    long sequence = row.getLong(1);
+    Object event = event(persistenceId, sequence, row.getInt(3), row.getString(4), row.getBytes(5));
+    return new OldEvent(persistenceId, sequence, row.getLong(2), event);
   }
 
   private Object event(

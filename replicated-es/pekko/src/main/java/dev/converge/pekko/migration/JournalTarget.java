@@ -1,5 +1,9 @@
 package dev.converge.pekko.migration;
 
+import dev.converge.engine.fold.IndexedFold;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Collection;
 import dev.converge.crdt.clock.CausalContext;
 import dev.converge.crdt.clock.Dot;
 import dev.converge.crdt.clock.HybridTimestamp;
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes migrated events as local events into the database of a stopped node. A target entity must
  * have no history, or only events from an earlier run of the same migration, so that migrated
- * events never follow other writes. Each event is first applied to the preceding state, so that
+ * events never follow other writes. Each event is first folded with the preceding ones, so that
  * nothing is stored that the entity cannot fold. Single-threaded; blocks on the database.
  *
  * @param <E> the event type
@@ -37,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JournalTarget<E, S> implements MigrationTarget<E> {
   private static final int PAGE = 1_000;
+
+  /** A context stores each dot after its first gap, so a run of n such events stores n²/2 dots. */
+  private static final int MAX_CLOUD = 10_000;
 
   private final JournalDatabase database;
   private final EntityType<?, E, S> type;
@@ -55,11 +62,13 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
   private final class Entity {
     private final String id;
     private final ReplicatedEntity<?, E, S> code;
-    private final EntityModel<S, E> model;
-    private final Set<OriginId> counted = new HashSet<>();
+    private final Map<OriginId, Dot> counted = new HashMap<>();
+    private final List<EventRecord> unsaved = new ArrayList<>();
     private long sequence;
     private HybridTimestamp latest = HybridTimestamp.ZERO;
-    private S state;
+
+    /** Null once a stored event has a schema version that this code cannot fold. */
+    private @Nullable IndexedFold<S, E> fold;
 
     /** A description of data that no migration wrote; null if there is none. */
     private @Nullable String foreign;
@@ -67,8 +76,7 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
     Entity(String id) {
       this.id = id;
       this.code = type.factory().apply(id);
-      this.model = code.model();
-      this.state = model.emptyState();
+      this.fold = new IndexedFold<>(code.model());
       read();
     }
 
@@ -93,47 +101,70 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
       String origin = stored.originId() == null ? "" : stored.originId();
       boolean isMigrated = origin.startsWith(MigratedEvent.NAMED);
       if (isMigrated) {
-        counted.add(new OriginId(origin));
+        counted.put(new OriginId(origin), stored.dot());
       }
       if (isMigrated && stored.dot().replica().equals(database.self())) {
         sequence = stored.dot().sequence();
         latest = latest.max(stored.time());
         int version = stored.schemaVersion();
         int newest = Math.max(code.schemaVersion(), type.events().newestVersion());
-        if (foreign == null && version >= code.schemaVersion() && version <= newest) {
-          E event = type.events().decode(stored.payload());
-          apply(event(stored, event));
+        if (foreign != null || version < code.schemaVersion() || version > newest) {
+          fold = null;
         }
+        insert(stored);
       } else if (foreign == null) {
         foreign = "event " + stored.dot();
       }
     }
 
-    private ReplicatedEvent<E> event(EventRecord stored, E payload) {
-      return new ReplicatedEvent<>(
-          stored.dot(),
-          stored.time(),
-          stored.context(),
-          stored.schemaVersion(),
-          null,
-          ContentHash.ofBytes(stored.hash()),
-          payload);
+    private void insert(EventRecord stored) {
+      if (fold != null) {
+        fold.insert(
+            List.of(
+                new ReplicatedEvent<>(
+                    stored.dot(),
+                    stored.time(),
+                    stored.context(),
+                    stored.schemaVersion(),
+                    null,
+                    ContentHash.ofBytes(stored.hash()),
+                    type.events().decode(stored.payload()))));
+      }
     }
 
-    private void apply(ReplicatedEvent<E> event) {
-      state =
-          model.apply(state, event.payload(), EventContext.of(event, Decision.apply(), List.of()));
+    private VersionVector all() {
+      return sequence == 0 ? VersionVector.empty() : VersionVector.empty().with(database.self(), sequence);
     }
 
-    EventRecord next(MigratedEvent<E> migrated) {
+    Dot add(MigratedEvent<E> migrated, @Nullable CausalContext seen) {
+      Dot known = counted.get(migrated.request());
+      if (known != null) {
+        return known;
+      }
+      if (foreign != null) {
+        throw new MigrationException(
+            "entity '%s' of type '%s' already has a history (%s), and old events cannot be inserted before it; migrate into a new cluster, or use another id"
+                .formatted(id, type.name(), foreign),
+            null);
+      }
+      CausalContext context = seen == null || !code.usesContext() ? CausalContext.of(all()) : seen;
+      if (context.size() - context.vector().get(database.self()) > MAX_CLOUD) {
+        throw new MigrationException(
+            "%s follows over %d events that were written without having seen an earlier one; skip events in an adapter, or migrate the journal of one replica as an ordinary one"
+                .formatted(migrated.request(), MAX_CLOUD),
+            null);
+      }
+      EventRecord record = next(migrated, context);
+      unsaved.add(record);
+      counted.put(migrated.request(), record.dot());
+      return record.dot();
+    }
+
+    private EventRecord next(MigratedEvent<E> migrated, CausalContext context) {
       HybridTimestamp floor = latest.max(database.promise().time());
       clock.observe(floor);
       HybridTimestamp time = migrated.time(floor, clock.now());
       Dot dot = Dot.of(database.self(), sequence + 1);
-      CausalContext context =
-          sequence == 0
-              ? CausalContext.empty()
-              : CausalContext.of(VersionVector.empty().with(database.self(), sequence));
       int version = Math.max(code.schemaVersion(), type.events().versionOf(migrated.event()));
       try {
         byte[] payload = type.events().encode(migrated.event());
@@ -141,7 +172,10 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
         EventRecord record =
             new EventRecord(
                 dot, time, context, version, migrated.request().value(), hash.bytes(), payload);
-        apply(event(record, type.events().decode(payload)));
+        insert(record);
+        if (fold != null) {
+          fold.state(); // throws if the event cannot be folded
+        }
         sequence++;
         latest = time;
         return record;
@@ -151,45 +185,60 @@ public final class JournalTarget<E, S> implements MigrationTarget<E> {
             migrated.request() + " cannot be applied to entity '" + id + "': " + e, e);
       }
     }
+
+    CompletionStage<Integer> save(Collection<CausalContext> coming) {
+      List<EventRecord> fresh = List.copyOf(unsaved);
+      unsaved.clear();
+      if (fresh.isEmpty()) {
+        return CompletableFuture.completedFuture(0);
+      }
+      if (fold != null) {
+        fold.markFinal(latest);
+        fold.release(all(), coming);
+      }
+      return database
+          .write(type.key(id), fresh)
+          .whenComplete(
+              (done, error) -> {
+                if (error != null) {
+                  present = null; // what is stored is read again
+                }
+              })
+          .thenApply(done -> fresh.size());
+    }
   }
 
-  @Override
-  public CompletionStage<Integer> append(String id, List<MigratedEvent<E>> events) {
+  private Entity entity(String id) {
     Entity entity = present;
     if (entity == null || !entity.id.equals(id)) {
       entity = new Entity(id);
       present = entity;
     }
-    List<EventRecord> fresh = new ArrayList<>();
-    for (MigratedEvent<E> event : events) {
-      if (!entity.counted.contains(event.request())) {
-        if (entity.foreign != null) {
-          throw new MigrationException(
-              "entity '"
-                  + id
-                  + "' of type '"
-                  + type.name()
-                  + "' already has a history ("
-                  + entity.foreign
-                  + "), and old events cannot be inserted before it; migrate into a new"
-                  + " cluster, or use another id",
-              null);
-        }
-        fresh.add(entity.next(event));
-        entity.counted.add(event.request());
-      }
-    }
-    if (fresh.isEmpty()) {
-      return CompletableFuture.completedFuture(0);
-    }
-    return database
-        .write(type.key(id), fresh)
-        .whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                present = null; // what is stored is read again
-              }
-            })
-        .thenApply(done -> fresh.size());
+    return entity;
+  }
+
+  @Override
+  public CompletionStage<Integer> append(String id, List<MigratedEvent<E>> events) {
+    Entity entity = entity(id);
+    events.forEach(event -> entity.add(event, null));
+    return entity.save(List.of());
+  }
+
+  /**
+   * Adds an event for the next {@link #save}, unless the entity has it, and returns its dot.
+   *
+   * @param seen the events that its author had seen, which this method has returned
+   */
+  Dot add(String id, MigratedEvent<E> event, CausalContext seen) {
+    return entity(id).add(event, seen);
+  }
+
+  /**
+   * Stores the added events atomically, and returns their number.
+   *
+   * @param coming contexts of which every later event will have seen at least one
+   */
+  CompletionStage<Integer> save(String id, Collection<CausalContext> coming) {
+    return entity(id).save(coming);
   }
 }

@@ -1,5 +1,6 @@
 package dev.converge.pekko.migration;
 
+import java.util.concurrent.CompletionStage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +142,7 @@ public final class Migration<E> {
       }
       List<MigratedEvent<E>> events = new ArrayList<>(page.size());
       for (OldEvent old : page) {
-        map(old)
+        map(mapping, old)
             .ifPresent(
                 event ->
                     events.add(
@@ -151,13 +152,13 @@ public final class Migration<E> {
                             event)));
         last = old.sequence();
       }
-      int appended = events.isEmpty() ? 0 : append(persistenceId, id.get(), events, last);
+      int appended = events.isEmpty() ? 0 : await(to.append(id.get(), events), patience, persistenceId + " up to " + last, id.get());
       report = report.plus(page.size(), appended, page.size() - events.size());
       progress.report(report);
     }
   }
 
-  private Optional<E> map(OldEvent old) {
+  static <E> Optional<E> map(Mapping<E> mapping, OldEvent old) {
     try {
       return mapping.event(old);
     } catch (RuntimeException e) {
@@ -172,23 +173,15 @@ public final class Migration<E> {
     }
   }
 
-  private int append(String persistenceId, String id, List<MigratedEvent<E>> events, long last)
+  /** Waits until the described events are stored, and returns the number of new ones. */
+  static int await(CompletionStage<Integer> write, Duration patience, String events, String id)
       throws InterruptedException {
     try {
-      return to.append(id, events)
-          .toCompletableFuture()
-          .get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return write.toCompletableFuture().get(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new MigrationException(
-          "events of "
-              + persistenceId
-              + " up to "
-              + last
-              + " could not be stored for entity '"
-              + id
-              + "': "
-              + (e.getCause() == null ? e : e.getCause())
-              + "; run the migration again",
+          "events of %s could not be stored for entity '%s': %s; run the migration again"
+              .formatted(events, id, e.getCause() == null ? e : e.getCause()),
           e);
     }
   }

@@ -3,7 +3,8 @@
  * event becomes a local event of the migrating node, with a request id derived from its position in
  * the old journal, so repeated migrations on any node are deduplicated.
  *
- * <p>Start with {@link dev.converge.pekko.migration.Migration}.
+ * <p>Start with {@link dev.converge.pekko.migration.Migration}, or with {@link
+ * dev.converge.pekko.migration.ReplicatedMigration} for Pekko Replicated Event Sourcing.
  */
 @NullMarked
 package dev.converge.pekko.migration;
