@@ -22,7 +22,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A projection into PostgreSQL has each event once, through the faults of a cluster's life. */
+/**
+ * Projections into PostgreSQL have each event once, through the faults of a cluster's life:
+ * Converge's own, and a stock one that uses the read journal.
+ */
 @Tag("integration")
 @Tag("any-partitions")
 @MultiNodeTest(
@@ -58,6 +61,7 @@ class ProjectionTest extends Scenario {
     try (Connection connection = DriverManager.getConnection(url);
         Statement create = connection.createStatement()) {
       create.execute(ProjectionTestNode.TABLE);
+      create.execute(StockProjection.TABLE);
     }
     ProjectionTestNode.useDatabase(group, url);
     awaitWritable(all);
@@ -87,6 +91,9 @@ class ProjectionTest extends Scenario {
                     + " WHERE total <> state"))
         .as("changes whose state is not the sum of the changes up to them")
         .isEmpty();
+    assertThat(rows("SELECT count(*) || ' ' || count(DISTINCT amount) FROM stock")).containsExactly(writes + " " + writes);
+    assertThat(rows("SELECT id FROM stock GROUP BY id HAVING max(sequence) <> count(*)")).as("entities whose sequence numbers have gaps").isEmpty();
+    assertThat(rows("SELECT DISTINCT node FROM stock")).hasSizeGreaterThan(1);
   }
 
   private void killTheRunnerInATransaction() throws SQLException {
@@ -94,11 +101,11 @@ class ProjectionTest extends Scenario {
     try (Connection blocker = DriverManager.getConnection(url);
         Statement lock = blocker.createStatement()) {
       blocker.setAutoCommit(false);
-      lock.execute("LOCK TABLE applied IN SHARE MODE");
+      lock.execute("LOCK TABLE applied, stock IN SHARE MODE");
       write(others(runner));
       nodes.await(
-          "the runner has stored an offset and waits in its handler",
-          () -> !rows("SELECT pid FROM pg_locks WHERE NOT granted").isEmpty());
+          "both runners have stored an offset and wait in their handlers",
+          () -> rows("SELECT pid FROM pg_locks WHERE NOT granted").size() >= 2);
       cluster.node(runner).kill();
       blocker.rollback();
     }
@@ -249,6 +256,8 @@ class ProjectionTest extends Scenario {
     nodes.await(
         when + ": the projection '" + projection + "' has " + expected,
         () -> rows(sums).equals(expected));
+    String stock = "SELECT id || ' ' || sum(amount) FROM stock GROUP BY id ORDER BY id COLLATE \"C\"";
+    nodes.await(when + ": the stock projection has " + expected, () -> rows(stock).equals(expected));
   }
 
   private List<String> rows(String sql) throws SQLException {

@@ -81,7 +81,10 @@ public final class ProjectionTestNode implements TestNode {
         node.running()
             .startActors(
                 FAST_FAILOVER.withFallback(JdbcProjections.settings("postgres-dialect")),
-                system -> singletons.forEach(name -> startSingleton(system, name)));
+                system -> {
+                  singletons.forEach(name -> startSingleton(system, name));
+                  StockProjection.start(system, started.name(), this::connect);
+                });
   }
 
   /** Adds a projection to a running node. */

@@ -88,7 +88,7 @@ final class ReplicaFeed implements FeedSource, FeedReplica, LowestFinalTime.Memb
 
   @Override
   public void requestFinality(HybridTimestamp time) {
-    parts.replicas().requestFinality();
+    parts.replicas().hurryFinality();
   }
 
   @Override
