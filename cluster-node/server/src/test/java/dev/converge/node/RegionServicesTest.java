@@ -1,5 +1,10 @@
 package dev.converge.node;
 
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import dev.converge.projection.query.ConvergeReadJournal;
 import static dev.converge.node.RuledNode.LIMIT;
 import static dev.converge.node.RuledNode.OPERATOR;
 import static dev.converge.node.ServedRegions.ALARM;
@@ -359,6 +364,27 @@ class RegionServicesTest {
     }
     assertThat(state(eu, ServedRegions.COUNTER, ServedRegions.RINGS)).isEqualTo(40);
     assertThat(ServedRegions.projectedRings()).isEqualTo(40);
+    assertThatTheReadJournalHasTheRings();
+  }
+
+  /** Reads half of the events at one worker, and the rest at the other. */
+  private static void assertThatTheReadJournalHasTheRings() {
+    String type = ServedRegions.COUNTER.name();
+    String id = ServedRegions.COUNTER.key(ServedRegions.RINGS);
+    List<Long> numbers = new ArrayList<>();
+    Offset offset = Offset.noOffset();
+    for (int worker = 1; worker <= 2; worker++) {
+      var system = eu.node(worker).system();
+      ConvergeReadJournal journal = PersistenceQuery.get(system).getReadJournalFor(ConvergeReadJournal.class, ConvergeReadJournal.IDENTIFIER);
+      var half = journal.currentEventsBySlices(type, 0, 1023, offset).take(worker == 1 ? 20 : 999);
+      for (var envelope : half.runWith(Sink.seq(), system).toCompletableFuture().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join()) {
+        numbers.add(envelope.sequenceNr());
+        offset = envelope.offset();
+      }
+      var byId = journal.currentEventsByPersistenceId(id, 0, Long.MAX_VALUE).runWith(Sink.seq(), system);
+      assertThat(byId).succeedsWithin(LIMIT).matches(events -> events.size() == 40);
+    }
+    assertThat(numbers).hasSize(40).isSorted().doesNotHaveDuplicates();
   }
 
   @Test

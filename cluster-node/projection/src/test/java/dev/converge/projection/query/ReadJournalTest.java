@@ -197,12 +197,17 @@ class ReadJournalTest {
     return (Offset) serialization.deserialize(bytes, serializer.identifier(), manifest).get();
   }
 
+  private static String idInSlice(int slice) {
+    return IntStream.range(0, 1_000_000).mapToObj(Integer::toString).filter(id -> journal.sliceForPersistenceId(SLICED.key(id)) == slice).findFirst().orElseThrow();
+  }
+
   @Test
   void slicesDivideTheEventsAndResumeAtEveryOffset() {
+    List<String> ids = List.of(idInSlice(0), idInSlice(511), idInSlice(512), idInSlice(1023));
     List<String> written = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
-      add(SLICED, "entity-" + i % 4 * 37, i);
-      written.add("sliced|entity-" + i % 4 * 37 + " #" + (i / 4 + 1) + " +" + i);
+      add(SLICED, ids.get(i % 4), i);
+      written.add("sliced|" + ids.get(i % 4) + " #" + (i / 4 + 1) + " +" + i);
     }
 
     List<EventEnvelope<Add>> events = current("sliced", START);
@@ -212,14 +217,14 @@ class ReadJournalTest {
     }
     for (Pair<Integer, Integer> range : journal.sliceRanges(2)) {
       List<EventEnvelope<Add>> own = events.stream().filter(it -> it.slice() >= range.first() && it.slice() <= range.second()).toList();
-      assertThat(lines(all(journal.currentEventsBySlices("sliced", range.first(), range.second(), START)))).isNotEmpty().isEqualTo(lines(own));
+      assertThat(lines(all(journal.currentEventsBySlices("sliced", range.first(), range.second(), START)))).hasSize(6).isEqualTo(lines(own));
     }
 
     var provider = EventSourcedProvider.<Add>eventsBySlices(node.system(), ConvergeReadJournal.IDENTIFIER, "sliced", 0, 1023);
     Optional<Offset> last = Optional.of(provider.extractOffset(events.get(11)));
     List<EventEnvelope<Add>> live = follow(join(provider.source(() -> CompletableFuture.completedFuture(last))));
-    add(SLICED, "entity-0", 99);
-    eventually(() -> assertThat(lines(live)).containsExactly("sliced|entity-0 #4 +99"));
+    add(SLICED, ids.get(0), 99);
+    eventually(() -> assertThat(lines(live)).containsExactly("sliced|" + ids.get(0) + " #4 +99"));
   }
 
   @Test

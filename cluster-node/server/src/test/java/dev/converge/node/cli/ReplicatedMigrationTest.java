@@ -44,14 +44,14 @@ import picocli.CommandLine;
 
 /**
  * Journals that stock Pekko has written on three replicas migrate to equal states. For the long
- * form, set {@code -Dconverge.migrated-events=100000}.
+ * form, set {@code -Dtests.migrated-events=100000}.
  */
 @Tag("integration")
 class ReplicatedMigrationTest {
-  private static final int EVENTS = Integer.getInteger("converge.migrated-events", Boolean.getBoolean("tests.full") ? 100_000 : 1_200);
+  private static final int EVENTS = Integer.getInteger("tests.migrated-events", Boolean.getBoolean("tests.full") ? 100_000 : 1_200);
   private static final int CARTS = Math.max(2, EVENTS / 5_000);
   private static final int STEPS = 50;
-  private static final String HALT_AT = "converge.test.halt-at";
+  private static final String HALT_AT = "tests.halt-at";
 
   @TempDir Path directory;
   private final StringWriter output = new StringWriter();

@@ -90,6 +90,11 @@ public final class EventIndex {
     return all;
   }
 
+  /** Drops the cached timestamps, so that no event is reported that is compacted by now. */
+  void refresh() {
+    blocks.clear();
+  }
+
   private void readMarks() {
     List<LogRow> page = logs.marks(lastMarkPosition, MARKS_PAGE);
     while (!page.isEmpty()) {

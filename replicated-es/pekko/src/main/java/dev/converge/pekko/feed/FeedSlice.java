@@ -31,6 +31,9 @@ public record FeedSlice(List<FeedPlace> places, boolean isCompacted, long count)
     }
     FeedPlace counted = cursor.isCounted() ? cursor.anchor() : MergedCursor.endOf(finalTime);
     synchronized (index) {
+      if (MergedRows.isRecounting(from)) {
+        index.refresh();
+      }
       List<Log> logs = index.logs();
       List<FeedPlace> places =
           limit == 0

@@ -77,6 +77,10 @@ public final class MergedRows {
         cursor.last(), cursor.whole().with(RECOUNT, isProvisional ? ALWAYS : IF_HIGHER));
   }
 
+  static boolean isRecounting(FeedCursor cursor) {
+    return cursor.whole().get(RECOUNT) > 0;
+  }
+
   /**
    * Returns the next events after a cursor.
    *
@@ -87,6 +91,9 @@ public final class MergedRows {
     MergedCursor cursor = MergedCursor.of(from);
     if (isBehind(view.finalTime(), cursor.last())) {
       return waitingAt(from);
+    }
+    if (isRecounting(from)) {
+      view.indexes().forEach(EventIndex::refresh);
     }
     List<Log> logs = logs(view);
     MergedOrder order = new MergedOrder(logs, cursor.last(), view.finalTime(), limit, pageBytes);
